@@ -5,6 +5,7 @@ import { pathToFileURL } from 'node:url'
 import { describe, expect, it } from 'vitest'
 import { installNpmPackages } from '../../launch/npm-packages.ts'
 import { ENTRY_POINTS, manifest, ROOT } from '../../tools/build/manifest.ts'
+import { readSbom } from '../../tools/build/sbom.ts'
 import { brokenLinks, missingPaths, PAGE_PATH } from '../support/markdown-links.ts'
 import { UserProject } from './support/user-project.ts'
 import { pinned, tarball, workspace } from './support/workspace.ts'
@@ -105,6 +106,7 @@ describe('the tarball', () => {
         'LICENSE',
         'NOTICE',
         'README.md',
+        'SECURITY.md',
         'package.json',
         'scenarios/replication/failover.scenario.ts',
         'tools/conformance/tolerated.json',
@@ -128,6 +130,17 @@ describe('the tarball', () => {
     const project = await UserProject.shared()
     expect(await project.run('kafkette docs tutorial')).toMatch(/^# Tutorial/)
     expect(await project.run('kafkette docs --path')).toMatch(/node_modules\/kafkette\/docs\n$/)
+  })
+
+  it('lists the same bundled libraries in its SBOM and its notices', async () => {
+    const dist = join((await UserProject.shared()).path, 'node_modules/kafkette/dist')
+    const components = readSbom(dist)
+    const notices = readFileSync(join(dist, 'THIRD-PARTY-NOTICES.txt'), 'utf8')
+
+    const listed = components.map(({ name, version }) => `${name} ${version}`)
+    expect(new Set(listed)).toEqual(new Set(notices.match(/(?<=^-{80}\n\n)\S+ \d\S*(?= \()/gm)))
+    const names = new Set(components.map(({ name }) => name))
+    expect(manifest.bundledLibraries.filter((name) => !names.has(name))).toEqual([])
   })
 
   it('passes publint and attw', async () => {

@@ -2,6 +2,7 @@ import { cpSync, existsSync, globSync, readFileSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { beforeAll, describe, expect, it } from 'vitest'
 import { ROOT } from '../../tools/build/manifest.ts'
+import { readSbom } from '../../tools/build/sbom.ts'
 import { checkBinaries } from '../../tools/standalone/binaries.ts'
 import { HOST_TARGET, TARGETS } from '../../tools/standalone/targets.ts'
 import { pathWithoutNode, standaloneDirectory } from './support/standalone.ts'
@@ -106,6 +107,11 @@ describe('the self-contained build', () => {
     for (const text of ['Node.js is licensed', 'OpenLDAP', '\nfastify ', '\nlmdb ', '\npg ']) {
       expect(notices).toContain(text)
     }
+  })
+
+  it('lists Node, the addons, the drivers and the bundled libraries in its SBOM', () => {
+    const expected = ['Node.js', `@lmdb/lmdb-${HOST_TARGET}`, 'pg-protocol', 'mysql2', 'fastify']
+    expect(readSbom(directory).map(({ name }) => name)).toEqual(expect.arrayContaining(expected))
   })
 
   it('stays quick to unpack', async () => {

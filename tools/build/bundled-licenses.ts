@@ -1,20 +1,13 @@
-import { existsSync, readdirSync, readFileSync } from 'node:fs'
-import { dirname, join } from 'node:path'
+import { readdirSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { findPackages } from './bundled-packages.ts'
 
 const NAMES = /^(licen[cs]e|copying|notice)/i
 const README_SECTION = /^#+ Licen[cs]e\b[^]*/im
 
 /** Collects the license texts of the packages that these modules belong to. */
 export function bundledLicenses(modules: readonly string[]): string {
-  const folders = new Set(
-    modules
-      .filter((id) => /[\\/]node_modules[\\/]/.test(id))
-      .map((id) => packageFolder(dirname(id))),
-  )
-  const texts = [...folders].map((folder) => {
-    const { name, version, license } = JSON.parse(
-      readFileSync(join(folder, 'package.json'), 'utf8'),
-    ) as { readonly name: string; readonly version: string; readonly license?: string }
+  const texts = findPackages(modules).map(({ folder, name, version, license }) => {
     const own = licenseTexts(folder)
     // The package's own LICENSE has the text of Apache-2.0.
     if (own.length === 0 && license !== 'Apache-2.0') {
@@ -36,11 +29,4 @@ function licenseTexts(folder: string): readonly string[] {
   return files.length > 0
     ? files
     : read(/^readme/i).flatMap((text) => README_SECTION.exec(text) ?? [])
-}
-
-/** Skips the versionless package.json files that some packages have in subfolders. */
-function packageFolder(folder: string): string {
-  const file = join(folder, 'package.json')
-  const isPackage = existsSync(file) && readFileSync(file, 'utf8').includes('"version"')
-  return isPackage ? folder : packageFolder(dirname(folder))
 }

@@ -11,6 +11,7 @@ import { writeDashboard } from './dashboard.ts'
 import { addDeclarations } from './declarations.ts'
 import { writeLibraries } from './libraries.ts'
 import { DIST, ROOT } from './manifest.ts'
+import { writePackageSbom } from './sbom.ts'
 
 /** Files that the sources read at run time. */
 const DATA_FILES = [
@@ -37,5 +38,6 @@ async function build(): Promise<void> {
   await writeCommonJsEntries(chunks)
   for (const file of DATA_FILES) cpSync(join(ROOT, file), join(DIST, file))
   addCompileHints()
+  writePackageSbom(modules)
   writeFileSync(NOTICES, bundledLicenses(modules))
 }

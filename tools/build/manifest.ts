@@ -16,6 +16,8 @@ interface Manifest {
   readonly types: string
   readonly dependencies: Readonly<Record<string, string>>
   readonly devDependencies: Readonly<Record<string, string>>
+  /** The devDependencies that the package bundles, by their names on npm. The rest are tools. */
+  readonly bundledLibraries: readonly string[]
   readonly optionalDependencies: Readonly<Record<string, string>>
   readonly peerDependencies: Readonly<Record<string, string>>
   readonly imports: Readonly<Record<string, { readonly browser: string; readonly default: string }>>

@@ -1,7 +1,18 @@
-import { chmodSync, cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import {
+  chmodSync,
+  cpSync,
+  globSync,
+  mkdirSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs'
 import { basename, dirname, join, relative, sep } from 'node:path'
+import { bundledLicenses } from '../build/bundled-licenses.ts'
+import { findPackages } from '../build/bundled-packages.ts'
 import { NOTICES } from '../build/current-main.ts'
-import { ROOT } from '../build/manifest.ts'
+import { DIST, ROOT } from '../build/manifest.ts'
+import { readSbom, toComponent, writeSbom, type Component } from '../build/sbom.ts'
 import { checkBinaries } from './binaries.ts'
 import { CLIENT_PACKAGES, writeClientPackages } from './client-packages.ts'
 import { addShippedCache } from './shipped-cache.ts'
@@ -9,7 +20,7 @@ import { installForTarget } from './target-packages.ts'
 import { findTarget, HOST_TARGET, nodeFileName, type Target } from './targets.ts'
 
 /** `kafkette docs` reads the pages. */
-const PACKAGE_FILES = ['package.json', 'dist', 'docs', 'README.md', 'CHANGELOG.md']
+const PACKAGE_FILES = ['package.json', 'dist', 'docs', 'README.md', 'CHANGELOG.md', 'SECURITY.md']
 /** Addons for other C libraries and Node releases, and files that only developers read. */
 const UNUSED_IN_PACKAGES = /musl|\.abi\d+\.|README\.md$|\.d\.ts$|^\.package-lock/
 /** The licenses of the C libraries in the lmdb addon. */
@@ -33,7 +44,14 @@ export function assemble(target: Target, directory: string): void {
     nodeModules,
     (path) => !UNUSED_IN_PACKAGES.test(path) && !CLIENT_PACKAGES.includes(path),
   )
-  writeLicenses(directory, target, writeClientPackages(nodeModules))
+  const clientModules = writeClientPackages(nodeModules)
+
+  writeLicenses(directory, target, bundledLicenses(clientModules))
+  const installed = globSync('**/package.json', { cwd: nodeModules }).map((file) =>
+    join(nodeModules, file),
+  )
+  const added = findPackages([...installed, ...clientModules]).map(toComponent)
+  writeSbom(directory, [describeNode(target), ...readSbom(DIST), ...added])
 
   const node = join(directory, nodeFileName(target))
   copyProgram(join(installNode(target), 'bin', basename(node)), node)
@@ -46,6 +64,13 @@ export function assemble(target: Target, directory: string): void {
 
 function installNode(target: Target): string {
   return join(installForTarget(join(import.meta.dirname, 'runtime'), target), target.nodePackage)
+}
+
+/** Vulnerability databases know Node by its CPE name, not by the npm package that carries it. */
+function describeNode(target: Target): Component {
+  const { version } = findPackages([join(installNode(target), 'package.json')])[0]!
+  const cpe = `cpe:2.3:a:nodejs:node.js:${version}:*:*:*:*:*:*:*`
+  return { type: 'platform', name: 'Node.js', version, purl: `pkg:generic/node@${version}`, cpe }
 }
 
 function copyPackage(target: Target, packageRoot: string): void {

@@ -2,7 +2,6 @@ import { execFileSync } from 'node:child_process'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { join } from 'node:path'
-import { bundledLicenses } from '../build/bundled-licenses.ts'
 import { filterBundlerLog } from '../build/bundler-log.ts'
 import { ROOT } from '../build/manifest.ts'
 
@@ -11,13 +10,14 @@ export const CLIENT_PACKAGES: readonly string[] = ['kafkajs', 'mysql2', 'pg']
 /** Optional packages that the drivers try to load. */
 const OPTIONAL = ['pg-native', 'cardinal']
 
-/** Writes each client as one file instead of hundreds. Returns their licenses. */
-export function writeClientPackages(nodeModules: string): string {
+/** Writes each client as one file instead of hundreds. Returns the bundled modules. */
+export function writeClientPackages(nodeModules: string): readonly string[] {
   // The bundler has no synchronous API.
-  return execFileSync(process.execPath, [import.meta.filename, nodeModules], { encoding: 'utf8' })
+  const output = execFileSync(process.execPath, [import.meta.filename, nodeModules])
+  return JSON.parse(output.toString()) as string[]
 }
 
-if (import.meta.main) console.log(bundledLicenses(await bundleClients(process.argv[2]!)))
+if (import.meta.main) console.log(JSON.stringify(await bundleClients(process.argv[2]!)))
 
 async function bundleClients(nodeModules: string): Promise<readonly string[]> {
   const { build } = await import('rolldown')

@@ -1,11 +1,11 @@
 // `npm run build:standalone`: builds directories that carry Node. See docs/guides/installation.md.
 import { execFileSync } from 'node:child_process'
-import { hash } from 'node:crypto'
-import { readFileSync, writeFileSync } from 'node:fs'
+import { writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { Command, Option } from 'commander'
 import { isBuildCurrent } from '../build/current-main.ts'
 import { ROOT } from '../build/manifest.ts'
+import { formatChecksums, writeArchive } from './archive.ts'
 import { assemble } from './assemble.ts'
 import { directoryName, findTarget, HOST_TARGET, TARGETS } from './targets.ts'
 
@@ -33,16 +33,12 @@ if (!isBuildCurrent()) {
   execFileSync(process.execPath, [join(ROOT, 'tools/build/main.ts')], { stdio: 'inherit' })
 }
 for (const target of targets) {
-  const name = directoryName(target.name)
-  assemble(target, resolve(out, name))
-  if (archive) writeArchive(name)
-  console.log(resolve(out, name))
-}
+  const directory = resolve(out, directoryName(target.name))
+  assemble(target, directory)
 
-/** Windows has included tar since Windows 10. */
-function writeArchive(name: string): void {
-  const file = `${name}.tar.gz`
-  execFileSync('tar', ['-czf', file, name], { cwd: out, stdio: 'inherit' })
-  const checksum = hash('sha256', readFileSync(join(out, file)))
-  writeFileSync(join(out, `${file}.sha256`), `${checksum}  ${file}\n`)
+  if (archive) {
+    const file = writeArchive(directory, out)
+    writeFileSync(join(out, `${file}.sha256`), formatChecksums(out, [file]))
+  }
+  console.log(directory)
 }

@@ -3,6 +3,7 @@ import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { beforeAll, expect, it } from 'vitest'
 import { ROOT } from '../../../tools/build/manifest.ts'
+import { copyGoModule } from '../../../tools/release/artifacts.ts'
 import { readPage, writeFiles } from '../support/guide.ts'
 import { pathWithoutNode, standaloneDirectory } from '../support/standalone.ts'
 import { UserProject } from '../support/user-project.ts'
@@ -32,7 +33,8 @@ beforeAll(async () => {
   project = await UserProject.shared()
   // Otherwise the module would find the npm package's executable.
   await project.run('rm node_modules')
-  for (const path of ['bindings/go', 'examples/go']) project.copy(path, `kafkette/${path}`)
+  copyGoModule(join(project.path, 'kafkette/bindings/go'))
+  for (const path of ['bindings/go/test', 'examples/go']) project.copy(path, `kafkette/${path}`)
   writeFiles(readPage('docs/guides/go.md'), project, 'guide')
   await project.run(`
     cd guide

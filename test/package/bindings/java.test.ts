@@ -4,6 +4,7 @@ import { homedir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { beforeAll, expect, it } from 'vitest'
 import { manifest, ROOT } from '../../../tools/build/manifest.ts'
+import { buildJar } from '../../../tools/release/artifacts.ts'
 import { directoryName, HOST_TARGET } from '../../../tools/standalone/targets.ts'
 import { readPage, writeFiles } from '../support/guide.ts'
 import { standaloneDirectory } from '../support/standalone.ts'
@@ -77,10 +78,12 @@ beforeAll(async () => {
   project = await UserProject.shared()
   linkRepository(join(project.path, 'repository'))
   symlinkSync(dirname(await standaloneDirectory()), join(project.path, 'build'))
-  for (const name of ['pom.xml', 'src'])
-    project.copy(`bindings/java/${name}`, `bindings/java/${name}`)
   await project.run(`mkdir bin; ln -s $(command -v ${TOOLS}) bin`)
-  await maven('bindings/java', 'checkstyle:check install -DskipTests')
+  await buildJar(join(project.path, 'build'), join(project.path, 'bindings/java'), [
+    `-Dmaven.repo.local=${project.path}/repository`,
+    'checkstyle:check',
+    'install',
+  ])
 })
 
 it('unpacks once for concurrent JVMs, and ends each cluster with its JVM', async () => {

@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { beforeAll, expect, it } from 'vitest'
 import { manifest, ROOT } from '../../../tools/build/manifest.ts'
+import { buildWheel } from '../../../tools/release/artifacts.ts'
 import { readPage, writeFiles } from '../support/guide.ts'
 import { standaloneDirectory } from '../support/standalone.ts'
 import { UserProject } from '../support/user-project.ts'
@@ -34,9 +35,11 @@ beforeAll(async () => {
   const build = await standaloneDirectory()
   await project.run(`
     python3 -m venv venv
-    venv/bin/pip install --quiet --no-compile --requirement '${SOURCE}/requirements-dev.txt'
-    KAFKETTE_BUILD='${build}' venv/bin/pip wheel --quiet --no-build-isolation '${SOURCE}'
-    venv/bin/pip install --quiet --no-index kafkette-${manifest.version}-py3-none-manylinux*.whl`)
+    venv/bin/pip install --quiet --no-compile --requirement '${SOURCE}/requirements-dev.txt'`)
+  await buildWheel(build, project.path, join(project.path, 'venv'))
+  await project.run(
+    `venv/bin/pip install --quiet --no-index kafkette-${manifest.version}-py3-none-manylinux*.whl`,
+  )
 })
 
 it('runs the examples, the guide and the command without Node', async () => {

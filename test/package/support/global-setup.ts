@@ -12,6 +12,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { addDeclarations } from '../../../tools/build/declarations.ts'
 import { ROOT } from '../../../tools/build/manifest.ts'
+import { packTarball } from '../../../tools/release/artifacts.ts'
 import { UserProject } from './user-project.ts'
 import {
   NODE_RELEASES,
@@ -47,7 +48,7 @@ export async function installIntoWorkspace() {
     cpSync(join(ROOT, 'examples'), workspace('kafkette/examples'), { recursive: true })
     // `npm ci` builds without declarations.
     addDeclarations()
-    npm(ROOT, 'pack', '--ignore-scripts', '--pack-destination', workspace('kafkette'))
+    await packTarball(workspace('kafkette'))
     const project = await UserProject.empty(24)
     const output = await project.run(`npm install --save-dev '${tarball()}'`)
     writeFileSync(workspace('install.log'), output)
@@ -69,11 +70,8 @@ function installTools() {
   mkdirSync(TOOLS, { recursive: true })
   const allowScripts = { pnpm: true }
   writeFileSync(join(TOOLS, 'package.json'), JSON.stringify({ dependencies, allowScripts }))
-  npm(TOOLS, 'install', '--prefer-offline', '--no-audit', '--prefix', TOOLS)
-}
-
-function npm(cwd: string, ...args: string[]) {
-  execFileSync('npm', args, { cwd, stdio: 'pipe' })
+  const flags = ['--prefer-offline', '--no-audit', '--prefix', TOOLS]
+  execFileSync('npm', ['install', ...flags], { cwd: TOOLS, stdio: 'pipe' })
 }
 
 if (import.meta.main) await setup()

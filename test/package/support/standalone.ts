@@ -1,10 +1,8 @@
-import { execFile } from 'node:child_process'
 import { existsSync, mkdirSync, readdirSync, renameSync, symlinkSync } from 'node:fs'
 import { delimiter, join } from 'node:path'
-import { promisify } from 'node:util'
 import { vi } from 'vitest'
 import { tryLockFile } from '../../../src/real/file-lock.ts'
-import { ROOT } from '../../../tools/build/manifest.ts'
+import { buildStandalone } from '../../../tools/release/artifacts.ts'
 import { directoryName, HOST_TARGET } from '../../../tools/standalone/targets.ts'
 import { workspace } from './workspace.ts'
 
@@ -15,10 +13,7 @@ const NODE_PROGRAMS = new Set(['node', 'nodejs', 'npm', 'npx', 'corepack', 'kafk
  * once per run, so a test must copy it before changing it.
  */
 export async function standaloneDirectory() {
-  const out = await createOnce('standalone', async (staging) => {
-    const main = join(ROOT, 'tools/standalone/main.ts')
-    await promisify(execFile)(process.execPath, [main, '--out', staging])
-  })
+  const out = await createOnce('standalone', (staging) => buildStandalone([HOST_TARGET], staging))
   return join(out, directoryName(HOST_TARGET))
 }
 
