@@ -1,4 +1,4 @@
-# A cluster for tests in any language: docs/guides/docker.md
+# A cluster for tests in any language: docs/reference/containers.md
 FROM node:24-slim AS build
 WORKDIR /build
 COPY package.json package-lock.json ./

@@ -1,5 +1,5 @@
 #!/bin/sh
-# The image's entry point; see docs/guides/docker.md.
+# The image's entry point; see docs/reference/containers.md.
 set -eu
 
 ready_file=${TMPDIR:-/tmp}/kafkette.ready

@@ -4,6 +4,7 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
+import { CONTENTS_LIST, sectionsOf } from '../cli/docs/markdown.ts'
 import { manifest, ROOT } from '../tools/build/manifest.ts'
 import { cliReference } from '../tools/cli-reference.ts'
 import { brokenLinks, linksOf, missingPaths, PAGE_PATH } from './support/markdown-links.ts'
@@ -36,13 +37,14 @@ it('names only source files and pages that exist', () => {
 
 it('links only to files in the package', () => {
   const isPacked = (path: string) =>
-    ['README.md', 'LICENSE', ...packed].some((entry) => `${path}/`.startsWith(`${entry}/`))
+    ['README.md', 'LICENSE', ...packed].some((entry) => `${path}/`.startsWith(`${entry}/`)) &&
+    !packed.some((entry) => `!${path}/`.startsWith(`${entry}/`))
   const links = pages.filter(isPacked).flatMap((page) => linksOf(ROOT, page))
   expect(links.filter(({ target }) => !isPacked(target)).map(({ shown }) => shown)).toEqual([])
 })
 
-it('reaches every page from the index', () => {
-  const reached = new Set(['docs/README.md'])
+it('reaches every page from the index or from CONTRIBUTING.md', () => {
+  const reached = new Set(['docs/README.md', 'CONTRIBUTING.md'])
   for (const page of reached) {
     for (const { target } of linksOf(ROOT, page)) if (pages.includes(target)) reached.add(target)
   }
@@ -50,6 +52,17 @@ it('reaches every page from the index', () => {
   expect(manual.filter((page) => !reached.has(page))).toEqual([])
   const listed = linksOf(ROOT, 'docs/README.md').map(({ target }) => target)
   expect(listed).toEqual(expect.arrayContaining(listFiles('docs/guides')))
+})
+
+it('has the sections of each reference page in its contents list', () => {
+  const withContents = pages.filter((page) => CONTENTS_LIST.test(read(page)))
+  expect(withContents).toContain('docs/reference/fixture.md')
+
+  for (const page of withContents) {
+    const listed = CONTENTS_LIST.exec(read(page))![0].match(/(?<=\(#)[^)]+/g)
+    const sections = sectionsOf(join(ROOT, page)).filter(({ level }) => level === 2 || level === 3)
+    expect({ page, listed }).toEqual({ page, listed: sections.map(({ anchor }) => anchor) })
+  }
 })
 
 it('packs nothing that running an example leaves behind', () => {

@@ -81,7 +81,7 @@ function descriptionOf({ name, valid, about }: ConfigKey): string {
 
 function clientSettingText(name: string): string {
   return /^(security|ssl|sasl)\./.test(name)
-    ? 'See [client security](client-security.md).'
+    ? 'See [client security](security.md#client-security).'
     : 'A standard Kafka client setting.'
 }
 

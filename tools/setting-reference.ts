@@ -28,7 +28,7 @@ Values are trimmed and parsed as in Kafka, including passwords. The same rules a
 HTTPS prefixes of a worker. Unlike Kafka, a broker does not start with an invalid \`ssl.client.auth\` for one
 listener. A broker or worker also does not start with a SASL mechanism, login or callback handler
 class, authorizer, REST extension or override policy that Kafkette does not have, or with an
-[unresolved reference](configuration.md#config-providers) in a security setting.
+[unresolved reference](broker.md#config-providers) in a security setting.
 
 | source | warning |
 | --- | --- |

@@ -2,12 +2,13 @@ import { Command, Option } from 'commander'
 import { columns, widthOf } from '../columns.ts'
 import {
   DOCS_FOLDER,
-  findPages,
+  findOmittedPage,
+  findPassage,
+  formatPassage,
   listPages,
-  readPage,
-  searchPages,
-  sectionsOf,
 } from '../docs/manual.ts'
+import { sectionsOf } from '../docs/markdown.ts'
+import { searchPages } from '../docs/search.ts'
 
 interface Flags {
   readonly list?: true
@@ -35,10 +36,17 @@ function run(words: readonly string[], { list, search, path }: Flags, command: C
   if (list === true) return printList()
   if (search !== undefined) return printMatches(search.join(' '))
   if (path === true && words.length === 0) return console.log(DOCS_FOLDER)
-  const [name = '', anchor] = words.join(' ').split('#')
-  const [page, ...others] = findPages(name)
-  console.log(path === true ? page.file : readPage(page, anchor))
-  if (others.length > 0) console.error(`\nSee also: ${others.map((each) => each.name).join(', ')}`)
+
+  const link = words.join(' ')
+  const omitted = findOmittedPage(link)
+  if (omitted !== null) {
+    const notice = `The package omits the pages for contributors; see ${omitted} in a clone of Kafkette`
+    return path === true ? command.error(`error: ${notice}`) : console.log(notice)
+  }
+
+  const passage = findPassage(link)
+  console.log(path === true ? passage.page.file : formatPassage(passage))
+  if (passage.others.length > 0) console.error(`\nSee also: ${passage.others.join(', ')}`)
 }
 
 function printList(): void {
@@ -48,7 +56,7 @@ function printList(): void {
     pages.map(({ name }) => name),
   )
   for (const { name, file } of pages) {
-    const title = sectionsOf(file)[0]?.lines[0]?.replace(/^#+ /, '') ?? ''
+    const title = sectionsOf(file)[0]?.title ?? ''
     console.log(columns([width + 1], [name, title]))
   }
 }
@@ -66,7 +74,7 @@ function printMatches(text: string): void {
 const EXAMPLES = `
 Examples:
   kafkette docs tutorial
-  kafkette docs guides/test-fixture.md#reset-a-cluster
+  kafkette docs fixture#reset-a-cluster
   kafkette docs --search KAFKETTE_LEAKS
   kafkette docs cli | less
 

@@ -1,8 +1,11 @@
-import { existsSync, readdirSync, readFileSync } from 'node:fs'
-import { join, posix } from 'node:path'
+import { existsSync, readdirSync } from 'node:fs'
+import { dirname, join, posix, relative } from 'node:path'
 import { ConfigError, KafketteError } from '../../src/base/errors.ts'
 import { didYouMean } from '../../src/base/nearest-name.ts'
 import { PACKAGE_ROOT } from '../environment.ts'
+import { findContributorPage } from './contributor-pages.ts'
+import { replaceLinks, sectionsOf, selectSection, slugOf, type Section } from './markdown.ts'
+import { MOVED_PAGES } from './moved-pages.ts'
 
 export interface Page {
   /** The path below `docs/`, without `.md`. A README has the name of its folder. */
@@ -10,11 +13,10 @@ export interface Page {
   readonly file: string
 }
 
-/** A heading and the lines up to the next heading. */
-export interface Section {
-  readonly anchor: string
-  readonly level: number
-  readonly lines: string[]
+/** A page, or some of its sections. */
+export interface Passage {
+  readonly page: Page
+  readonly sections: readonly Section[]
 }
 
 export const DOCS_FOLDER: string = join(PACKAGE_ROOT, 'docs')
@@ -24,12 +26,10 @@ const PAGES_OUTSIDE_DOCS = {
   readme: 'README.md',
   changelog: 'CHANGELOG.md',
   contributing: 'CONTRIBUTING.md',
+  'security-policy': 'SECURITY.md',
 }
 /** If several pages have the same short name, the earliest folder wins. */
 const FOLDER_ORDER = ['.', 'guides', 'reference']
-/** Comments and anchors, which a Markdown viewer does not show either. */
-const INVISIBLE = /^<!--[^]*?-->\s*|<a id="[^"]*"><\/a>\s*/gm
-const EXCERPT_LENGTH = 100
 const MAX_SUGGESTIONS = 4
 
 export function listPages(): readonly Page[] {
@@ -40,10 +40,7 @@ export function listPages(): readonly Page[] {
     (existsSync(folder) ? readdirSync(folder, { recursive: true, encoding: 'utf8' }) : [])
       .filter((path) => path.endsWith('.md') && !path.includes('node_modules'))
       .map((path) => ({ name: nameOf(prefix + path) || INDEX, file: join(folder, path) }))
-  const rank = ({ name }: Page): number => {
-    const index = FOLDER_ORDER.indexOf(posix.dirname(name))
-    return index === -1 ? FOLDER_ORDER.length : index
-  }
+
   return [
     ...pagesIn(DOCS_FOLDER, ''),
     ...pagesIn(join(PACKAGE_ROOT, 'examples'), 'examples/'),
@@ -53,114 +50,111 @@ export function listPages(): readonly Page[] {
     })),
   ]
     .filter(({ file }) => existsSync(file))
-    .sort((a, b) => rank(a) - rank(b) || (a.name < b.name ? -1 : 1))
+    .sort((a, b) => compareNames(a.name, b.name))
 }
 
 /**
- * Returns the pages that a name or the target of a link can mean, best first. Throws `ConfigError`
- * if there is none.
+ * Finds what a name or the target of a link refers to, with its optional `#section`. `others` are
+ * further pages that the name can mean. Throws `ConfigError` for an unknown page or section.
  */
-export function findPages(text: string): readonly [Page, ...Page[]] {
-  const pages = listPages()
+export function findPassage(link: string): Passage & { readonly others: readonly string[] } {
+  const [text = '', heading = ''] = link.split('#')
   const wanted = nameOf(text) || INDEX
-  const [first, ...others] = pages.filter(({ name }) => `/${name}`.endsWith(`/${wanted}`))
-  if (first !== undefined) return [first, ...others]
-  const names = pages.flatMap(({ name }) => [posix.basename(name), name])
+  const pages = listPages()
+
+  const [name, ...otherNames] = knownNames(pages).filter((each) =>
+    `/${each}`.endsWith(`/${wanted}`),
+  )
+  if (name === undefined) throw unknownPage(pages, text)
+
+  const passage = findSection(pages, name, heading)
+  const others = pages
+    .filter((page) => page !== passage.page && otherNames.includes(page.name))
+    .map((page) => page.name)
+  return { ...passage, others }
+}
+
+/** Returns the text for a terminal. A link to another page shows the name that opens it. */
+export function formatPassage({ page, sections }: Passage): string {
+  const names = new Map(listPages().map(({ file, name }) => [file, name]))
+  const text = sections.flatMap(({ lines }) => lines).join('\n')
+
+  return replaceLinks(text.trimEnd(), (label, target) => {
+    if (target.startsWith('#')) return label
+    if (URL.canParse(target)) return `${label} <${target}>`
+
+    const [path = '', anchor] = target.split('#')
+    const file = join(dirname(page.file), path)
+    const name = names.get(file) ?? relative(PACKAGE_ROOT, file)
+    return anchor === undefined ? `${label} <${name}>` : `${label} <${name}#${anchor}>`
+  })
+}
+
+function findSection(pages: readonly Page[], name: string, heading: string): Passage {
+  const anchor = slugOf(heading)
+  const [moved] = openPlace(pages, MOVED_PAGES.get(`${name}#${anchor}`))
+  if (moved !== undefined) return moved
+
+  const candidates = [name, MOVED_PAGES.get(name)].flatMap((place) => openPlace(pages, place))
+  for (const { page, sections } of candidates) {
+    const selected = selectSection(sections, anchor)
+    if (selected.length > 0) return { page, sections: selected }
+  }
+
+  const anchors = candidates.flatMap(({ sections }) => sections.map((section) => section.anchor))
+  throw new ConfigError(`Page "${name}" has no section "${heading}"${didYouMean(anchor, anchors)}`)
+}
+
+/** `place` is the full name of a page, with an optional `#anchor`. */
+function openPlace(pages: readonly Page[], place = ''): readonly Passage[] {
+  const [name, anchor = ''] = place.split('#')
+  return pages
+    .filter((page) => page.name === name)
+    .map((page) => ({ page, sections: selectSection(sectionsOf(page.file), anchor) }))
+}
+
+/** The names of the current pages and of those that have moved. */
+function knownNames(pages: readonly Page[]): readonly string[] {
+  const moved = [...MOVED_PAGES.keys()].filter((name) => !name.includes('#'))
+  return [...new Set([...pages.map(({ name }) => name), ...moved])].sort(compareNames)
+}
+
+function compareNames(a: string, b: string): number {
+  const rank = (name: string): number => {
+    const index = FOLDER_ORDER.indexOf(posix.dirname(name))
+    return index === -1 ? FOLDER_ORDER.length : index
+  }
+  return rank(a) - rank(b) || (a < b ? -1 : 1)
+}
+
+function unknownPage(pages: readonly Page[], text: string): ConfigError {
+  const wanted = nameOf(text)
+  const names = knownNames(pages).flatMap((name) => [posix.basename(name), name])
   const related = pages.flatMap(({ name, file }) =>
     name.includes(wanted)
       ? name
       : sectionsOf(file).flatMap(({ anchor }) => (anchor === wanted ? `${name}#${anchor}` : [])),
   )
+
   const hint =
     related.length > 0 && related.length <= MAX_SUGGESTIONS
       ? ` (did you mean ${related.map((name) => `"${name}"`).join(' or ')}?)`
       : didYouMean(wanted, names)
-  throw new ConfigError(
+  return new ConfigError(
     `Unknown page "${text}"${hint}; use --list for all pages, or --search to search their text`,
   )
 }
 
-/** Returns a page, or one of its sections with the subsections. */
-export function readPage(page: Page, anchor = ''): string {
-  const sections = sectionsOf(page.file)
-  if (anchor === '') return textOf(sections)
-  const start = sections.findIndex((section) => section.anchor === slugOf(anchor))
-  const found = sections[start]
-  if (found === undefined) {
-    const anchors = sections.map((section) => section.anchor)
-    throw new ConfigError(
-      `Page "${page.name}" has no section "${anchor}"${didYouMean(anchor, anchors)}`,
-    )
-  }
-  const end = sections.findIndex(({ level }, index) => index > start && level <= found.level)
-  return textOf(sections.slice(start, end === -1 ? undefined : end))
-}
-
-/**
- * Returns `page#section: excerpt` for each section with a line that has all the words. A pasted
- * message has words of its own, so failing that, it returns the lines with most of the words.
- */
-export function searchPages(text: string): { matches: readonly string[]; isExact: boolean } {
-  const words = text.toLowerCase().match(/[^\s"',;]+/g)
-  if (words === null) throw new ConfigError('--search needs at least one word')
-  const hits = listPages().flatMap(({ name, file }) =>
-    sectionsOf(file).flatMap(({ anchor, level, lines }) => {
-      const place = level > 1 ? `${name}#${anchor}` : name
-      return lines
-        .map((line) => ({
-          place,
-          line,
-          found: words.filter((word) => line.toLowerCase().includes(word)),
-        }))
-        .filter(({ found }) => found.length > words.length / 2)
-    }),
-  )
-  const most = hits.reduce((count, { found }) => Math.max(count, found.length), 0)
-  const excerpts = new Map<string, string>()
-  for (const { place, line, found } of hits) {
-    if (found.length < most || excerpts.has(place)) continue
-    const start = Math.max(0, line.toLowerCase().indexOf(found[0] ?? '') - EXCERPT_LENGTH / 2)
-    excerpts.set(place, `${place}: ${line.slice(start, start + EXCERPT_LENGTH).trim()}`)
-  }
-  return { matches: [...excerpts.values()], isExact: most === words.length }
-}
-
-/** Splits a Markdown file at its headings, and gives them the anchors that GitHub would. */
-export function sectionsOf(file: string): readonly Section[] {
-  const text = readFileSync(file, 'utf8').replaceAll(INVISIBLE, '')
-  const sections: Section[] = []
-  const seen = new Map<string, number>()
-  let isCode = false
-  for (const line of text.split(/\r?\n/)) {
-    if (line.startsWith('```')) isCode = !isCode
-    const [, marks = '', title = ''] = (isCode ? null : /^(#+) (.+)/.exec(line)) ?? []
-    if (marks !== '' || sections.length === 0) {
-      const slug = slugOf(title)
-      const repeats = seen.get(slug) ?? 0
-      seen.set(slug, repeats + 1)
-      const anchor = repeats === 0 ? slug : `${slug}-${repeats}`
-      sections.push({ anchor, level: marks.length, lines: [] })
-    }
-    sections.at(-1)?.lines.push(line)
-  }
-  return sections
-}
-
-function slugOf(title: string): string {
-  return title
-    .toLowerCase()
-    .replaceAll(/[^\p{L}\p{N} _-]/gu, '')
-    .replaceAll(' ', '-')
-}
-
-function textOf(sections: readonly Section[]): string {
-  return sections
-    .flatMap(({ lines }) => lines)
-    .join('\n')
-    .trimEnd()
+/** Returns the path in a clone of a page that this installation does not include, or else null. */
+export function findOmittedPage(link: string): string | null {
+  const path = findContributorPage(nameOf(link.replace(/#.*/, '')))
+  return path === null || existsSync(join(PACKAGE_ROOT, path)) ? null : path
 }
 
 function nameOf(path: string): string {
+  // Without its case, the policy's file name would be that of the security reference.
+  if (posix.basename(path) === 'SECURITY.md') return 'security-policy'
+
   return path
     .trim()
     .toLowerCase()

@@ -1,4 +1,4 @@
-// Run with: go test. docs/guides/go.md says how to get the kafkette executable.
+// Run with: go test. docs/guides/other-languages.md says how to get the kafkette executable.
 package orders
 
 import (

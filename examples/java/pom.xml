@@ -20,7 +20,7 @@
       <version>5.13.4</version>
       <scope>test</scope>
     </dependency>
-    <!-- Install it first, as docs/guides/java.md describes. -->
+    <!-- Install it first, as docs/guides/other-languages.md describes. -->
     <dependency>
       <groupId>dev.kafkette</groupId>
       <artifactId>kafkette</artifactId>

@@ -15,7 +15,7 @@ export const ERROR_CODES = {
     CONFIG: ['An option, argument or configuration property is invalid (`ConfigError`).', 'Correct the value that the message names.'],
     CONNECTION: ['A connection failed or was closed, or a listener could not bind its port (`ConnectionError`).', 'Check the address, the security protocol, and that the broker is running.'],
     ILLEGAL_STATE: ['A producer or a Streams instance does not allow the call in its current state.', 'Change the order of the calls. Transactions require `transactional.id`.'],
-    PATTERN: ['A regular expression is invalid, uses an unsupported construct or exceeds a limit.', 'Rewrite it with the [supported syntax](patterns.md).'],
+    PATTERN: ['A regular expression is invalid, uses an unsupported construct or exceeds a limit.', 'Rewrite it with the [supported syntax](broker.md#patterns).'],
     SSL_AUTHENTICATION_FAILED: ['A TLS handshake failed in a way that a retry cannot fix.', 'Check the truststore, the client certificate and the host name.'],
     TIMEOUT: ['A request, a wait or a start-up timed out (`TimeoutError`).', 'Read the last error or state in the message. Raise the timeout only if the operation is slow.'],
     UNEXPECTED: ['A control API request or a broker process failed with an error that has no Kafkette code.', 'Report the message as a bug.'],

@@ -1,9 +1,8 @@
 import { spawnSync } from 'node:child_process'
 import { expect, it } from 'vitest'
-import { GUIDES, JAVA_WORKER_GUIDE, readPage, runGuide, writeFiles } from './support/guide.ts'
+import { EXAMPLES, JAVA_WORKER_EXAMPLE, README, runExample, writeFiles } from './support/guide.ts'
 import { UserProject } from './support/user-project.ts'
 
-const README = readPage('README.md')
 const LANGUAGES = new Set([
   'ts',
   'js',
@@ -31,18 +30,20 @@ it.each([22, 24, 26] as const)(
   },
 )
 
-// languages.test.ts runs the guides that need Python or Java.
-for (const guide of GUIDES.filter((page) => !page.needsPython && page.path !== JAVA_WORKER_GUIDE)) {
-  it(`${guide.path} runs as written`, async ({ skip }) => {
-    const needsDocker = guide.scripts.some((script) => /^docker /m.test(script))
+// languages.test.ts runs the examples that need Python or Java.
+for (const example of EXAMPLES.filter(
+  ({ needsPython, name }) => !needsPython && name !== JAVA_WORKER_EXAMPLE,
+)) {
+  it(`the example "${example.name}" runs as written`, async ({ skip }) => {
+    const needsDocker = example.scripts.some((script) => /^docker /m.test(script))
     skip(needsDocker && spawnSync('docker', ['info']).status !== 0, 'no Docker engine is running')
-    await expect(runGuide(guide)).resolves.toBeUndefined()
+    await expect(runExample(example)).resolves.toBeUndefined()
   })
 }
 
 it('every code block names its language, so that none is left out by accident', () => {
-  const unnamed = GUIDES.flatMap(({ path, blocks }) =>
-    blocks.filter(({ language }) => !LANGUAGES.has(language)).map(({ line }) => `${path}:${line}`),
+  const unnamed = EXAMPLES.flatMap(({ blocks }) =>
+    blocks.filter(({ language }) => !LANGUAGES.has(language)).map(({ place }) => place),
   )
   expect(unnamed).toEqual([])
 })
@@ -50,7 +51,7 @@ it('every code block names its language, so that none is left out by accident', 
 it('the guides assert their results instead of showing them in unchecked comments', () => {
   const resultComment =
     /^.*\S +\/\/ *(=>.*|-?[\d.]+|true|false|null|undefined|'.*'|\[.*\]|\{.*\})$/gm
-  const unchecked = [README, ...GUIDES].flatMap(({ blocks }) =>
+  const unchecked = [README, ...EXAMPLES].flatMap(({ blocks }) =>
     blocks.flatMap(({ text }) => text.match(resultComment) ?? []),
   )
   expect(unchecked).toEqual([])
@@ -58,7 +59,7 @@ it('the guides assert their results instead of showing them in unchecked comment
 
 it('the guides and the README type-check against the installed declarations', async () => {
   const project = await UserProject.shared()
-  for (const page of [README, ...GUIDES]) writeFiles(page, project, `pages/${page.path}`)
+  for (const example of [README, ...EXAMPLES]) writeFiles(example, project, `pages/${example.name}`)
   project.write('tsconfig.json', {
     compilerOptions: {
       module: 'nodenext',

@@ -98,11 +98,17 @@ describe('the tarball', () => {
   it('contains the build, the manual, the examples and the license files, and nothing else', async () => {
     const project = await UserProject.empty()
     const files = (await project.run(`tar -tf '${tarball()}' | cut -d/ -f2-`)).trim().split('\n')
-    const manual = execFileSync('git', ['ls-files', 'docs', 'examples'], { cwd: ROOT })
+    const omitted = [
+      'architecture.md',
+      'decisions',
+      'extending.md',
+      'reference/mutants.*',
+      'simulator.md',
+    ].map((path) => `:!docs/${path}`)
+    const manual = execFileSync('git', ['ls-files', 'docs', 'examples', ...omitted], { cwd: ROOT })
     expect(files.filter((file) => !file.startsWith('dist/')).sort()).toEqual(
       [
         'CHANGELOG.md',
-        'CONTRIBUTING.md',
         'LICENSE',
         'NOTICE',
         'README.md',
@@ -129,6 +135,9 @@ describe('the tarball', () => {
   it('prints its manual with kafkette docs', async () => {
     const project = await UserProject.shared()
     expect(await project.run('kafkette docs tutorial')).toMatch(/^# Tutorial/)
+    expect(await project.run('kafkette docs architecture')).toMatch(
+      'docs/architecture.md in a clone',
+    )
     expect(await project.run('kafkette docs --path')).toMatch(/node_modules\/kafkette\/docs\n$/)
   })
 

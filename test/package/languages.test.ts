@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { expect, it } from 'vitest'
 import { compilePlugins, LINE_SINK } from '../support/connect/java-plugin.ts'
 import { runChaosExample } from './support/chaos-example.ts'
-import { GUIDES, JAVA_WORKER_GUIDE, readPage, runGuide } from './support/guide.ts'
+import { EXAMPLES, JAVA_WORKER_EXAMPLE, readExample, runExample } from './support/guide.ts'
 import { UserProject } from './support/user-project.ts'
 
 it('finds the bug in examples/chaos/non-idempotent-retry', async () => {
@@ -12,12 +12,15 @@ it('finds the bug in examples/chaos/non-idempotent-retry', async () => {
   expect(found).toEqual({ buggy: 'non-idempotent-retry', fixed: 'pass' })
 })
 
-it.each(GUIDES.filter(({ needsPython }) => needsPython))('$path runs as written', async (guide) => {
-  await expect(runGuide(guide)).resolves.toBeUndefined()
-})
+it.each(EXAMPLES.filter(({ needsPython }) => needsPython))(
+  'the example $name runs as written',
+  async (example) => {
+    await expect(runExample(example)).resolves.toBeUndefined()
+  },
+)
 
-it(`${JAVA_WORKER_GUIDE} runs as written`, async () => {
+it(`the example "${JAVA_WORKER_EXAMPLE}" runs as written`, async () => {
   const project = await UserProject.shared()
   await compilePlugins(join(project.path, 'target'), LINE_SINK)
-  await expect(runGuide(readPage(JAVA_WORKER_GUIDE), project)).resolves.toBeUndefined()
+  await expect(runExample(readExample(JAVA_WORKER_EXAMPLE), project)).resolves.toBeUndefined()
 })

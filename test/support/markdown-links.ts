@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from 'node:fs'
 import { join, posix } from 'node:path'
-import { sectionsOf } from '../../cli/docs/manual.ts'
+import { sectionsOf } from '../../cli/docs/markdown.ts'
 
 const LINK = /\]\((?!https?:)([^)#\s]*)(?:#([^)\s]+))?\)/g
 export const PAGE_PATH = /(?<![\w/.-])(docs\/[\w/.-]+\.md)\b/g

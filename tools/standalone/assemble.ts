@@ -11,7 +11,7 @@ import { basename, dirname, join, relative, sep } from 'node:path'
 import { bundledLicenses } from '../build/bundled-licenses.ts'
 import { findPackages } from '../build/bundled-packages.ts'
 import { NOTICES } from '../build/current-main.ts'
-import { DIST, ROOT } from '../build/manifest.ts'
+import { DIST, manifest, ROOT } from '../build/manifest.ts'
 import { readSbom, toComponent, writeSbom, type Component } from '../build/sbom.ts'
 import { checkBinaries } from './binaries.ts'
 import { CLIENT_PACKAGES, writeClientPackages } from './client-packages.ts'
@@ -75,7 +75,9 @@ function describeNode(target: Target): Component {
 
 function copyPackage(target: Target, packageRoot: string): void {
   const isNeeded = (path: string): boolean =>
-    path !== 'types' && (basename(dirname(path)) !== 'prebuilds' || basename(path) === target.name)
+    path !== 'types' &&
+    !manifest.files.includes(`!docs/${path}`) &&
+    (basename(dirname(path)) !== 'prebuilds' || basename(path) === target.name)
   for (const file of PACKAGE_FILES) copyTree(join(ROOT, file), join(packageRoot, file), isNeeded)
 }
 

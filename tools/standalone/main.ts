@@ -1,4 +1,4 @@
-// `npm run build:standalone`: builds directories that carry Node. See docs/guides/installation.md.
+// `npm run build:standalone`: builds directories that carry Node. See docs/reference/platforms.md.
 import { execFileSync } from 'node:child_process'
 import { writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'

@@ -15,7 +15,7 @@ import { ConnectSchemaBuilder } from './to-connect-schema.ts'
 import { ValueReader } from './value-reader.ts'
 import { compileWriter } from './value-writer.ts'
 
-/** The mapping of Confluent's JsonSchemaConverter. See docs/reference/json-schema.md. */
+/** The mapping of Confluent's JsonSchemaConverter. See docs/reference/schema-registry.md. */
 export function createJsonFormat(settings: JsonSettings): ConnectFormat {
   const validates = settings['json.fail.invalid.schema']
   return withDataErrors({

@@ -8,7 +8,7 @@ const MAX_CACHED_NAMES = 10_000
 /**
  * A java.util.regex pattern that matches in bounded time. The constructor throws `PatternError`
  * for invalid or unsupported syntax, and the methods throw it if a match exceeds the step limit.
- * See docs/reference/patterns.md.
+ * See docs/reference/broker.md.
  */
 export class JavaPattern {
   /** Whether the whole name matches, as `Matcher.matches`. */

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { beforeAll, expect, it } from 'vitest'
 import { ROOT } from '../../../tools/build/manifest.ts'
 import { copyGoModule } from '../../../tools/release/artifacts.ts'
-import { readPage, writeFiles } from '../support/guide.ts'
+import { readExample, writeFiles } from '../support/guide.ts'
 import { pathWithoutNode, standaloneDirectory } from '../support/standalone.ts'
 import { UserProject } from '../support/user-project.ts'
 import { ValidatingEngine } from './support/validating-engine.ts'
@@ -35,7 +35,7 @@ beforeAll(async () => {
   await project.run('rm node_modules')
   copyGoModule(join(project.path, 'kafkette/bindings/go'))
   for (const path of ['bindings/go/test', 'examples/go']) project.copy(path, `kafkette/${path}`)
-  writeFiles(readPage('docs/guides/go.md'), project, 'guide')
+  writeFiles(readExample('go'), project, 'guide')
   await project.run(`
     cd guide
     go mod init example.com/guide

@@ -6,14 +6,14 @@ import { beforeAll, expect, it } from 'vitest'
 import { manifest, ROOT } from '../../../tools/build/manifest.ts'
 import { buildJar } from '../../../tools/release/artifacts.ts'
 import { directoryName, HOST_TARGET } from '../../../tools/standalone/targets.ts'
-import { readPage, writeFiles } from '../support/guide.ts'
+import { readExample, writeFiles } from '../support/guide.ts'
 import { standaloneDirectory } from '../support/standalone.ts'
 import { UserProject } from '../support/user-project.ts'
 import { ValidatingEngine } from './support/validating-engine.ts'
 
 const BUILD = directoryName(HOST_TARGET)
 const JAR = `repository/dev/kafkette/kafkette/${manifest.version}/kafkette-${manifest.version}.jar`
-const GUIDE = readPage('docs/guides/java.md')
+const GUIDE = readExample('java')
 /** What the `mvn` script and the tests need. */
 const TOOLS = 'bash sh mvn java javac dirname expr ls readlink sleep tr uname which'
 /** The routes that have a typed method, except the waits, checks and broker actions. */

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { beforeAll, expect, it } from 'vitest'
 import { manifest, ROOT } from '../../../tools/build/manifest.ts'
 import { buildWheel } from '../../../tools/release/artifacts.ts'
-import { readPage, writeFiles } from '../support/guide.ts'
+import { readExample, writeFiles } from '../support/guide.ts'
 import { standaloneDirectory } from '../support/standalone.ts'
 import { UserProject } from '../support/user-project.ts'
 import { ValidatingEngine } from './support/validating-engine.ts'
@@ -44,7 +44,7 @@ beforeAll(async () => {
 
 it('runs the examples, the guide and the command without Node', async () => {
   project.copy('examples/python', 'examples')
-  writeFiles(readPage('docs/guides/python.md'), project, 'guide')
+  writeFiles(readExample('python'), project, 'guide')
   expect(await inVenv('command -v node || kafkette --version')).toBe(`${manifest.version}\n`)
   expect(await inVenv('kafkette docs python')).toMatch('kafka_session')
   expect(await inVenv('pytest --import-mode=importlib examples guide')).toMatch(/= 6 passed in/)

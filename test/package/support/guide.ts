@@ -1,8 +1,13 @@
-// Runs the code of a guide. Blocks that name a file are written to the project, and test files are
-// run by the runner that they import. `sh` blocks run in order. Every other `ts` block becomes a
-// test that starts with the closest preceding `<!-- blocks begin with ... -->` comment.
-import { readdirSync, readFileSync } from 'node:fs'
-import { join } from 'node:path'
+// Runs the examples of the manual, each in its own project. A code block belongs to the example that
+// the closest preceding `<!-- example: NAME -->` comment names, and is not run if that is `none`.
+// Without a comment, a guide is an example of its own name, and a reference page is not run. An
+// example can begin in a guide and continue in the reference.
+//
+// Blocks that name a file are written to the project, and test files are run by the runner that they
+// import. `sh` blocks run in order. Every other `ts` block becomes a test that starts with the closest
+// preceding `<!-- blocks begin with ... -->` comment.
+import { globSync, readFileSync } from 'node:fs'
+import { basename, join } from 'node:path'
 import { ROOT } from '../../../tools/build/manifest.ts'
 import { codeBlocks } from '../../../tools/markdown-code.ts'
 import { PATIENCE_MS } from '../../support/eventually.ts'
@@ -10,19 +15,53 @@ import { UserProject } from './user-project.ts'
 
 const IMPORT = /^import [^]*? from '.*'\n/gm
 const PRELUDE = /<!-- blocks begin with\n([^]*?)-->/g
+const EXAMPLE = /<!-- example: (\S+) -->/g
+const NOT_RUN = 'none'
 const FRAGMENTS = 'fragments.test.mts'
 
-export const JAVA_WORKER_GUIDE = 'docs/guides/connect-java.md'
-export const GUIDES = readdirSync(join(ROOT, 'docs/guides')).map((name) =>
-  readPage(`docs/guides/${name}`),
+const BLOCKS = [
+  ...listPages('docs/guides/*.md').flatMap((path) => readBlocks(path, basename(path, '.md'))),
+  ...listPages('docs/reference/**/*.md').flatMap((path) => readBlocks(path, NOT_RUN)),
+].filter(
+  ({ example, language, file }) => example !== NOT_RUN && (language !== 'text' || file !== null),
 )
 
-export function readPage(path: string) {
+export const JAVA_WORKER_EXAMPLE = 'connect-java'
+export const README = toExample('readme', readBlocks('README.md', 'readme'))
+export const EXAMPLES = [...new Set(BLOCKS.map(({ example }) => example))].map(readExample)
+
+export function readExample(name: string) {
+  const blocks = BLOCKS.filter(({ example }) => example === name)
+  if (blocks.length === 0) throw new Error(`The manual has no example "${name}"`)
+  return toExample(name, blocks)
+}
+
+function listPages(pattern: string) {
+  return globSync(pattern, { cwd: ROOT })
+    .filter((path) => !path.includes('/api/'))
+    .sort()
+}
+
+function readBlocks(path: string, defaultExample: string) {
   const text = readFileSync(join(ROOT, path), 'utf8')
-  const blocks = codeBlocks(text)
+  const lines = text.split('\n')
+
+  return codeBlocks(text).map((block) => {
+    const before = lines.slice(0, block.line).join('\n')
+    const example = [...before.matchAll(EXAMPLE)].at(-1)
+    const prelude = [...before.slice(example?.index).matchAll(PRELUDE)].at(-1)
+    return {
+      ...block,
+      place: `${path}:${block.line}`,
+      example: example?.[1] ?? defaultExample,
+      prelude: prelude?.[1] ?? '',
+    }
+  })
+}
+
+function toExample(name: string, blocks: ReturnType<typeof readBlocks>) {
   return {
-    path,
-    text,
+    name,
     blocks,
     scripts: blocks
       .filter(({ language, file }) => language === 'sh' && file === null)
@@ -31,22 +70,23 @@ export function readPage(path: string) {
   }
 }
 
-type Page = ReturnType<typeof readPage>
+type Example = ReturnType<typeof toExample>
 
-export function writeFiles(page: Page, project: UserProject, directory = '.') {
-  for (const { file, text } of page.blocks) {
+export function writeFiles(example: Example, project: UserProject, directory = '.') {
+  for (const { file, text } of example.blocks) {
     if (file !== null) project.write(join(directory, file), text)
   }
-  project.write(join(directory, FRAGMENTS), fragmentTests(page))
+  project.write(join(directory, FRAGMENTS), fragmentTests(example))
 }
 
-/** Rejects if any of the guide's tests or scripts fails. */
-export async function runGuide(page: Page, prepared?: UserProject) {
+/** Rejects if any of the example's tests or scripts fails. */
+export async function runExample(example: Example, prepared?: UserProject) {
   const project = prepared ?? (await UserProject.shared())
-  writeFiles(page, project)
-  const tests = page.blocks.filter(
+  writeFiles(example, project)
+  const tests = example.blocks.filter(
     ({ file }) =>
-      /\.test\.m?[jt]s$/.test(file ?? '') && !page.scripts.some((script) => script.includes(file!)),
+      /\.test\.m?[jt]s$/.test(file ?? '') &&
+      !example.scripts.some((script) => script.includes(file!)),
   )
   const filesFor = (isVitest: boolean) =>
     tests
@@ -57,13 +97,13 @@ export async function runGuide(page: Page, prepared?: UserProject) {
   if (filesFor(true) !== '') {
     await project.run(`vitest run --testTimeout=${PATIENCE_MS} ${filesFor(true)}`)
   }
-  for (const script of page.scripts) {
+  for (const script of example.scripts) {
     const runsInClone = /^npm run (scenario|sim)\b/.test(script)
     await project.run(runsInClone ? `cd '${ROOT}'\n${script}` : script)
   }
 }
 
-function fragmentTests(page: Page) {
+function fragmentTests(example: Example) {
   const imports = new Set([
     "import assert from 'node:assert/strict'\n",
     "import { test } from 'node:test'\n",
@@ -73,12 +113,10 @@ function fragmentTests(page: Page) {
       imports.add(line)
       return ''
     })
-  const tests = page.blocks
+  const tests = example.blocks
     .filter(({ language, file }) => language === 'ts' && file === null)
-    .map(({ line, text }) => {
-      const before = page.text.split('\n').slice(0, line).join('\n')
-      const prelude = [...before.matchAll(PRELUDE)].at(-1)?.[1] ?? ''
-      return `test('line ${line}', async (t) => {\n${hoistImports(prelude)}{\n${hoistImports(text)}}\n})\n`
+    .map(({ place, prelude, text }) => {
+      return `test('${place}', async (t) => {\n${hoistImports(prelude)}{\n${hoistImports(text)}}\n})\n`
     })
   return [...imports, ...tests].join('')
 }
