@@ -1,6 +1,6 @@
-import { connect, createServer, type Server, type Socket } from 'node:net'
 import { ConnectionError } from '../src/base/errors.ts'
 import type { Address } from '../src/ports/network.ts'
+import { RelayedConnection, TcpRelay } from '../src/real/tcp-relay.ts'
 
 export const LOOPBACK = '127.0.0.1'
 
@@ -16,8 +16,7 @@ export interface Forward extends Address {
  * client never sees a cluster without its topics.
  */
 export class PortForwarder {
-  readonly #servers: Server[] = []
-  readonly #sockets = new Set<Socket>()
+  readonly #relays: TcpRelay[] = []
   readonly #opened = Promise.withResolvers<void>()
 
   /** Rejects with `ConnectionError` if a port is in use. */
@@ -36,35 +35,21 @@ export class PortForwarder {
   }
 
   close(): void {
-    for (const server of this.#servers) server.close()
-    for (const socket of this.#sockets) socket.destroy()
+    for (const relay of this.#relays) void relay.close()
   }
 
-  #listen({ service, port, to }: Forward, host: string): Promise<void> {
-    const options = { noDelay: true, allowHalfOpen: true }
-    const server = createServer({ ...options, pauseOnConnect: true }, (client) => {
-      this.#track(client)
-      void this.#opened.promise.then(() => {
-        if (client.destroyed) return undefined
-        const target = this.#track(connect({ ...options, host: LOOPBACK, port: to }))
-        client.on('error', () => target.destroy())
-        target.on('error', () => client.destroy())
-        return client.pipe(target).pipe(client)
-      })
+  async #listen({ service, port, to }: Forward, host: string): Promise<void> {
+    const relay = new TcpRelay((client) => {
+      const connection = new RelayedConnection(client, 'close')
+      void this.#opened.promise.then(() => connection.connect({ host: LOOPBACK, port: to }))
+      return connection
     })
-    this.#servers.push(server)
-    return new Promise((resolve, reject) => {
-      server.on('error', (cause: NodeJS.ErrnoException) => {
-        const reason = cause.code === 'EADDRINUSE' ? 'another program is using it' : cause.message
-        const text = `${service}: cannot publish port ${port} on ${host}: ${reason}`
-        reject(new ConnectionError(text, { cause }))
-      })
-      server.listen({ host, port, ipv6Only: true }, resolve)
-    })
-  }
+    this.#relays.push(relay)
 
-  #track(socket: Socket): Socket {
-    this.#sockets.add(socket)
-    return socket.on('error', () => undefined).once('close', () => this.#sockets.delete(socket))
+    await relay.listen({ host, port, ipv6Only: true }).catch((cause: NodeJS.ErrnoException) => {
+      const reason = cause.code === 'EADDRINUSE' ? 'another program is using it' : cause.message
+      const text = `${service}: cannot publish port ${port} on ${host}: ${reason}`
+      throw new ConnectionError(text, { cause })
+    })
   }
 }

@@ -1,18 +1,13 @@
-// The scenarios' fault proxy does not fit here: it rounds delays up to whole milliseconds, and its
-// connections cannot share a link.
-import { once } from 'node:events'
-import { connect, createServer, type AddressInfo, type Socket } from 'node:net'
+import type { Socket } from 'node:net'
 import { HOST } from '../../launch/process/properties.ts'
+import { RelayedConnection, RelayPipe, TcpRelay } from '../../src/real/tcp-relay.ts'
 import { CLIENT_ID } from '../load/client.ts'
 import { Link, UNLIMITED, type Flow, type LinkLimits } from './link.ts'
 
-/** The size, API key, version, correlation ID and the length of the client ID come first. */
-const CLIENT_ID_AT = 14
 /** A sender is paused while more than this waits for the link or for the receiver. */
 const HIGH_WATER_BYTES = 256 * 1024
 /** Node's timers can fire a millisecond late, so the rest of a wait is slept in short slices. */
 const WAKE = { timerMarginMs: 1.5, sliceMs: 0.1 }
-const SOCKET_OPTIONS = { allowHalfOpen: true, noDelay: true }
 const END = Buffer.alloc(0)
 const NEVER_NOTIFIED = new Int32Array(new SharedArrayBuffer(4))
 
@@ -38,26 +33,12 @@ export class ShapingProxy {
   #isPolling = false
 
   /** Returns the port that leads to `port`. */
-  async listen(port: number): Promise<number> {
+  listen(port: number): Promise<number> {
     const brokerLink: Duplex = [new Link(), new Link()]
     this.#links.broker.push(...brokerLink)
-    const server = createServer(SOCKET_OPTIONS, (socket) => {
-      let head = END
-      const identify = (bytes: Buffer): void => {
-        head = Buffer.concat([head, bytes])
-        const isClient = isFromClient(head)
-        if (isClient === null) return
-        socket.off('data', identify).off('end', close)
-        const [requests, responses] = isClient ? this.#clientLink : brokerLink
-        const upstream = connect({ ...SOCKET_OPTIONS, host: HOST, port })
-        this.#forward(upstream, responses, socket)
-        this.#forward(socket, requests, upstream)(head)
-      }
-      const close = (): void => void socket.destroy()
-      socket.on('data', identify).on('end', close).on('error', close)
-    })
-    await once(server.listen(0, HOST), 'listening')
-    return (server.address() as AddressInfo).port
+
+    const relay = new TcpRelay((client) => this.#accept(client, port, brokerLink))
+    return relay.listen({ host: HOST, port: 0 })
   }
 
   /** Returns the traffic since the previous call. */
@@ -73,33 +54,25 @@ export class ShapingProxy {
     return traffic
   }
 
-  #forward(source: Socket, link: Link, target: Socket): (bytes: Buffer) => void {
-    let queuedBytes = 0
-    const regulate = (): void => {
-      if (Math.max(queuedBytes, target.writableLength) > HIGH_WATER_BYTES) source.pause()
-      else source.resume()
-    }
-    const flow: Flow = {
-      queue: [],
-      onSent: (count) => {
-        queuedBytes -= count
-        regulate()
-      },
-      onArrival: (bytes) => (bytes.length === 0 ? target.end() : target.write(bytes)),
-    }
-    const send = (bytes: Buffer): void => {
-      queuedBytes += bytes.length
-      link.send(flow, bytes, performance.now())
-      regulate()
-      this.#wakeAt(link.nextMs)
-    }
-    source.on('data', send).on('end', () => send(END))
-    source.on('error', () => target.destroy())
-    target.on('drain', regulate)
-    return send
+  #accept(client: Socket, port: number, brokerLink: Duplex): RelayedConnection {
+    const connection = new RelayedConnection(client, 'close')
+    const abort = (): void => connection.abort()
+    client.on('end', abort)
+
+    connection.peekClientId((clientId) => {
+      client.off('end', abort)
+      const [requests, responses] = clientId === CLIENT_ID ? this.#clientLink : brokerLink
+      connection.connect(
+        { host: HOST, port },
+        new ShapedPipe(client, connection.upstream, requests, this),
+        new ShapedPipe(connection.upstream, client, responses, this),
+      )
+    })
+    return connection
   }
 
-  #wakeAt(dueMs: number): void {
+  /** Advances the links no later than `dueMs`. */
+  wakeAt(dueMs: number): void {
     if (this.#isPolling || dueMs >= this.#timerMs) return
     clearTimeout(this.#timer)
     const waitMs = dueMs - performance.now() - WAKE.timerMarginMs
@@ -117,13 +90,39 @@ export class ShapingProxy {
     for (const link of links) link.advance(performance.now())
     this.#isPolling = false
     this.#timerMs = Infinity
-    this.#wakeAt(nextMs())
+    this.wakeAt(nextMs())
   }
 }
 
-/** Returns null if the first request's client ID is incomplete. */
-function isFromClient(head: Buffer): boolean | null {
-  if (head.length < CLIENT_ID_AT) return null
-  const end = CLIENT_ID_AT + head.readInt16BE(CLIENT_ID_AT - 2)
-  return head.length < end ? null : head.toString('utf8', CLIENT_ID_AT, end) === CLIENT_ID
+/** Sends one direction of a connection over a shared link. */
+class ShapedPipe extends RelayPipe implements Flow {
+  readonly queue: Flow['queue'] = []
+  readonly #link: Link
+  readonly #proxy: ShapingProxy
+  #queuedBytes = 0
+
+  constructor(source: Socket, target: Socket, link: Link, proxy: ShapingProxy) {
+    super(source, target)
+    this.#link = link
+    this.#proxy = proxy
+  }
+
+  onSent(count: number): void {
+    this.#queuedBytes -= count
+    this.pump()
+  }
+
+  onArrival(bytes: Buffer): void {
+    this.deliver(bytes.length === 0 ? null : bytes)
+  }
+
+  protected override receive(bytes: Buffer | null): void {
+    this.#queuedBytes += bytes?.length ?? 0
+    this.#link.send(this, bytes ?? END, performance.now())
+    this.#proxy.wakeAt(this.#link.nextMs)
+  }
+
+  protected override isFull(): boolean {
+    return Math.max(this.#queuedBytes, this.target.writableLength) > HIGH_WATER_BYTES
+  }
 }

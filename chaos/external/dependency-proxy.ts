@@ -1,15 +1,16 @@
 import { once } from 'node:events'
-import { connect, createServer, type AddressInfo, type Server, type Socket } from 'node:net'
+import { connect, type Socket } from 'node:net'
 import { Writable } from 'node:stream'
 import { ConfigError, messageOf } from '../../src/base/errors.ts'
+import type { Address } from '../../src/ports/network.ts'
 import { listenError } from '../../src/real/http-server.ts'
-import { resetSocket } from '../../src/real/reset-socket.ts'
 import { clearTimeout, monotonicMs, setTimeout } from '../../src/real/system-timers.ts'
 import { within } from '../../src/real/until.ts'
 import { formatMs } from '../run-clock.ts'
 import { ActiveEffects, type ActiveEffect } from './active-effects.ts'
 import { splitAddress } from './dependency-address.ts'
 import { findSocketInodes } from '../../src/real/linux-processes.ts'
+import { RelayedConnection, RelayPipe, TcpRelay } from '../../src/real/tcp-relay.ts'
 
 export type { ActiveEffect }
 
@@ -18,14 +19,8 @@ const CONNECT_TIMEOUT_MS = 5000
 const DEFAULT_DELAY_MS = 1500
 /** The proxy keeps reading while it holds data, so that it notices when the client goes away. */
 const MAX_HELD_CHUNKS = 128
-const SOCKET_OPTIONS = { allowHalfOpen: true, noDelay: true }
 
 type Effect = 'refuse' | 'reset-before' | 'reset-after' | 'delay'
-
-interface Target {
-  readonly host: string
-  readonly port: number
-}
 
 interface Chunk {
   readonly bytes: Buffer
@@ -34,7 +29,7 @@ interface Chunk {
 }
 
 /** Takes `host:port`, a URL or a JDBC URL. Throws `ConfigError`. */
-export function parseDependency(address: string): Target {
+export function parseDependency(address: string): Address {
   const { host, port } = splitAddress(address)
   return { host, port }
 }
@@ -43,111 +38,128 @@ export function parseDependency(address: string): Target {
 export class DependencyProxy {
   /** The dependency's address, with the proxy's host and port. */
   readonly address: string
-  readonly #server: Server
-  readonly #effects = new ActiveEffects<Effect>()
-  readonly #open = new Set<ProxiedConnection>()
+  readonly #relay: TcpRelay<DependencyConnection>
+  readonly #effects: ActiveEffects<Effect>
 
   /** Rejects if the dependency does not accept a connection, or if `port` is in use. */
   static async start(address: string, port = 0): Promise<DependencyProxy> {
-    await checkReachable(parseDependency(address))
-    const server = createServer(SOCKET_OPTIONS)
-    await once(server.listen(port, HOST), 'listening').catch((error: unknown) => {
+    const target = parseDependency(address)
+    await checkReachable(target)
+
+    const effects = new ActiveEffects<Effect>()
+    const relay = new TcpRelay((client) => new DependencyConnection(client, target, effects))
+    const boundPort = await relay.listen({ host: HOST, port }).catch((error: unknown) => {
       throw listenError({ name: 'dependency proxy', code: 'CONFIG' }, { host: HOST, port }, error)
     })
-    return new DependencyProxy(server, address)
+
+    const { prefix, suffix } = splitAddress(address)
+    return new DependencyProxy(`${prefix}${HOST}:${boundPort}${suffix}`, relay, effects)
   }
 
-  private constructor(server: Server, address: string) {
-    const { prefix, suffix, ...target } = splitAddress(address)
-    this.address = `${prefix}${HOST}:${(server.address() as AddressInfo).port}${suffix}`
-    this.#server = server.on('connection', (client) => this.#accept(client, target))
+  private constructor(
+    address: string,
+    relay: TcpRelay<DependencyConnection>,
+    effects: ActiveEffects<Effect>,
+  ) {
+    this.address = address
+    this.#relay = relay
+    this.#effects = effects
   }
 
   apply(effect: Effect, delayMs = DEFAULT_DELAY_MS): ActiveEffect {
     const active = this.#effects.add(effect, delayMs)
     if (effect === 'refuse') {
       // Retries of a request that has already had its effect would hide that the client gives up.
-      for (const connection of this.#open)
-        if (!connection.awaitsResponse && connection.reset()) this.#effects.hit(effect)
+      for (const connection of this.#relay.connections) {
+        if (connection.awaitsResponse) continue
+        if (!connection.client.destroyed) this.#effects.hit(effect)
+        connection.abort()
+      }
     }
     return active
   }
 
-  async close(): Promise<void> {
-    for (const connection of this.#open) connection.reset()
-    await new Promise((resolve) => this.#server.close(resolve))
-  }
-
-  #accept(client: Socket, target: Target): void {
-    if (this.#effects.hit('refuse') !== null) {
-      resetSocket(client.on('error', () => undefined))
-      return
-    }
-    const server = connect({ ...target, ...SOCKET_OPTIONS })
-    const connection = new ProxiedConnection(client, server, this.#effects)
-    this.#open.add(connection)
-    const forget = (): void => {
-      if (client.destroyed && server.destroyed) this.#open.delete(connection)
-    }
-    client.on('close', forget)
-    server.on('close', forget)
+  close(): Promise<void> {
+    return this.#relay.close()
   }
 }
 
-class ProxiedConnection {
-  readonly #client: Socket
-  readonly #clientPort: number
-  readonly #server: Socket
-  readonly #toServer: Writable
-  #timer: ReturnType<typeof setTimeout> | undefined
+class DependencyConnection extends RelayedConnection {
+  readonly effects: ActiveEffects<Effect>
   /** A greeting, such as MySQL's, is not a response. */
   awaitsResponse = false
 
-  constructor(client: Socket, server: Socket, effects: ActiveEffects<Effect>) {
-    this.#client = client
-    this.#clientPort = client.remotePort ?? 0
-    this.#server = server
-    this.#toServer = new Writable({
-      objectMode: true,
-      highWaterMark: MAX_HELD_CHUNKS,
-      write: (chunk: Chunk, _, done) => this.#forwardWhenDue(chunk, () => done()),
-      final: (done) => server.end(done),
-    })
-    client.on('data', (bytes: Buffer) => {
-      if ((effects.hit('refuse') ?? effects.hit('reset-before')) !== null) return void this.reset()
-      const delayMs = effects.hit('delay')
-      const dueMs = delayMs === null ? null : monotonicMs() + delayMs
-      if (!this.#toServer.write({ bytes, dueMs })) client.pause()
-    })
-    server.on('data', (bytes: Buffer) => {
-      if (this.awaitsResponse && effects.hit('reset-after') !== null) return void this.reset()
-      this.awaitsResponse = false
-      if (!client.write(bytes)) server.pause()
-    })
-    this.#toServer.on('drain', () => client.resume())
-    client.on('drain', () => server.resume())
-    client.on('end', () => this.#toServer.end())
-    server.on('end', () => client.end())
-    for (const stream of [client, server, this.#toServer]) stream.on('error', () => this.reset())
+  constructor(client: Socket, target: Address, effects: ActiveEffects<Effect>) {
+    super(client, 'reset')
+    this.effects = effects
+
+    if (effects.hit('refuse') !== null) this.abort()
+    else this.connect(target, new RequestPipe(this), new ResponsePipe(this))
+  }
+}
+
+class ResponsePipe extends RelayPipe {
+  readonly #connection: DependencyConnection
+
+  constructor(connection: DependencyConnection) {
+    super(connection.upstream, connection.client)
+    this.#connection = connection
   }
 
-  /** Discards any data that is held. Returns whether the client was still connected. */
-  reset(): boolean {
-    const wasOpen = !this.#client.destroyed
-    clearTimeout(this.#timer)
-    this.#toServer.destroy()
-    for (const socket of [this.#client, this.#server]) if (!socket.destroyed) resetSocket(socket)
-    return wasOpen
+  protected override receive(bytes: Buffer | null): void {
+    if (bytes !== null && this.#connection.awaitsResponse) {
+      if (this.#connection.effects.hit('reset-after') !== null) return this.#connection.abort()
+      this.#connection.awaitsResponse = false
+    }
+    this.deliver(bytes)
+  }
+}
+
+class RequestPipe extends RelayPipe {
+  readonly #connection: DependencyConnection
+  readonly #clientPort = this.source.remotePort ?? 0
+  readonly #queue = new Writable({
+    objectMode: true,
+    highWaterMark: MAX_HELD_CHUNKS,
+    write: (chunk: Chunk, _, done) => this.#forwardWhenDue(chunk, () => done()),
+    final: (done) => this.target.end(done),
+  })
+  #timer: ReturnType<typeof setTimeout> | undefined
+
+  constructor(connection: DependencyConnection) {
+    super(connection.client, connection.upstream)
+    this.#connection = connection
+
+    this.#queue.on('drain', () => this.pump()).on('error', () => connection.abort())
+    connection.onClose(() => {
+      clearTimeout(this.#timer)
+      this.#queue.destroy()
+    })
+  }
+
+  protected override receive(bytes: Buffer | null): void {
+    if (bytes === null) return void this.#queue.end()
+
+    const { effects } = this.#connection
+    const isReset = (effects.hit('refuse') ?? effects.hit('reset-before')) !== null
+    if (isReset) return this.#connection.abort()
+
+    const delayMs = effects.hit('delay')
+    this.#queue.write({ bytes, dueMs: delayMs === null ? null : monotonicMs() + delayMs })
+  }
+
+  protected override isFull(): boolean {
+    return this.#queue.writableNeedDrain
   }
 
   #forwardWhenDue({ bytes, dueMs }: Chunk, done: () => void): void {
     const forward = (): void => {
-      this.awaitsResponse = true
-      this.#server.write(bytes, done)
+      this.#connection.awaitsResponse = true
+      this.target.write(bytes, done)
     }
     if (dueMs === null) return forward()
     const release = async (): Promise<void> => {
-      if (await this.#isClientGone()) this.reset()
+      if (await this.#isClientGone()) this.#connection.abort()
       else forward()
     }
     this.#timer = setTimeout(() => void release(), Math.max(0, dueMs - monotonicMs()))
@@ -158,11 +170,11 @@ class ProxiedConnection {
    * has the socket. Elsewhere the client counts as gone, because few protocols half-close.
    */
   async #isClientGone(): Promise<boolean> {
-    return this.#client.readableEnded && (await findSocketInodes(this.#clientPort)).length === 0
+    return this.source.readableEnded && (await findSocketInodes(this.#clientPort)).length === 0
   }
 }
 
-async function checkReachable({ host, port }: Target): Promise<void> {
+async function checkReachable({ host, port }: Address): Promise<void> {
   const socket = connect({ host, port })
   const connecting = once(socket, 'connect').then(() => null, messageOf)
   const problem = await within({ timeoutMs: CONNECT_TIMEOUT_MS }, connecting)

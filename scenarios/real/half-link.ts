@@ -1,4 +1,5 @@
 import type { Socket } from 'node:net'
+import { RelayPipe, type RelayedConnection } from '../../src/real/tcp-relay.ts'
 import type { LinkTable, ListenerRole } from './link-table.ts'
 
 /** The source socket is paused while more than this many bytes are queued. */
@@ -15,85 +16,70 @@ export interface HalfLinkOptions {
   readonly role: ListenerRole
   readonly from: string
   readonly to: string
-  readonly source: Socket
-  readonly target: Socket
-  /** Called when bytes are dropped, so that the connection can be reset. */
-  readonly onLost: () => void
+  readonly connection: RelayedConnection
 }
 
 /** One direction of a proxied connection. It forwards bytes in order, subject to the link rules. */
-export class HalfLink {
+export class HalfLink extends RelayPipe {
   /** Holds bytes regardless of the rules, to simulate late delivery on an old connection. */
   isHeld = false
   readonly from: string
-  readonly to: string
   readonly #options: HalfLinkOptions
   #chunks: Chunk[] = []
   #waitingBytes = 0
   #isLosing = false
-  #isBlocked = false
-  #timer: NodeJS.Timeout | null = null
-  #isOver = false
+  #timer: NodeJS.Timeout | undefined
 
-  constructor(options: HalfLinkOptions) {
+  constructor(source: Socket, target: Socket, options: HalfLinkOptions) {
+    super(source, target)
     this.#options = options
     this.from = options.from
-    this.to = options.to
-    options.target.on('drain', () => {
-      this.#isBlocked = false
-      this.pump()
+    options.connection.onClose(() => {
+      this.#chunks = []
+      clearTimeout(this.#timer)
     })
   }
 
-  push(bytes: Buffer | null): void {
-    if (this.#isOver) return
-    if (this.#isLosing && bytes !== null) {
-      this.#options.onLost()
-      return
-    }
-    const { table, role, source } = this.#options
-    const dueMs = performance.now() + table.delayMs(this.from, this.to, role)
-    this.#chunks.push({ bytes, dueMs })
-    this.#waitingBytes += bytes?.length ?? 0
-    if (this.#waitingBytes > HIGH_WATER_BYTES) source.pause()
-    this.pump()
-  }
-
-  /** Drops queued and future bytes. */
+  /** Drops queued and future bytes. The first dropped byte resets the connection. */
   lose(): void {
     this.#isLosing = true
-    if (this.#waitingBytes > 0) this.#options.onLost()
+    if (this.#waitingBytes > 0) this.#options.connection.abort()
   }
 
   /** Forwards the bytes that are due. Called after every change. */
-  pump(): void {
-    if (this.#isOver) return
-    const { table, role, source, target } = this.#options
-    if (this.isHeld || table.isCut(this.from, this.to, role)) return
-    while (!this.#isBlocked) {
+  override pump(): void {
+    const { table, from, to, role } = this.#options
+    if (!this.isHeld && !table.isCut(from, to, role)) this.#deliverDue()
+    super.pump()
+  }
+
+  protected override receive(bytes: Buffer | null): void {
+    const { table, from, to, role, connection } = this.#options
+    if (this.#isLosing && bytes !== null) return connection.abort()
+
+    this.#chunks.push({ bytes, dueMs: performance.now() + table.delayMs(from, to, role) })
+    this.#waitingBytes += bytes?.length ?? 0
+  }
+
+  protected override isFull(): boolean {
+    return this.#waitingBytes > HIGH_WATER_BYTES
+  }
+
+  #deliverDue(): void {
+    while (!this.isBlocked) {
       const [chunk] = this.#chunks
-      if (chunk === undefined) break
+      if (chunk === undefined) return
+
       const waitMs = chunk.dueMs - performance.now()
       if (waitMs > 0) {
-        this.#wakeIn(waitMs)
-        break
+        clearTimeout(this.#timer)
+        this.#timer = setTimeout(() => this.pump(), Math.ceil(waitMs))
+        return
       }
+
       this.#chunks.shift()
       this.#waitingBytes -= chunk.bytes?.length ?? 0
-      if (chunk.bytes === null) target.end()
-      else this.#isBlocked = !target.write(chunk.bytes)
+      this.deliver(chunk.bytes)
     }
-    if (this.#waitingBytes <= HIGH_WATER_BYTES && source.isPaused()) source.resume()
-  }
-
-  end(): void {
-    this.#isOver = true
-    this.#chunks = []
-    if (this.#timer !== null) clearTimeout(this.#timer)
-  }
-
-  #wakeIn(delayMs: number): void {
-    if (this.#timer !== null) clearTimeout(this.#timer)
-    this.#timer = setTimeout(() => this.pump(), Math.ceil(delayMs))
   }
 }

@@ -2,9 +2,8 @@ import type { Random } from '../../src/ports/random.ts'
 import type { Fault } from '../../simulator/plan/fault.ts'
 import { splitTargets } from '../../simulator/plan/target.ts'
 import type { ClientHost } from './client-host.ts'
-import type { LinkProxy } from './link-proxy.ts'
+import type { LinkConnection, LinkProxy } from './link-proxy.ts'
 import { isHost, type LinkMatch, type LinkTable, type Undo } from './link-table.ts'
-import type { ProxiedConnection } from './proxied-connection.ts'
 import { injectOnDisks, type DiskFaultContext } from './process-disk-faults.ts'
 import type { ProcessNode } from './process-node.ts'
 
@@ -102,7 +101,7 @@ function injectOnLinks(name: string, fault: Fault, context: FaultContext): Injec
       return all([table.delay({ from: name }, delayMs), table.delay({ to: name }, delayMs)])
     }
     case 'reset':
-      for (const connection of connections) connection.reset()
+      for (const connection of connections) connection.abort()
       return connections.length === 0 ? null : NOTHING_TO_UNDO
     case 'lose-responses':
       for (const connection of connections) connection.loseFrom(name)
@@ -204,13 +203,13 @@ function connectionsOf(
   name: string,
   peers: readonly Peer[],
   context: FaultContext,
-): readonly ProxiedConnection[] {
+): readonly LinkConnection[] {
   const open = context.proxies.flatMap(({ connections }) => [...connections])
-  return open.filter(({ node, client, role }) => {
+  return open.filter(({ node, caller, role }) => {
     const joins = (own: string, other: string): boolean =>
       isHost(name, own) &&
       peers.some((peer) => isHost(peer.name, other) && (peer.role ?? role) === role)
-    return client !== null && (joins(node, client) || joins(client, node))
+    return caller !== null && (joins(node, caller) || joins(caller, node))
   })
 }
 

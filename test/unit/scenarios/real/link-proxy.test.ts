@@ -160,7 +160,7 @@ describe('a link proxy', () => {
     const { socket, responses, ends } = connect()
     socket.write(request('client-1', 'ping'))
     await eventually(() => expect(responses).toHaveLength(1))
-    for (const connection of proxy.connections) connection.reset()
+    for (const connection of proxy.connections) connection.abort()
     await eventually(() => expect(ends).toEqual(['ECONNRESET', 'close']))
     expect([...proxy.connections]).toEqual([])
   })
