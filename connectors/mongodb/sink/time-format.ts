@@ -1,5 +1,6 @@
 // Parses times with the common letters of Java's DateTimeFormatter, including optional sections.
 import { daysFromCivil, MONTHS } from '../../../src/base/dates/calendar.ts'
+import { splitJavaPattern, type PatternField } from '../../../src/base/dates/pattern-fields.ts'
 import { ConfigError } from '../../../src/base/errors.ts'
 import { findTimeZone, localToUtc } from '../../common/time-zone.ts'
 
@@ -11,7 +12,6 @@ export const DEFAULT_TIME_FORMAT = `yyyy-MM-dd[['T'][ ]][${TIME}[ ]VV[ ]'['VV']'
 /** Optional sections make the match exponential in the worst case. */
 const MAX_SECTIONS = 32
 const DAY_MS = 86_400_000
-const TOKEN = /'((?:[^']|'')*)'|([A-Za-z])\2*|[^]/g
 const TWO_DIGITS = new Map<string, Part>([
   ['M', 'month'],
   ['d', 'day'],
@@ -38,17 +38,17 @@ export class TimeFormat {
 
   /** Throws `ConfigError` for a pattern that is invalid or not supported. */
   constructor(pattern: string) {
-    const tokens = [...pattern.matchAll(TOKEN)]
-    if (tokens.filter(([text]) => text === '[').length > MAX_SECTIONS)
+    const tokens = splitJavaPattern(pattern)
+    if (tokens.filter((token) => 'source' in token && token.source === '[').length > MAX_SECTIONS)
       throw new ConfigError(`A date format has at most ${MAX_SECTIONS} optional sections`)
     let depth = 0
-    const sources = tokens.map(([text, quoted, letter]) => {
-      if (letter !== undefined) return this.#capture(text, letter)
+    const sources = tokens.map((token) => {
+      if ('letter' in token) return this.#capture(token)
+      const { source: text, literal } = token
       depth += Number(text === '[') - Number(text === ']')
       if (depth < 0 || text === "'")
         throw new ConfigError(`The date format has an unmatched ${text}`)
       if (text === '[' || text === ']') return text === '[' ? '(?:' : ')?'
-      const literal = quoted === '' ? "'" : (quoted?.replaceAll("''", "'") ?? text)
       return literal.replaceAll(/[\\^$.*+?()[\]{}|]/g, String.raw`\$&`)
     })
     this.#pattern = new RegExp(`^${sources.join('')}${')?'.repeat(depth)}$`)
@@ -80,8 +80,8 @@ export class TimeFormat {
       : localToUtc(zone, days * DAY_MS + ofDayMs)
   }
 
-  #capture(letters: string, letter: string): string {
-    const [part, source] = OTHER_LETTERS.get(letters) ?? digitsOf(letter, letters.length)
+  #capture({ letter, count }: PatternField): string {
+    const [part, source] = OTHER_LETTERS.get(letter.repeat(count)) ?? digitsOf(letter, count)
     this.#parts.push(part)
     return `(${source})`
   }

@@ -1,4 +1,4 @@
-import { daysFromCivil } from '../../../src/base/dates/calendar.ts'
+import { daysFromCivil, isoWeekday } from '../../../src/base/dates/calendar.ts'
 
 const DAY_MS = 86_400_000
 const DATE = /^([+-]?\d{1,9})(?:-(\d{3})|-W(\d\d?)(?:-([1-7]))?|-(\d\d?)(?:-(\d\d?))?)?$/i
@@ -19,11 +19,6 @@ export function parseIsoTime(text: string): number | null {
   const fractionMs = Math.floor((Number(fraction) * unitMs) / 10 ** fraction.length)
   const offsetMs = (sign === '-' ? -1 : 1) * toMs(offset)
   return days * DAY_MS + toMs([hour, minute, second]) + fractionMs - offsetMs
-}
-
-/** From 1 for Monday to 7 for Sunday. */
-export function isoWeekday(days: number): number {
-  return ((((days + 3) % 7) + 7) % 7) + 1
 }
 
 /** The Monday of week 1, which is the week that contains 4 January. */

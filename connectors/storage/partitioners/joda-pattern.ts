@@ -1,23 +1,21 @@
 // Joda-Time's patterns differ from those of SimpleDateFormat (src/base/dates): `Y` is the year of
 // the era, weeks follow ISO 8601, `S` is a fraction, and a quote need not be closed.
-import { civilFromDays, daysFromCivil, pad, splitDays } from '../../../src/base/dates/calendar.ts'
+import { civilFromDays, isoWeekday, pad } from '../../../src/base/dates/calendar.ts'
+import {
+  formatOffset,
+  numericField,
+  toDateFields,
+  type DateFields,
+  type PatternField,
+} from '../../../src/base/dates/pattern-fields.ts'
 import { dateNamesOf, type DateNames } from './date-names.ts'
-import { isoWeekday, isoWeekYearStart } from './iso-time.ts'
+import { isoWeekYearStart } from './iso-time.ts'
 import type { TimeZone } from '../../common/time-zone.ts'
 
 const LETTERS = 'GCYxweEyDMdaKhHkmsSZ'
 const TOKEN = /([A-Za-z])\1*|(?:''|'(?:''|[^'])*'?|[^A-Za-z'])+/g
 
-type Token = string | { readonly letter: string; readonly count: number }
-
-interface LocalTime {
-  readonly days: number
-  readonly msOfDay: number
-  readonly year: number
-  readonly month: number
-  readonly day: number
-  readonly hour: number
-}
+type Token = string | PatternField
 
 /** Returns the rest of a sentence that starts with the setting's name, or null for a valid pattern. */
 export function findPatternProblem(pattern: string): string | null {
@@ -45,8 +43,7 @@ export function compileJodaPattern(
   const names = dateNamesOf(locale)
   return (epochMs) => {
     const offsetMs = zone.offsetAt(epochMs)
-    const [days, msOfDay] = splitDays(epochMs + offsetMs)
-    const time = { days, msOfDay, hour: Math.floor(msOfDay / 3_600_000), ...civilFromDays(days) }
+    const time = toDateFields(epochMs + offsetMs)
     const parts = tokens.map((token) => {
       if (typeof token === 'string') return token
       const { letter, count } = token
@@ -68,7 +65,7 @@ function tokenize(pattern: string): Token[] {
 function formatText(
   letter: string,
   count: number,
-  time: LocalTime,
+  time: DateFields,
   names: DateNames,
 ): string | undefined {
   const width = count > 3 ? 'long' : 'short'
@@ -78,18 +75,16 @@ function formatText(
   return letter === 'M' && count > 2 ? names.month(time.month, width) : undefined
 }
 
-function formatNumber(letter: string, count: number, time: LocalTime): string {
-  if (letter === 'S')
-    return pad(time.msOfDay % 1000, 3)
-      .padEnd(count, '0')
-      .slice(0, count)
+function formatNumber(letter: string, count: number, time: DateFields): string {
   const value = fieldValue(letter, time)
+  if (letter === 'S') return pad(value, 3).padEnd(count, '0').slice(0, count)
   if (count === 2 && 'xyY'.includes(letter))
     return pad(Math.abs(letter === 'x' ? value : time.year) % 100, 2)
   return (value < 0 ? '-' : '') + pad(Math.abs(value), count)
 }
 
-function fieldValue(letter: string, { days, msOfDay, year, month, day, hour }: LocalTime): number {
+function fieldValue(letter: string, time: DateFields): number {
+  const { days, year } = time
   const weekYear = civilFromDays(days + 4 - isoWeekday(days)).year
   const values: Readonly<Record<string, number>> = {
     C: Math.floor(Math.abs(year) / 100),
@@ -98,21 +93,6 @@ function fieldValue(letter: string, { days, msOfDay, year, month, day, hour }: L
     x: weekYear,
     w: Math.floor((days - isoWeekYearStart(weekYear)) / 7) + 1,
     e: isoWeekday(days),
-    D: days - (daysFromCivil(year, 1, 1) ?? 0) + 1,
-    M: month,
-    d: day,
-    H: hour,
-    k: hour === 0 ? 24 : hour,
-    K: hour % 12,
-    h: ((hour + 11) % 12) + 1,
-    m: Math.floor(msOfDay / 60_000) % 60,
-    s: Math.floor(msOfDay / 1000) % 60,
   }
-  return values[letter] ?? 0
-}
-
-function formatOffset(offsetMs: number, hasColon: boolean): string {
-  const minutes = Math.floor(Math.abs(offsetMs) / 60_000)
-  const parts = [pad(Math.floor(minutes / 60), 2), pad(minutes % 60, 2)]
-  return (offsetMs < 0 ? '-' : '+') + parts.join(hasColon ? ':' : '')
+  return values[letter] ?? numericField(letter, time)
 }

@@ -38,7 +38,7 @@ export function formatDateStrings(epochMs: number | bigint): DateStrings {
     .join(':')
   const date = `${pad(year, 4)}-${pad(month, 2)}-${pad(day, 2)}`
   const time = `${clock}.${pad(msOfDay % 1000, 3)}Z`
-  const weekday = (WEEKDAYS[(((days + 4) % 7) + 7) % 7] ?? '').slice(0, 3)
+  const weekday = (WEEKDAYS[weekdayIndex(days)] ?? '').slice(0, 3)
   const javaDate = `${weekday} ${(MONTHS[month - 1] ?? '').slice(0, 3)} ${pad(day, 2)} ${clock} UTC ${year}`
   return { date, time, timestamp: `${date}T${time}`, javaDate }
 }
@@ -85,6 +85,16 @@ export function civilFromDays(epochDays: number): { year: number; month: number;
   const month = shifted < 10 ? shifted + 3 : shifted - 9
   const day = dayOfYear - Math.floor((153 * shifted + 2) / 5) + 1
   return { year: yearOfEra + era * 400 + (month <= 2 ? 1 : 0), month, day }
+}
+
+/** From 0 for Sunday to 6 for Saturday. */
+export function weekdayIndex(days: number): number {
+  return (((days + 4) % 7) + 7) % 7
+}
+
+/** From 1 for Monday to 7 for Sunday. */
+export function isoWeekday(days: number): number {
+  return weekdayIndex(days - 1) + 1
 }
 
 /** Adds leading zeros to a non-negative integer. */

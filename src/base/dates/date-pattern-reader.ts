@@ -1,4 +1,5 @@
-import { daysFromCivil, MONTHS, WEEKDAYS } from './calendar.ts'
+import { daysFromCivil, MONTHS, weekdayIndex, WEEKDAYS } from './calendar.ts'
+import type { PatternField, PatternPart } from './pattern-fields.ts'
 
 const DAY_MS = 86_400_000
 const HOUR_MS = 3_600_000
@@ -13,11 +14,6 @@ const ISO_ZONES = [
   /^(?:Z|([+-])(\d\d):(\d\d))/,
 ] as const
 const NUMBERS = 'yYMLwWDdFuHkKhmsS'
-
-/** A run of one pattern letter, or literal text. */
-export type PatternPart =
-  | { readonly letter: string; readonly count: number }
-  | { readonly literal: string }
 
 /** Parses one string according to a date pattern. */
 export class DatePatternReader {
@@ -47,10 +43,7 @@ export class DatePatternReader {
     return true
   }
 
-  #field(
-    { letter, count }: { readonly letter: string; readonly count: number },
-    next: PatternPart | undefined,
-  ): boolean {
+  #field({ letter, count }: PatternField, next: PatternPart | undefined): boolean {
     while (/[ \t]/.test(this.#text[this.#at] ?? '')) this.#at += 1
     if ((letter === 'M' || letter === 'L') && count > 2) return this.#name('M', MONTHS, 1)
     if (letter === 'E') return this.#name('E', WEEKDAYS, 0)
@@ -110,8 +103,7 @@ export class DatePatternReader {
     const [dayOfYear, week] = [this.#fields.get('D'), this.#fields.get('w')]
     const isWeek = week !== undefined && !['M', 'L', 'd'].some((name) => this.#fields.has(name))
     // Week 1 contains 1 January and begins on Sunday.
-    const daysByWeek =
-      newYear - ((((newYear + 4) % 7) + 7) % 7) + ((week ?? 1) - 1) * 7 + field('E', 0)
+    const daysByWeek = newYear - weekdayIndex(newYear) + ((week ?? 1) - 1) * 7 + field('E', 0)
     const daysByMonth = firstOfMonth + field('d', 1) - 1
     const days =
       dayOfYear !== undefined ? newYear + dayOfYear - 1 : isWeek ? daysByWeek : daysByMonth

@@ -1,23 +1,52 @@
-import { civilFromDays, daysFromCivil, MONTHS, splitDays, WEEKDAYS } from './calendar.ts'
-import { DatePatternReader, type PatternPart } from './date-pattern-reader.ts'
+import { daysFromCivil, isoWeekday, MONTHS, pad, weekdayIndex, WEEKDAYS } from './calendar.ts'
+import { DatePatternReader } from './date-pattern-reader.ts'
+import {
+  formatOffset,
+  numericField,
+  splitJavaPattern,
+  toDateFields,
+  type DateFields,
+  type PatternField,
+  type PatternPart,
+} from './pattern-fields.ts'
 
 const LETTERS = 'GyYMLwWDdFEuaHkKhmsSzZX'
+
+/** A time zone at one instant. */
+export interface ZoneOffset {
+  /** Local time minus UTC. */
+  readonly offsetMs: number
+  name(width: 'short' | 'long'): string
+}
+
+const UTC: ZoneOffset = {
+  offsetMs: 0,
+  name: (width) => (width === 'short' ? 'UTC' : 'Coordinated Universal Time'),
+}
 
 /** A pattern that SimpleDateFormat would reject. */
 class DatePatternError extends Error {}
 
-/** Java's SimpleDateFormat, for English and UTC only: `yyyy-MM-dd'T'HH:mm:ss.SSSX`. */
+/** Java's SimpleDateFormat, for English only: `yyyy-MM-dd'T'HH:mm:ss.SSSX`. */
 export class DatePattern {
   readonly #parts: readonly PatternPart[]
 
   /** Throws `DatePatternError`. */
   constructor(pattern: string) {
-    this.#parts = parsePattern(pattern)
+    this.#parts = splitJavaPattern(pattern)
+
+    for (const part of this.#parts) {
+      if ('source' in part && part.source === "'") throw new DatePatternError('Unterminated quote')
+      if ('letter' in part && !LETTERS.includes(part.letter)) {
+        throw new DatePatternError(`Illegal pattern character '${part.letter}'`)
+      }
+    }
   }
 
-  format(epochMs: number | bigint): string {
+  format(epochMs: number | bigint, zone: ZoneOffset = UTC): string {
+    const time = toDateFields(zone.offsetMs === 0 ? epochMs : Number(epochMs) + zone.offsetMs)
     return this.#parts
-      .map((part) => ('literal' in part ? part.literal : formatField(part, epochMs)))
+      .map((part) => ('literal' in part ? part.literal : formatField(part, time, zone)))
       .join('')
   }
 
@@ -31,107 +60,53 @@ export class DatePattern {
   }
 }
 
-function parsePattern(pattern: string): readonly PatternPart[] {
-  const parts: PatternPart[] = []
-  const tokens = /'((?:[^']|'')*)'|([A-Za-z])\2*|'|[^A-Za-z']+/g
-  for (const token of pattern.matchAll(tokens)) {
-    const [text, quoted, letter] = token
-    if (text === "'") throw new DatePatternError('Unterminated quote')
-    if (quoted !== undefined) parts.push({ literal: text === "''" ? "'" : unescapeQuotes(quoted) })
-    else if (letter === undefined) parts.push({ literal: text })
-    else if (LETTERS.includes(letter)) parts.push({ letter, count: text.length })
-    else throw new DatePatternError(`Illegal pattern character '${letter}'`)
-  }
-  return parts
-}
-
-function unescapeQuotes(quoted: string): string {
-  return quoted.replaceAll("''", "'")
-}
-
-function formatField(
-  { letter, count }: { letter: string; count: number },
-  epochMs: number | bigint,
-): string {
-  const [days, msOfDay] = splitDays(epochMs)
-  const hour = Math.floor(msOfDay / 3_600_000)
-  const { year, month, day } = civilFromDays(days)
-  const padded = (value: number): string => String(value).padStart(count, '0')
+function formatField({ letter, count }: PatternField, time: DateFields, zone: ZoneOffset): string {
+  const { days, year, month, day, hour } = time
   switch (letter) {
     case 'G':
       return year > 0 ? 'AD' : 'BC'
     case 'y':
       return formatYear(year, count)
     case 'Y':
-      return formatYear(weekOf(days).year, count)
+      return formatYear(weekOf(time).year, count)
     case 'M':
     case 'L':
-      if (count < 3) return padded(month)
-      return count === 3 ? (MONTHS[month - 1] ?? '').slice(0, 3) : (MONTHS[month - 1] ?? '')
+      return count < 3 ? pad(month, count) : formatName(MONTHS[month - 1] ?? '', count)
     case 'w':
-      return padded(weekOf(days).week)
+      return pad(weekOf(time).week, count)
     case 'W':
-      return padded(weekOfMonth(days, day))
-    case 'D':
-      return padded(days - (daysFromCivil(year, 1, 1) ?? 0) + 1)
-    case 'd':
-      return padded(day)
+      return pad(weekOfMonth(days, day), count)
     case 'F':
-      return padded(Math.floor((day - 1) / 7) + 1)
+      return pad(Math.floor((day - 1) / 7) + 1, count)
     case 'E':
-      return count < 4 ? weekday(days).slice(0, 3) : weekday(days)
+      return formatName(WEEKDAYS[weekdayIndex(days)] ?? '', count)
     case 'u':
-      return padded(((weekdayIndex(days) + 6) % 7) + 1)
+      return pad(isoWeekday(days), count)
     case 'a':
       return hour < 12 ? 'AM' : 'PM'
     case 'z':
-      return count < 4 ? 'UTC' : 'Coordinated Universal Time'
+      return zone.name(count < 4 ? 'short' : 'long')
     case 'Z':
-      return '+0000'
+      return formatOffset(zone.offsetMs, false)
     case 'X':
-      return 'Z'
+      if (zone.offsetMs === 0) return 'Z'
+      return formatOffset(zone.offsetMs, count > 2).slice(0, count === 1 ? '+HH'.length : undefined)
     default:
-      return padded(clockField(letter, hour, msOfDay))
-  }
-}
-
-function clockField(letter: string, hour: number, msOfDay: number): number {
-  switch (letter) {
-    case 'H':
-      return hour
-    case 'k':
-      return hour === 0 ? 24 : hour
-    case 'K':
-      return hour % 12
-    case 'h':
-      return hour % 12 === 0 ? 12 : hour % 12
-    case 'm':
-      return Math.floor(msOfDay / 60_000) % 60
-    case 's':
-      return Math.floor(msOfDay / 1000) % 60
-    default:
-      return msOfDay % 1000
+      return pad(numericField(letter, time), count)
   }
 }
 
 function formatYear(year: number, count: number): string {
   const yearOfEra = year > 0 ? year : 1 - year
-  if (count === 2) return String(yearOfEra % 100).padStart(2, '0')
-  return String(yearOfEra).padStart(count, '0')
+  return pad(count === 2 ? yearOfEra % 100 : yearOfEra, count)
 }
 
-/** 0 is Sunday. */
-function weekdayIndex(days: number): number {
-  return (((days + 4) % 7) + 7) % 7
-}
-
-function weekday(days: number): string {
-  return WEEKDAYS[weekdayIndex(days)] ?? ''
+function formatName(name: string, count: number): string {
+  return count < 4 ? name.slice(0, 3) : name
 }
 
 /** US week numbering: weeks begin on Sunday, and week 1 contains 1 January. */
-function weekOf(days: number): { readonly year: number; readonly week: number } {
-  const { year } = civilFromDays(days)
+function weekOf({ days, year }: DateFields): { readonly year: number; readonly week: number } {
   const firstWeekStart = (weekYear: number): number => {
     const newYear = daysFromCivil(weekYear, 1, 1) ?? 0
     return newYear - weekdayIndex(newYear)
