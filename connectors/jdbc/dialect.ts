@@ -112,24 +112,54 @@ export interface Session {
  */
 export type ErrorKind = 'transient' | 'data' | 'other'
 
-export interface Dialect {
+/** The methods that are not abstract have the behaviour that several databases share. */
+export abstract class Dialect<Target = unknown> {
   /** The setting that filters `TableId.schema`. */
-  readonly schemaSetting: 'schema.pattern' | 'catalog.pattern' | null
-  readonly hasArrays: boolean
-  readonly hasTemporalTypes: boolean
-  connect(closed: AbortSignal): Promise<Session>
-  classify(error: unknown): ErrorKind
-  quote(name: string): string
-  /** The name that the database would store for `name`. */
-  storedName(name: string, isQuoted: boolean): string
+  abstract readonly schemaSetting: 'schema.pattern' | 'catalog.pattern' | null
+  abstract readonly hasArrays: boolean
+  abstract readonly hasTemporalTypes: boolean
+  /** Private, so that inspecting a dialect does not print the password. */
+  readonly #target: Target
+  protected readonly calendar: SqlCalendar
+
+  constructor(target: Target, calendar: SqlCalendar) {
+    this.#target = target
+    this.calendar = calendar
+  }
+
+  protected get target(): Target {
+    return this.#target
+  }
+
+  abstract connect(closed: AbortSignal): Promise<Session>
+  abstract classify(error: unknown): ErrorKind
+  abstract quote(name: string): string
   /** Null if the database lacks the level, which is written as in `SET TRANSACTION`. */
-  isolationSql(level: string): string | null
-  readTimestamp(cell: Cell, calendar: SqlCalendar): Timestamp
-  writeTimestamp(value: Timestamp, type: TemporalType, calendar: SqlCalendar): Cell
+  abstract isolationSql(level: string): string | null
+  abstract writeTimestamp(value: Timestamp, type: TemporalType, calendar: SqlCalendar): Cell
+  abstract columnType(column: NewColumn): string
+  abstract defaultLiteral(value: Parameter, type: ValueType): string
+
+  /** The name that the database would store for `name`. */
+  storedName(name: string, _isQuoted: boolean): string {
+    return name
+  }
+
+  readTimestamp(cell: Cell, calendar: SqlCalendar): Timestamp {
+    return calendar.parse(String(cell))
+  }
+
   /** Makes a column or an expression comparable with `timestampLiteral`. */
-  timestampOperand(sql: string): string
-  timestampLiteral(value: Timestamp): string
-  columnType(column: NewColumn): string
-  defaultLiteral(value: Parameter, type: ValueType): string
-  addColumnsSql(table: string, definitions: readonly string[]): readonly string[]
+  timestampOperand(sql: string): string {
+    return sql
+  }
+
+  /** Without the type, MySQL would compare the result of COALESCE as a string. */
+  timestampLiteral(value: Timestamp): string {
+    return `TIMESTAMP '${String(this.writeTimestamp(value, 'TIMESTAMP', this.calendar))}'`
+  }
+
+  addColumnsSql(table: string, definitions: readonly string[]): readonly string[] {
+    return [`ALTER TABLE ${table} ADD (${definitions.join(', ')})`]
+  }
 }

@@ -2,14 +2,13 @@ import type { Socket } from 'node:net'
 import { isError } from '../../../src/base/errors.ts'
 import { hasDriverCode, isUnknownHost } from '../../common/driver-errors.ts'
 import { connectMysql, isMysqlUnavailable, quoteMysqlName } from '../../databases/mysql.ts'
-import type {
-  Cell,
+import {
   Dialect,
-  ErrorKind,
-  NewColumn,
-  Parameter,
-  Session,
-  ValueType,
+  type ErrorKind,
+  type NewColumn,
+  type Parameter,
+  type Session,
+  type ValueType,
 } from '../dialect.ts'
 import type { MysqlTarget } from '../jdbc-url.ts'
 import { dateTextOf, type SqlCalendar, type TemporalType, type Timestamp } from '../sql-calendar.ts'
@@ -51,21 +50,14 @@ const COLUMN_TYPES: Readonly<Record<Exclude<ValueType, 'DECIMAL' | 'TIMESTAMP'>,
   TIME: 'TIME(3)',
 }
 
-export class MysqlDialect implements Dialect {
+export class MysqlDialect extends Dialect<MysqlTarget> {
   readonly schemaSetting = 'catalog.pattern'
   readonly hasArrays = false
   readonly hasTemporalTypes = true
   readonly quote = quoteMysqlName
-  readonly #target: MysqlTarget
-  readonly #calendar: SqlCalendar
-
-  constructor(target: MysqlTarget, calendar: SqlCalendar) {
-    this.#target = target
-    this.#calendar = calendar
-  }
 
   async connect(closed: AbortSignal): Promise<Session> {
-    const { login, createsDatabase, sessionVariables, allowPublicKeyRetrieval } = this.#target
+    const { login, createsDatabase, sessionVariables, allowPublicKeyRetrieval } = this.target
     const address = { ...addressOf(login), database: createsDatabase ? null : login.database }
     const stream = (): Socket =>
       createSocket(closed).setNoDelay().setKeepAlive(true).connect(login.port, login.host)
@@ -81,7 +73,7 @@ export class MysqlDialect implements Dialect {
     }
     if (sessionVariables !== null) await connection.query(`SET ${sessionVariables}`)
     await connection.query(SESSION_SETUP)
-    return await MysqlSession.open(connection, this.#target, this.#calendar)
+    return await MysqlSession.open(connection, this.target, this.calendar)
   }
 
   classify(error: unknown): ErrorKind {
@@ -91,16 +83,8 @@ export class MysqlDialect implements Dialect {
     return DATA_STATES.test(state) || hasDriverCode(error, ...DATA_CODES) ? 'data' : 'other'
   }
 
-  storedName(name: string): string {
-    return name
-  }
-
   isolationSql(level: string): string {
     return `SET SESSION TRANSACTION ISOLATION LEVEL ${level}`
-  }
-
-  readTimestamp(cell: Cell, calendar: SqlCalendar): Timestamp {
-    return calendar.parse(String(cell))
   }
 
   writeTimestamp(value: Timestamp, type: TemporalType, calendar: SqlCalendar): string {
@@ -108,15 +92,6 @@ export class MysqlDialect implements Dialect {
     if (type === 'DATE') return dateTextOf(local)
     const time = local.time.slice(0, -3)
     return type === 'TIME' ? time : `${dateTextOf(local)} ${time}`
-  }
-
-  timestampOperand(sql: string): string {
-    return sql
-  }
-
-  /** The type keeps the comparison from being one of strings, as it would be for COALESCE. */
-  timestampLiteral(value: Timestamp): string {
-    return `TIMESTAMP '${this.writeTimestamp(value, 'TIMESTAMP', this.#calendar)}'`
   }
 
   columnType({ type, scale, isKey, fractionDigits }: NewColumn): string {
@@ -135,9 +110,5 @@ export class MysqlDialect implements Dialect {
     if (type !== 'STRING' || typeof value !== 'string') return mysqlLiteral(value)
     if (/^[\w .,:-]*$/.test(value)) return `('${value}')`
     return `(CONVERT(X'${Buffer.from(value).toString('hex')}' USING utf8mb4))`
-  }
-
-  addColumnsSql(table: string, definitions: readonly string[]): readonly string[] {
-    return [`ALTER TABLE ${table} ADD (${definitions.join(', ')})`]
   }
 }

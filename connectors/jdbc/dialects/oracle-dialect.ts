@@ -3,14 +3,14 @@ import { ConnectError, DataError } from '../../../connect/api/errors.ts'
 import { isError, messageOf } from '../../../src/base/errors.ts'
 import { isSocketFailure } from '../../common/driver-errors.ts'
 import { loadDriver } from '../../common/drivers.ts'
-import type {
-  Cell,
+import {
   Dialect,
-  ErrorKind,
-  NewColumn,
-  Parameter,
-  Session,
-  ValueType,
+  type Cell,
+  type ErrorKind,
+  type NewColumn,
+  type Parameter,
+  type Session,
+  type ValueType,
 } from '../dialect.ts'
 import type { OracleTarget } from '../jdbc-url.ts'
 import { dateTextOf, type SqlCalendar, type TemporalType, type Timestamp } from '../sql-calendar.ts'
@@ -49,21 +49,14 @@ const COLUMN_TYPES: Readonly<Record<Exclude<ValueType, 'DECIMAL' | 'TIMESTAMP'>,
   TIME: 'DATE',
 }
 
-export class OracleDialect implements Dialect {
+export class OracleDialect extends Dialect<OracleTarget> {
   readonly schemaSetting = 'schema.pattern'
   readonly hasArrays = false
   readonly hasTemporalTypes = true
-  readonly #target: OracleTarget
-  readonly #calendar: SqlCalendar
-
-  constructor(target: OracleTarget, calendar: SqlCalendar) {
-    this.#target = target
-    this.#calendar = calendar
-  }
 
   async connect(closed: AbortSignal): Promise<Session> {
     const { default: driver } = await loadDriver<{ default: typeof Driver }>('Oracle', 'oracledb')
-    const { user, password, connectString, configDir } = this.#target
+    const { user, password, connectString, configDir } = this.target
     const connecting = driver.getConnection({
       user,
       password,
@@ -82,7 +75,7 @@ export class OracleDialect implements Dialect {
     else closed.addEventListener('abort', close)
     try {
       const connection = await untilAborted(connecting, closed)
-      return await OracleSession.open({ driver, connection, closed, calendar: this.#calendar })
+      return await OracleSession.open({ driver, connection, closed, calendar: this.calendar })
     } catch (error) {
       const message = `Cannot connect to Oracle at ${connectString} as user "${user}": ${messageOf(error)}`
       throw new ConnectError(message, { cause: error })
@@ -102,7 +95,7 @@ export class OracleDialect implements Dialect {
     return `"${name}"`
   }
 
-  storedName(name: string, isQuoted: boolean): string {
+  override storedName(name: string, isQuoted: boolean): string {
     return isQuoted ? name : name.toUpperCase()
   }
 
@@ -112,7 +105,7 @@ export class OracleDialect implements Dialect {
   }
 
   /** Oracle has no year 0, so its year -1 is 1 BC. */
-  readTimestamp(cell: Cell, calendar: SqlCalendar): Timestamp {
+  override readTimestamp(cell: Cell, calendar: SqlCalendar): Timestamp {
     const text = String(cell).trimStart()
     return calendar.parse(text.startsWith('-') ? `${text.slice(1)} BC` : text)
   }
@@ -123,14 +116,6 @@ export class OracleDialect implements Dialect {
     if (type === 'TIME') return `1970-01-01 ${local.time.slice(0, 8)}`
     const date = dateTextOf(local.year > 0 ? local : { ...local, year: local.year - 1 })
     return `${date} ${type === 'DATE' ? '00:00:00' : local.time}`
-  }
-
-  timestampOperand(sql: string): string {
-    return sql
-  }
-
-  timestampLiteral(value: Timestamp): string {
-    return `TIMESTAMP '${this.writeTimestamp(value, 'TIMESTAMP', this.#calendar)}'`
   }
 
   columnType({ type, scale, fractionDigits }: NewColumn): string {
@@ -146,9 +131,5 @@ export class OracleDialect implements Dialect {
     if (type.startsWith('FLOAT'))
       return `TO_BINARY_DOUBLE('${String(value).replace('Infinity', 'INF')}')`
     return typeof value === 'string' ? convertSql(stringLiteral(value), type) : String(value)
-  }
-
-  addColumnsSql(table: string, definitions: readonly string[]): readonly string[] {
-    return [`ALTER TABLE ${table} ADD (${definitions.join(', ')})`]
   }
 }

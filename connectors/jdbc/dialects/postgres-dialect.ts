@@ -7,14 +7,13 @@ import {
   OUTPUT_FORMATS,
   quotePostgresName,
 } from '../../databases/postgres.ts'
-import type {
-  Cell,
+import {
   Dialect,
-  ErrorKind,
-  NewColumn,
-  Parameter,
-  Session,
-  ValueType,
+  type ErrorKind,
+  type NewColumn,
+  type Parameter,
+  type Session,
+  type ValueType,
 } from '../dialect.ts'
 import type { PostgresTarget } from '../jdbc-url.ts'
 import { clockText, type SqlCalendar, type TemporalType, type Timestamp } from '../sql-calendar.ts'
@@ -45,40 +44,28 @@ const COLUMN_TYPES: Readonly<Record<ValueType, string>> = {
   TIMESTAMP: 'TIMESTAMP',
 }
 
-export class PostgresDialect implements Dialect {
+export class PostgresDialect extends Dialect<PostgresTarget> {
   readonly schemaSetting = 'schema.pattern'
   readonly hasArrays = true
   readonly hasTemporalTypes = true
   readonly quote = quotePostgresName
-  readonly #target: PostgresTarget
-  readonly #calendar: SqlCalendar
-
-  constructor(target: PostgresTarget, calendar: SqlCalendar) {
-    this.#target = target
-    this.#calendar = calendar
-  }
 
   async connect(closed: AbortSignal): Promise<Session> {
     const stream = (): ReturnType<typeof createSocket> => createSocket(closed)
-    const address = addressOf(this.#target.login)
+    const address = addressOf(this.target.login)
     const client = await connectPostgres(address, { stream, pipeline: true })
     closed.addEventListener('abort', () => void client.end())
     // Ends a statement whose client has timed out. Servers before 14 or on Windows reject this.
     await client.query('SET client_connection_check_interval = 1000').catch((error: unknown) => {
       if (this.classify(error) === 'transient') throw error
     })
-    for (const setting of this.#target.settings) {
+    for (const setting of this.target.settings) {
       await client.query('SELECT set_config($1, $2, false)', [...setting])
     }
     // The URL must not override these.
     await client.query(OUTPUT_FORMATS)
     const { rows } = await client.query<{ name: string | null }>('SELECT current_schema() AS name')
-    return new PostgresSession(
-      client,
-      rows[0]?.name ?? null,
-      this.#calendar,
-      this.#target.mayPrepare,
-    )
+    return new PostgresSession(client, rows[0]?.name ?? null, this.calendar, this.target.mayPrepare)
   }
 
   classify(error: unknown): ErrorKind {
@@ -89,7 +76,7 @@ export class PostgresDialect implements Dialect {
       : 'other'
   }
 
-  storedName(name: string, isQuoted: boolean): string {
+  override storedName(name: string, isQuoted: boolean): string {
     const folded = isQuoted ? name : name.replaceAll(/[A-Z]+/g, (text) => text.toLowerCase())
     const { read } = new TextEncoder().encodeInto(folded, new Uint8Array(MAX_NAME_BYTES))
     return folded.slice(0, read)
@@ -97,10 +84,6 @@ export class PostgresDialect implements Dialect {
 
   isolationSql(level: string): string {
     return `SET SESSION CHARACTERISTICS AS TRANSACTION ISOLATION LEVEL ${level}`
-  }
-
-  readTimestamp(cell: Cell, calendar: SqlCalendar): Timestamp {
-    return calendar.parse(String(cell))
   }
 
   /** A column without a time zone ignores the offset, so one text suits both kinds of column. */
@@ -114,12 +97,8 @@ export class PostgresDialect implements Dialect {
     return type === 'TIME' ? time + offset : `${date} ${time}${offset}${era}`
   }
 
-  timestampOperand(sql: string): string {
-    return sql
-  }
-
-  timestampLiteral(value: Timestamp): string {
-    return `'${this.writeTimestamp(value, 'TIMESTAMP', this.#calendar)}'`
+  override timestampLiteral(value: Timestamp): string {
+    return `'${this.writeTimestamp(value, 'TIMESTAMP', this.calendar)}'`
   }
 
   columnType({ type }: NewColumn): string {
@@ -137,7 +116,7 @@ export class PostgresDialect implements Dialect {
     return `E${stringLiteral(text.replaceAll('\\', '\\\\'))}`
   }
 
-  addColumnsSql(table: string, definitions: readonly string[]): readonly string[] {
+  override addColumnsSql(table: string, definitions: readonly string[]): readonly string[] {
     return [`ALTER TABLE ${table} ADD ${definitions.join(', ADD ')}`]
   }
 }

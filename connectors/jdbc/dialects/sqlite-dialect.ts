@@ -1,14 +1,14 @@
 import type * as Sqlite from 'node:sqlite'
 import { ConnectError, DataError } from '../../../connect/api/errors.ts'
 import { messageOf } from '../../../src/base/errors.ts'
-import type {
-  Cell,
+import {
   Dialect,
-  ErrorKind,
-  NewColumn,
-  Parameter,
-  Session,
-  ValueType,
+  type Cell,
+  type ErrorKind,
+  type NewColumn,
+  type Parameter,
+  type Session,
+  type ValueType,
 } from '../dialect.ts'
 import type { SqliteTarget } from '../jdbc-url.ts'
 import {
@@ -39,21 +39,14 @@ const COLUMN_TYPES: Readonly<Partial<Record<ValueType, string>>> = {
   BYTES: 'BLOB',
 }
 
-export class SqliteDialect implements Dialect {
+export class SqliteDialect extends Dialect<SqliteTarget> {
   readonly schemaSetting = null
   readonly hasArrays = false
   readonly hasTemporalTypes = false
   readonly quote = doubleQuote
-  readonly #target: SqliteTarget
-  readonly #calendar: SqlCalendar
-
-  constructor(target: SqliteTarget, calendar: SqlCalendar) {
-    this.#target = target
-    this.#calendar = calendar
-  }
 
   async connect(closed: AbortSignal): Promise<Session> {
-    const { path, pragmas, busyTimeoutMs } = this.#target
+    const { path, pragmas, busyTimeoutMs } = this.target
     try {
       const database = new (loadSqlite().DatabaseSync)(path, { enableForeignKeyConstraints: false })
       closed.addEventListener('abort', () => database.close())
@@ -61,7 +54,7 @@ export class SqliteDialect implements Dialect {
         MICROS_FUNCTION,
         { deterministic: true, useBigIntArguments: true },
         (cell) =>
-          cell === null ? null : epochMicrosOf(this.readTimestamp(cell as Cell, this.#calendar)),
+          cell === null ? null : epochMicrosOf(this.readTimestamp(cell as Cell, this.calendar)),
       )
       const session = new SqliteSession(database, busyTimeoutMs)
       for (const pragma of pragmas) await session.execute(pragma)
@@ -76,36 +69,32 @@ export class SqliteDialect implements Dialect {
     return DATA_CODES.has(resultCodeOf(error)) ? 'data' : 'other'
   }
 
-  storedName(name: string): string {
-    return name
-  }
-
   isolationSql(): null {
     return null
   }
 
   /** As in SQLite's JDBC driver, an integer counts from the epoch and a real is a Julian day. */
-  readTimestamp(cell: Cell, calendar: SqlCalendar): Timestamp {
+  override readTimestamp(cell: Cell, calendar: SqlCalendar): Timestamp {
     if (typeof cell === 'string') return calendar.parse(cell)
     const isReal = typeof cell === 'number'
-    const unitMs = isReal ? 86_400_000 : this.#target.dateUnitMs
+    const unitMs = isReal ? 86_400_000 : this.target.dateUnitMs
     const epochMs = Math.round((isReal ? cell - EPOCH_JULIAN_DAY : Number(cell)) * unitMs)
     if (typeof cell !== 'object' && Number.isSafeInteger(epochMs)) return timestampOfMs(epochMs)
     throw new DataError('A date must be stored as text or as a number')
   }
 
   writeTimestamp(value: Timestamp, _type: TemporalType, calendar: SqlCalendar): Cell {
-    const { writesDatesAsText, dateUnitMs } = this.#target
+    const { writesDatesAsText, dateUnitMs } = this.target
     if (!writesDatesAsText) return BigInt(Math.floor(value.epochMs / dateUnitMs))
     const local = calendar.localTimeOf(value)
     return `${dateTextOf(local)} ${local.time.replace(/(?:000){1,2}$/, '')}`
   }
 
-  timestampOperand(sql: string): string {
+  override timestampOperand(sql: string): string {
     return `${MICROS_FUNCTION}(${sql})`
   }
 
-  timestampLiteral(value: Timestamp): string {
+  override timestampLiteral(value: Timestamp): string {
     return String(epochMicrosOf(value))
   }
 
@@ -119,7 +108,7 @@ export class SqliteDialect implements Dialect {
     return typeof value === 'string' ? stringLiteral(value) : String(value)
   }
 
-  addColumnsSql(table: string, definitions: readonly string[]): readonly string[] {
+  override addColumnsSql(table: string, definitions: readonly string[]): readonly string[] {
     return definitions.map((definition) => `ALTER TABLE ${table} ADD ${definition}`)
   }
 }
