@@ -1,12 +1,13 @@
 import { exceedsFloat, reportLoss, ROUNDED_NUMBER } from '../../src/base/data-loss.ts'
 import { ConfigDef } from '../../src/base/config-def.ts'
 import { plainInteger } from '../../src/base/numbers.ts'
-import type { Converter, ConverterPlugin, HeaderConverter } from '../api/plugin-types.ts'
+import type { ConverterPlugin } from '../api/plugin-types.ts'
 import { javaClassOf } from '../api/data/java-class.ts'
 import { optionalSchema, type Schema } from '../api/data/schema.ts'
 import type { SchemaAndValue, Value } from '../api/data/value.ts'
 import { DataError } from '../api/errors.ts'
 import { CONNECT_VERSION } from '../api/connect-version.ts'
+import { DataConverter } from './data-converter.ts'
 
 type Type = 'BYTES' | 'BOOLEAN' | 'INT16' | 'INT32' | 'INT64' | 'FLOAT32' | 'FLOAT64'
 
@@ -98,12 +99,13 @@ export const binaryConverterPlugins: readonly ConverterPlugin[] = Object.entries
 )
 
 /** Passes null through in both directions, so its schema is optional. */
-class BinaryConverter implements Converter, HeaderConverter {
+class BinaryConverter extends DataConverter {
   readonly #name: string
   readonly #codec: Codec
   readonly #schema: Schema
 
   constructor(name: string, codec: Codec) {
+    super()
     this.#name = name
     this.#codec = codec
     this.#schema = optionalSchema(codec.type)
@@ -125,19 +127,6 @@ class BinaryConverter implements Converter, HeaderConverter {
     const value = this.#codec.read(bytes)
     if (value === null) throw new DataError(`Failed to deserialize ${this.#codec.typeName}: `)
     return { schema: this.#schema, value }
-  }
-
-  fromConnectHeader(
-    topic: string,
-    _key: string,
-    schema: Schema | null,
-    value: Value,
-  ): Buffer | null {
-    return this.fromConnectData(topic, schema, value)
-  }
-
-  toConnectHeader(topic: string, _key: string, bytes: Buffer | null): SchemaAndValue {
-    return this.toConnectData(topic, bytes)
   }
 
   /** Requires the exact Java class. A schemaless number has none, so it only has to be in range. */

@@ -1,18 +1,13 @@
 import { reportLoss } from '../../src/base/data-loss.ts'
 import { ConfigDef, setting, type Config } from '../../src/base/config-def.ts'
-import type {
-  Converter,
-  ConverterPlugin,
-  HeaderConverter,
-  PluginContext,
-  Properties,
-} from '../api/plugin-types.ts'
+import type { ConverterPlugin, PluginContext, Properties } from '../api/plugin-types.ts'
 import { DECIMAL_NAME } from '../api/data/logical.ts'
 import { containsSchema, type Schema } from '../api/data/schema.ts'
 import { rejectDifference } from '../api/differences.ts'
 import { NULL_VALUE, type SchemaAndValue, type Value } from '../api/data/value.ts'
 import { DataError } from '../api/errors.ts'
 import { CONNECT_VERSION } from '../api/connect-version.ts'
+import { DataConverter } from './data-converter.ts'
 import { schemaFromJson } from './json-schema-reader.ts'
 import { isJsonObject, jsonText, type Json } from '../../src/base/exact-json.ts'
 import {
@@ -87,7 +82,7 @@ interface ParsedEnvelope {
 }
 
 /** Writes compact UTF-8 JSON. */
-class JsonConverter implements Converter, HeaderConverter {
+class JsonConverter extends DataConverter {
   readonly #hasSchemas: boolean
   readonly #cacheSize: number
   readonly #replacesNull: boolean
@@ -102,6 +97,7 @@ class JsonConverter implements Converter, HeaderConverter {
   readonly #context: PluginContext | undefined
 
   constructor(config: Config, context?: PluginContext) {
+    super()
     this.#context = context
     this.#hasSchemas = config.boolean('schemas.enable')
     this.#cacheSize = config.int('schemas.cache.size')
@@ -114,19 +110,6 @@ class JsonConverter implements Converter, HeaderConverter {
     checkLimits(fixed)
     this.#hasFixedDecimals = fixed.includes(DECIMAL_NAME)
     this.#fixedSchema = fixed === '' ? null : this.#schemaOf(parseData(Buffer.from(fixed)))
-  }
-
-  fromConnectHeader(
-    topic: string,
-    _key: string,
-    schema: Schema | null,
-    value: Value,
-  ): Buffer | null {
-    return this.fromConnectData(topic, schema, value)
-  }
-
-  toConnectHeader(topic: string, _key: string, bytes: Buffer | null): SchemaAndValue {
-    return this.toConnectData(topic, bytes)
   }
 
   /** A schemaless null is a tombstone. With a schema, it becomes JSON null or the default. */

@@ -1,12 +1,7 @@
 import { reportLoss } from '../../src/base/data-loss.ts'
 import { ConfigDef, setting } from '../../src/base/config-def.ts'
 import { ConfigError } from '../../src/base/errors.ts'
-import type {
-  Converter,
-  ConverterPlugin,
-  HeaderConverter,
-  Properties,
-} from '../api/plugin-types.ts'
+import type { ConverterPlugin, Properties } from '../api/plugin-types.ts'
 import { javaText } from '../api/data/java-text.ts'
 import { optionalSchema, type Schema } from '../api/data/schema.ts'
 import type { SchemaAndValue, Value } from '../api/data/value.ts'
@@ -14,6 +9,7 @@ import { CONNECT_VERSION } from '../api/connect-version.ts'
 import { strictModeProblem } from '../api/differences.ts'
 import { DataError } from '../api/errors.ts'
 import { decodeText, encodeText, type Charset } from './charsets.ts'
+import { DataConverter } from './data-converter.ts'
 
 const SCHEMA = optionalSchema('STRING')
 const BYTES_AS_TEXT =
@@ -52,11 +48,12 @@ export const stringConverterPlugin: ConverterPlugin = {
   },
 }
 
-export class StringConverter implements Converter, HeaderConverter {
+export class StringConverter extends DataConverter {
   readonly #encoding: Charset
   readonly #isStrict: boolean
 
   constructor(encoding: Charset, isStrict = false) {
+    super()
     this.#encoding = encoding
     this.#isStrict = isStrict
   }
@@ -71,18 +68,5 @@ export class StringConverter implements Converter, HeaderConverter {
 
   toConnectData(_topic: string, bytes: Buffer | null): SchemaAndValue {
     return { schema: SCHEMA, value: bytes === null ? null : decodeText(bytes, this.#encoding) }
-  }
-
-  fromConnectHeader(
-    topic: string,
-    _key: string,
-    schema: Schema | null,
-    value: Value,
-  ): Buffer | null {
-    return this.fromConnectData(topic, schema, value)
-  }
-
-  toConnectHeader(topic: string, _key: string, bytes: Buffer | null): SchemaAndValue {
-    return this.toConnectData(topic, bytes)
   }
 }
