@@ -1,5 +1,6 @@
 import type { RawConfigValues } from '../../src/base/config-validation.ts'
 import { messageOf } from '../../src/base/errors.ts'
+import { ExactNumber } from '../../src/base/exact-json.ts'
 import { findJsonLimitViolation } from '../../src/base/json-limits.ts'
 import type { SourceMap } from '../api/plugin-types.ts'
 import { RequestError } from '../api/errors.ts'
@@ -9,20 +10,12 @@ const ENTITIES = 'org.apache.kafka.connect.runtime.rest.entities'
 const STRING_MAP = 'java.util.LinkedHashMap<java.lang.String,java.lang.String>'
 const ANY_MAP = 'java.util.LinkedHashMap<java.lang.String,java.lang.Object>'
 
-/** A number's source text. Kafka Connect keeps `1.50` unchanged when it coerces it to a string. */
-class NumberText {
-  readonly source: string
-
-  constructor(source: string) {
-    this.source = source
-  }
-}
-
+/** Numbers keep their text, because Kafka Connect coerces `1.50` to a string unchanged. */
 type Json =
   | null
   | boolean
   | string
-  | NumberText
+  | ExactNumber
   | readonly Json[]
   | { readonly [name: string]: Json }
 
@@ -116,7 +109,7 @@ export function connectorOffsets(input: readonly SubmittedOffset[]): readonly Co
 }
 
 function withSource(_: string, value: unknown, context?: { readonly source?: string }): unknown {
-  return typeof value === 'number' ? new NumberText(context?.source ?? String(value)) : value
+  return typeof value === 'number' ? new ExactNumber(context?.source ?? String(value)) : value
 }
 
 function offsetOf(json: Json, at: string): SubmittedOffset {
@@ -139,10 +132,10 @@ function anyMapOf(json: Json, at: string): SourceMap | null {
 }
 
 function plain(json: Json): unknown {
-  if (!(json instanceof NumberText)) return json
-  const number = Number(json.source)
-  const isInteger = /^-?\d+$/.test(json.source)
-  return isInteger && !Number.isSafeInteger(number) ? BigInt(json.source) : number
+  if (!(json instanceof ExactNumber)) return json
+  const number = Number(json.text)
+  const isInteger = /^-?\d+$/.test(json.text)
+  return isInteger && !Number.isSafeInteger(number) ? BigInt(json.text) : number
 }
 
 function stringMapOf(json: Json, at: string): RawConfigValues {
@@ -159,7 +152,7 @@ function stringMapOf(json: Json, at: string): RawConfigValues {
 function stringOf(json: Json, at: string): string | null {
   if (json === null || typeof json === 'string') return json
   if (typeof json === 'boolean') return String(json)
-  if (json instanceof NumberText) return json.source
+  if (json instanceof ExactNumber) return json.text
   throw mismatch('java.lang.String', json, at)
 }
 
@@ -170,7 +163,7 @@ function objectOf(
   at: string,
 ): { readonly [name: string]: Json } {
   if (json === null || isArray(json)) throw mismatch(fullType, json, at)
-  if (typeof json === 'object' && !(json instanceof NumberText)) return json
+  if (typeof json === 'object' && !(json instanceof ExactNumber)) return json
   const input =
     typeof json === 'string'
       ? `String-argument constructor/factory method to deserialize from String value ('${json}')`
@@ -181,12 +174,12 @@ function objectOf(
   )
 }
 
-function scalarText(json: boolean | NumberText): string {
+function scalarText(json: boolean | ExactNumber): string {
   if (typeof json === 'boolean') {
     return `boolean/Boolean-argument constructor/factory method to deserialize from boolean value (${json})`
   }
-  const kind = /^-?\d+$/.test(json.source) ? 'int/Int' : 'double/Double'
-  return `${kind}-argument constructor/factory method to deserialize from Number value (${json.source})`
+  const kind = /^-?\d+$/.test(json.text) ? 'int/Int' : 'double/Double'
+  return `${kind}-argument constructor/factory method to deserialize from Number value (${json.text})`
 }
 
 function rejectUnknownFields(

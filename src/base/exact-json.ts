@@ -8,7 +8,7 @@ export type Json =
   | readonly Json[]
   | { readonly [name: string]: Json }
 
-/** A non-integer literal as written, which preserves the scale of a decimal such as `12.50`. */
+/** A number literal as written, which preserves the scale of a decimal such as `12.50`. */
 export class ExactNumber {
   readonly text: string
 
