@@ -8,7 +8,6 @@ import {
   boolean,
   expected,
   integer,
-  isObject,
   nonEmptyString,
   number,
   object,
@@ -19,6 +18,7 @@ import {
 } from '../simulator/plan/schema.ts'
 import { parseTarget } from '../simulator/plan/target.ts'
 import { ConfigError, messageOf } from '../src/base/errors.ts'
+import { isObject } from '../src/base/is-object.ts'
 import { didYouMean } from '../src/base/nearest-name.ts'
 import { ErrorCode } from '../src/wire/error-codes.ts'
 import { isMachineFault } from './faults/machine-faults.ts'

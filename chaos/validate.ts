@@ -5,7 +5,6 @@ import {
   boolean,
   expected,
   integer,
-  isObject,
   nonEmptyString,
   object,
   oneOf,
@@ -14,6 +13,7 @@ import {
   stringMap,
 } from '../simulator/plan/schema.ts'
 import { ConfigError, messageOf } from '../src/base/errors.ts'
+import { isObject } from '../src/base/is-object.ts'
 import { didYouMean } from '../src/base/nearest-name.ts'
 import { dependencies, hookCommand, sink, workload } from './external/validate-external.ts'
 import { FAULT_CLASSES } from './faults/fault-kinds.ts'

@@ -1,6 +1,7 @@
 import { types } from 'node:util'
-import { expected, isObject } from '../../simulator/plan/schema.ts'
+import { expected } from '../../simulator/plan/schema.ts'
 import { KafketteError, messageOf } from '../../src/base/errors.ts'
+import { isObject } from '../../src/base/is-object.ts'
 import { monotonicMs } from '../../src/real/system-timers.ts'
 import { within } from '../../src/real/until.ts'
 import { formatMs } from '../run-clock.ts'

@@ -3,7 +3,6 @@ import {
   array,
   expected,
   integer,
-  isObject,
   nonEmptyString,
   object,
   plainObject,
@@ -11,6 +10,7 @@ import {
   stringMap,
 } from '../../simulator/plan/schema.ts'
 import { messageOf } from '../../src/base/errors.ts'
+import { isObject } from '../../src/base/is-object.ts'
 import { splitAddress } from './dependency-address.ts'
 import { checkWorkloadUrl } from './http-workload.ts'
 

@@ -1,5 +1,6 @@
 // Collects Redpanda's configuration from its files, variables and `redpanda start` flags.
 import { ConfigError } from '../../src/base/errors.ts'
+import { isObject } from '../../src/base/is-object.ts'
 import { expandVariables } from './command.ts'
 import type { Draft } from './draft.ts'
 import { splitList } from './variables.ts'
@@ -81,21 +82,21 @@ export class RedpandaConfig {
   /** Redpanda accepts one entry in place of a list. */
   takeEndpoints(name: string): readonly Endpoint[] {
     const entries = [this.take(name) ?? []].flat()
-    if (entries.every(isMapping)) return entries
+    if (entries.every(isObject)) return entries
     throw new ConfigError(`${name} must be a list of mappings`)
   }
 
   #readFile(draft: Draft, path: string, nameOf: (key: string) => string): boolean {
     const content = draft.service.readYaml(path)
     if (content === null) return false
-    if (!isMapping(content)) throw new ConfigError(`${path} must contain a mapping`)
+    if (!isObject(content)) throw new ConfigError(`${path} must contain a mapping`)
     draft.inform(`reading ${path}`)
     for (const [key, value] of Object.entries(content)) this.#add(nameOf(key), value)
     return true
   }
 
   #add(name: string, value: unknown): void {
-    if (name.includes('.') || !isMapping(value)) this.values.set(name, value)
+    if (name.includes('.') || !isObject(value)) this.values.set(name, value)
     else for (const [key, each] of Object.entries(value)) this.values.set(`${name}.${key}`, each)
     // An empty section turns its service on.
     if (name === 'schema_registry') this.values.set(name, true)
@@ -161,8 +162,4 @@ function parseAddress(flag: string, text: string): Endpoint {
     throw new ConfigError(`--${flag} has "${text}"; expected [name://]host:port`)
   }
   return { name, address, port, authentication_method: method }
-}
-
-function isMapping(value: unknown): value is Endpoint {
-  return typeof value === 'object' && value !== null && !Array.isArray(value)
 }

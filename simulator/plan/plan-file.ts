@@ -1,9 +1,10 @@
 import * as v from 'valibot'
 import { invariantName, withInvariantCodes } from '../invariants.ts'
 import { ConfigError, messageOf } from '../../src/base/errors.ts'
+import { isObject } from '../../src/base/is-object.ts'
 import { kindOfName } from './fault.ts'
 import type { Plan } from './plan.ts'
-import { assertValid, isObject, object, oneOf, string } from './schema.ts'
+import { assertValid, object, oneOf, string } from './schema.ts'
 import { validatePlan } from './validate-plan.ts'
 
 const FORMAT = 'kafkette-schedule'

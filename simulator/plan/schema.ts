@@ -1,6 +1,7 @@
 // Valibot schemas with the limits and error messages that schedule files use.
 import * as v from 'valibot'
 import { ConfigError } from '../../src/base/errors.ts'
+import { isObject } from '../../src/base/is-object.ts'
 import { didYouMean } from '../../src/base/nearest-name.ts'
 
 const MAX_MS = 86_400_000
@@ -80,10 +81,6 @@ export function byKind<const Options extends v.VariantOptions<'kind'>>(
   return v.variant('kind', options, (issue) =>
     (issue.path === undefined ? expected('an object') : notOneOf(kinds))(issue),
   )
-}
-
-export function isObject(value: unknown): value is Record<string, unknown> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value)
 }
 
 type Message = (issue: { readonly input: unknown }) => string

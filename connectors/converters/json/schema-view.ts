@@ -1,4 +1,4 @@
-import { isArray, isObject, toDecimal } from '../../../registry/formats/json/json-document.ts'
+import { isArray, isJsonMap, toDecimal } from '../../../registry/formats/json/json-document.ts'
 import type { JsonValue } from '../../../registry/formats/json/json-document.ts'
 import type { SchemaNode } from '../../../registry/formats/json/schema-node.ts'
 import { findImpliedTypes } from '../../../registry/formats/json/schema-shape.ts'
@@ -140,5 +140,5 @@ function collectParts(nodes: readonly SchemaNode[]): readonly SchemaNode[] {
 function typeOf(value: JsonValue): string {
   if (value instanceof ExactNumber) return toDecimal(value).exponent < 0 ? 'number' : 'integer'
   if (value === null) return 'null'
-  return isArray(value) ? 'array' : isObject(value) ? 'object' : typeof value
+  return isArray(value) ? 'array' : isJsonMap(value) ? 'object' : typeof value
 }

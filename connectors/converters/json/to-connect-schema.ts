@@ -1,7 +1,7 @@
 import { Schema, STRING_SCHEMA } from '../../../connect/api/data/schema.ts'
 import type { Field, SchemaOptions, SchemaType } from '../../../connect/api/data/schema.ts'
 import { DataError } from '../../../connect/api/errors.ts'
-import { isObject, printDocument } from '../../../registry/formats/json/json-document.ts'
+import { isJsonMap, printDocument } from '../../../registry/formats/json/json-document.ts'
 import type { JsonValue } from '../../../registry/formats/json/json-document.ts'
 import type { SchemaNode } from '../../../registry/formats/json/schema-node.ts'
 import { MAX_SCHEMA_DEPTH } from '../../../registry/formats/schema-format.ts'
@@ -166,7 +166,7 @@ export class ConnectSchemaBuilder {
   #annotate(view: SchemaView, base: Schema): Schema {
     const [title, doc] = [view.annotation('title'), view.annotation('description')]
     const declared = view.annotation('connect.parameters')
-    const entries = [...(isObject(declared) ? declared : [])].map(
+    const entries = [...(isJsonMap(declared) ? declared : [])].map(
       ([name, value]) => [name, typeof value === 'string' ? value : printDocument(value)] as const,
     )
     this.#spend(entries.length)

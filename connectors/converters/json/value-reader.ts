@@ -5,7 +5,7 @@ import { Struct } from '../../../connect/api/data/struct.ts'
 import type { Value } from '../../../connect/api/data/value.ts'
 import { DataError } from '../../../connect/api/errors.ts'
 import { jsonToValue, UNDECLARED_FIELD } from '../../../connect/converters/json-value-reader.ts'
-import { isArray, isObject, printDocument } from '../../../registry/formats/json/json-document.ts'
+import { isArray, isJsonMap, printDocument } from '../../../registry/formats/json/json-document.ts'
 import { toDecimal } from '../../../registry/formats/json/json-document.ts'
 import type { JsonObject, JsonValue } from '../../../registry/formats/json/json-document.ts'
 import { ExactNumber, type Json } from '../../../src/base/exact-json.ts'
@@ -48,7 +48,7 @@ export class ValueReader {
       if (field === null) throw mismatch('a value of one of the union types', json, path)
       return new Struct(schema).put(field.name, this.read(field.schema, json, path))
     }
-    if (schema.type === 'STRUCT' && isObject(json)) return this.#readStruct(schema, json, path)
+    if (schema.type === 'STRUCT' && isJsonMap(json)) return this.#readStruct(schema, json, path)
     if (schema.type === 'ARRAY' && isArray(json)) {
       return json.map((item, at) => this.read(schema.valueSchema, item, `${path}/${at}`))
     }
@@ -83,14 +83,14 @@ export class ValueReader {
 
   #readMap(schema: Schema, json: JsonValue, path: string): Value {
     const map = new Map<Value, Value>()
-    if (isObject(json) && isObjectMap(schema)) {
+    if (isJsonMap(json) && isObjectMap(schema)) {
       for (const [key, item] of json)
         map.set(key, this.read(schema.valueSchema, item, `${path}/${key}`))
       return map
     }
     if (!isArray(json)) throw mismatch('MAP', json, path)
     for (const [at, entry] of json.entries()) {
-      if (!isObject(entry)) throw mismatch('an object with key and value', entry, `${path}/${at}`)
+      if (!isJsonMap(entry)) throw mismatch('an object with key and value', entry, `${path}/${at}`)
       const key = this.read(schema.keySchema, entry.get('key'), `${path}/${at}/key`)
       map.set(key, this.read(schema.valueSchema, entry.get('value'), `${path}/${at}/value`))
     }
@@ -150,15 +150,15 @@ function scoreMatch(schema: Schema, json: JsonValue | undefined): number {
   if (isUnion(schema)) return findBranch(schema, json)[1]
   const sum = <T>(items: readonly T[], score: (item: T) => number): number =>
     items.reduce((total, item) => total + score(item), 1)
-  if (schema.type === 'STRUCT' && isObject(json)) {
+  if (schema.type === 'STRUCT' && isJsonMap(json)) {
     return sum(schema.fields, ({ name, schema: inner }) => scoreMatch(inner, json.get(name)))
   }
   if (schema.type === 'ARRAY' && isArray(json)) {
     return sum(json, (item) => scoreMatch(schema.valueSchema, item))
   }
   if (schema.type === 'MAP') {
-    if (!isObjectMap(schema)) return isArray(json) && json.every(isObject) ? 1 : NO_MATCH
-    if (!isObject(json)) return NO_MATCH
+    if (!isObjectMap(schema)) return isArray(json) && json.every(isJsonMap) ? 1 : NO_MATCH
+    if (!isJsonMap(json)) return NO_MATCH
     return sum([...json.values()], (item) => scoreMatch(schema.valueSchema, item))
   }
   if (findEnumSymbols(schema)?.includes(json as string) === false) return NO_MATCH
@@ -182,5 +182,5 @@ function mismatch(expected: string, json: JsonValue, path: string): DataError {
 
 function describeType(json: JsonValue): string {
   if (json === null) return 'null'
-  return isArray(json) ? 'an array' : isObject(json) ? 'an object' : `a ${typeof json}`
+  return isArray(json) ? 'an array' : isJsonMap(json) ? 'an object' : `a ${typeof json}`
 }

@@ -1,4 +1,5 @@
 // Parses the JSON that users write in signals.
+import { isObject } from '../../../src/base/is-object.ts'
 import { JavaPattern } from '../../../src/base/patterns/java-pattern.ts'
 import { catchPatternError, PatternError } from '../../../src/base/patterns/pattern-error.ts'
 
@@ -110,10 +111,6 @@ function parseFields(text: string, subject: string): Fields {
   }
   if (isObject(value)) return value
   throw new SignalError(`${subject} is not a JSON object`)
-}
-
-function isObject(value: unknown): value is Fields {
-  return typeof value === 'object' && value !== null && !Array.isArray(value)
 }
 
 function checkPattern(source: string): string {

@@ -4,6 +4,7 @@
 import { reportLoss, reportRoundedInteger } from '../../../src/base/data-loss.ts'
 import { ExactNumber, type Json } from '../../../src/base/exact-json.ts'
 import { isInt64 } from '../../../src/base/int64.ts'
+import { tagOf } from '../../../src/base/tag-of.ts'
 import { InvalidDataError, MAX_VALUE_DEPTH } from '../schema-format.ts'
 import {
   branchName,
@@ -177,7 +178,7 @@ class ValueEncoder {
   ): (readonly [BranchType, unknown])[] {
     const matching = branches.filter((branch) => hasShape(branch, value, notation))
     if (notation === 'default') return matching.map((branch) => [branch, value])
-    const members = isObject(value) ? this.#members(value) : null
+    const members = hasMembers(value) ? this.#members(value) : null
     const candidates = matching
       .map((branch) => ({ branch, loss: lossOf(branch, value, members) }))
       .sort((a, b) => a.loss - b.loss)
@@ -237,7 +238,7 @@ function hasShape(type: BranchType, value: unknown, notation: Notation): boolean
       return Array.isArray(value)
     case 'map':
     case 'record':
-      return isObject(value)
+      return hasMembers(value)
   }
 }
 
@@ -309,12 +310,7 @@ function describeType(type: AvroType): string {
   return decimalOf(type) === null ? branchName(type) : 'decimal'
 }
 
-function isObject(value: unknown): value is object {
+function hasMembers(value: unknown): value is object {
   const tag = tagOf(value)
   return tag === 'Map' || (tag === 'Object' && !(value instanceof ExactNumber))
-}
-
-/** Unlike `instanceof`, this recognizes values from another realm, such as a jest test. */
-function tagOf(value: unknown): string {
-  return typeof value === 'object' ? Object.prototype.toString.call(value).slice(8, -1) : ''
 }

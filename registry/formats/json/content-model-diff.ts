@@ -1,5 +1,5 @@
 import type { Difference } from './differences.ts'
-import { isObject } from './json-document.ts'
+import { isJsonMap } from './json-document.ts'
 import { isSubset, toConstantCase } from './keyword-diff.ts'
 import type { SchemaNode } from './schema-node.ts'
 import { shapeOf } from './schema-shape.ts'
@@ -165,7 +165,7 @@ function compareUndeclared(
 function compareDependencies(report: PairReport, writer: SchemaNode, reader: SchemaNode): void {
   const arraysOf = (node: SchemaNode): ReadonlyMap<string, readonly string[]> => {
     const arrays = node.assertions.get('dependentRequired')
-    return isObject(arrays) ? (arrays as ReadonlyMap<string, readonly string[]>) : new Map()
+    return isJsonMap(arrays) ? (arrays as ReadonlyMap<string, readonly string[]>) : new Map()
   }
   for (const [name, names] of arraysOf(reader)) {
     const [before, after] = [new Set(arraysOf(writer).get(name)), new Set(names)]

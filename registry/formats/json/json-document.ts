@@ -21,7 +21,7 @@ const LITERAL = /[^\s,\]}]+/y
 const SEPARATORS = /[\s,:]*/y
 const STRING_END = /["\\]/g
 
-export function isObject(value: JsonValue | undefined): value is JsonObject {
+export function isJsonMap(value: JsonValue | undefined): value is JsonObject {
   return value instanceof Map
 }
 
@@ -132,7 +132,7 @@ export function printDocument(value: JsonValue, mode?: 'sorted' | 'comparable'):
     return `${digits}e${exponent}`
   }
   if (isArray(value)) return `[${value.map((item) => printDocument(item, mode)).join(',')}]`
-  if (!isObject(value)) return JSON.stringify(value)
+  if (!isJsonMap(value)) return JSON.stringify(value)
   const entries = [...value]
   if (mode !== undefined) entries.sort(([a], [b]) => (a < b ? -1 : 1))
   const members = entries.map(

@@ -3,7 +3,7 @@
 import { ExactNumber } from '../../../src/base/exact-json.ts'
 import { parseJavaPattern } from '../../../src/base/patterns/java-parser.ts'
 import { catchPatternError, PatternError } from '../../../src/base/patterns/pattern-error.ts'
-import { isArray, isObject, printDocument, toDecimal } from './json-document.ts'
+import { isArray, isJsonMap, printDocument, toDecimal } from './json-document.ts'
 import type { JsonObject, JsonValue } from './json-document.ts'
 import type { Draft } from './meta-schemas.ts'
 import { failAt, type SchemaNode } from './schema-node.ts'
@@ -18,12 +18,12 @@ const UNSUPPORTED_PATTERN =
   /^(?!The character property \\p\{(?!In|Is|java|bl|LD|L1|all)).* not supported/
 
 const isNumber = (value: JsonValue): value is ExactNumber => value instanceof ExactNumber
-const isSchema = (value: JsonValue): boolean => isObject(value) || typeof value === 'boolean'
+const isSchema = (value: JsonValue): boolean => isJsonMap(value) || typeof value === 'boolean'
 const isNames = (value: JsonValue): boolean =>
   isArray(value) && value.every((item) => typeof item === 'string')
 const objectOf = (members: string, test: Check[1]): Check => [
   `an object of ${members}`,
-  (value) => isObject(value) && [...value.values()].every(test),
+  (value) => isJsonMap(value) && [...value.values()].every(test),
 ]
 
 const STRING: Check = ['a string', (value) => typeof value === 'string']
@@ -32,7 +32,7 @@ const NUMBER: Check = ['a number', isNumber]
 const INTEGER: Check = ['an integer', (value) => isNumber(value) && toDecimal(value).exponent >= 0]
 const DIVISOR: Check = ['a non-zero number', (it) => isNumber(it) && toDecimal(it).digits !== 0n]
 const ARRAY: Check = ['an array', isArray]
-const OBJECT: Check = ['an object', isObject]
+const OBJECT: Check = ['an object', isJsonMap]
 const SCHEMA: Check = ['an object or a boolean', isSchema]
 const TYPE: Check = [
   `one or more of ${printDocument(TYPES)}`,
@@ -64,7 +64,7 @@ const RULES: readonly (readonly [first: Draft, last: Draft, Role, keywords: stri
   [4, 7, 'assertion', 'multipleOf', DIVISOR],
   [2019, 2020, 'assertion', `${COUNTS} multipleOf minContains maxContains`, NUMBER],
   [2019, 2020, 'assertion', 'dependentRequired', objectOf('string arrays', isNames)],
-  [4, 4, 'schemas', 'items', ['an object or an array', (it) => isObject(it) || isArray(it)]],
+  [4, 4, 'schemas', 'items', ['an object or an array', (it) => isJsonMap(it) || isArray(it)]],
   [6, 2019, 'schemas', 'items', ['a schema or an array', (it) => isSchema(it) || isArray(it)]],
   [2020, 2020, 'schemas', 'items', SCHEMA],
   [2020, 2020, 'schemas', 'prefixItems', ARRAY],

@@ -1,5 +1,5 @@
 import { lazyPackage } from '../../../src/base/lazy-package.ts'
-import { isObject, type JsonValue } from './json-document.ts'
+import { isJsonMap, type JsonValue } from './json-document.ts'
 
 /** Later drafts have larger numbers. */
 export type Draft = 4 | 6 | 7 | 2019 | 2020
@@ -25,7 +25,7 @@ const FILES = new Map([
 ])
 
 function metaSchemaPathOf(document: JsonValue): string {
-  const uri = isObject(document) ? document.get('$schema') : null
+  const uri = isJsonMap(document) ? document.get('$schema') : null
   return typeof uri === 'string' && SITE.test(uri) ? uri.replace(SITE, '') : ''
 }
 

@@ -1,6 +1,6 @@
 // Finds the parts of a schema's JSON by `$id`, anchor and pointer, without loading them as schemas.
 import { InvalidDataError } from '../schema-format.ts'
-import { isArray, isObject, parseDocument } from './json-document.ts'
+import { isArray, isJsonMap, parseDocument } from './json-document.ts'
 import type { JsonObject, JsonValue } from './json-document.ts'
 import { roleOf } from './keyword-reader.ts'
 import type { Draft } from './meta-schemas.ts'
@@ -56,7 +56,7 @@ export class SchemaDocument {
     this.#identified.set(this.#uri, this.root)
     this.#index(source, this.root.location, this.#uri)
     for (const each of this.#deferred) this.#index(...each)
-    const metaSchema = isObject(source) ? source.get('$schema') : undefined
+    const metaSchema = isJsonMap(source) ? source.get('$schema') : undefined
     if (metaSchema !== undefined && typeof metaSchema !== 'string') {
       failAt(`${name}#/$schema`, 'must be a string')
     }
@@ -92,13 +92,13 @@ export class SchemaDocument {
     if (isArray(source)) {
       for (const [at, item] of source.entries()) this.#index(item, `${location}/${at}`, outerBase)
     }
-    if (!isObject(source)) return
+    if (!isJsonMap(source)) return
     const base = this.#identify(source, location, outerBase)
     for (const [keyword, value] of source) {
-      if (!isObject(value) && !isArray(value)) continue
+      if (!isJsonMap(value) && !isArray(value)) continue
       const [role, path] = [roleOf(keyword), `${location}/${keyword}`]
       if (role === 'schemas') this.#index(value, path, base)
-      else if (role === 'named schemas' && isObject(value)) {
+      else if (role === 'named schemas' && isJsonMap(value)) {
         for (const [name, member] of value) this.#index(member, `${path}/${name}`, base)
       } else this.#deferred.push([value, path, base])
     }
@@ -129,7 +129,7 @@ export class SchemaDocument {
 
 function memberOf(value: JsonValue | undefined, token: string): JsonValue | undefined {
   const key = token.replaceAll('~1', '/').replaceAll('~0', '~')
-  if (isObject(value)) return value.get(key)
+  if (isJsonMap(value)) return value.get(key)
   return isArray(value) && /^\d+$/.test(key) ? value[Number(key)] : undefined
 }
 

@@ -1,5 +1,5 @@
 import { InvalidSchemaError, MAX_SCHEMA_DEPTH, type ImportedSchema } from '../schema-format.ts'
-import { isObject, type JsonObject, type JsonValue } from './json-document.ts'
+import { isJsonMap, type JsonObject, type JsonValue } from './json-document.ts'
 import { readKeywords } from './keyword-reader.ts'
 import { findDraft, findMetaSchema, isUnversioned, type Draft } from './meta-schemas.ts'
 import {
@@ -63,7 +63,7 @@ class SchemaLoader {
   #read({ source, location, document }: Part, depth = 0): SchemaNode {
     if (depth > MAX_SCHEMA_DEPTH) failAt('#', `is nested more than ${MAX_SCHEMA_DEPTH} levels deep`)
     if (typeof source === 'boolean') return new SchemaNode(source, location, document.draft)
-    if (!isObject(source)) failAt(location, 'must be an object or a boolean')
+    if (!isJsonMap(source)) failAt(location, 'must be an object or a boolean')
     const [known] = this.#loaded.get(source) ?? []
     if (known !== undefined) return known
     const node = new SchemaNode(source, location, document.draft)
@@ -75,7 +75,7 @@ class SchemaLoader {
     if (document.draft < 2019) return node
     for (const keyword of source === document.root.source ? ['$defs', 'definitions'] : ['$defs']) {
       const definitions = source.get(keyword)
-      if (!isObject(definitions)) continue
+      if (!isJsonMap(definitions)) continue
       for (const [name, definition] of definitions) read(definition, `${keyword}/${name}`)
     }
     return node

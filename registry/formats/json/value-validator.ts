@@ -4,7 +4,7 @@ import { ExactNumber } from '../../../src/base/exact-json.ts'
 import { lazyPackage } from '../../../src/base/lazy-package.ts'
 import type { JavaPattern } from '../../../src/base/patterns/java-pattern.ts'
 import { InvalidDataError } from '../schema-format.ts'
-import { compareNumbers, isArray, isMultipleOf, isObject } from './json-document.ts'
+import { compareNumbers, isArray, isMultipleOf, isJsonMap } from './json-document.ts'
 import { printDocument, toPlain, type JsonValue } from './json-document.ts'
 import type { SchemaNode } from './schema-node.ts'
 import { WorkBudget } from './work-budget.ts'
@@ -181,7 +181,7 @@ export class ValueValidator {
   #sizeOf(data: unknown): number {
     if (typeof data === 'string') return data.length >> 4
     const source = this.#sources.get(data)
-    return isObject(source) ? source.size : isArray(source) ? source.length : 0
+    return isJsonMap(source) ? source.size : isArray(source) ? source.length : 0
   }
 
   #keyOf(value: JsonValue): string {
@@ -193,7 +193,7 @@ export class ValueValidator {
   #findSource(data: unknown, at: DataValidationCxt | undefined): JsonValue {
     if (typeof data !== 'number') return this.#sources.get(data) ?? (data as JsonValue)
     const parent = this.#sources.get(at?.parentData)
-    if (isObject(parent)) return parent.get(String(at?.parentDataProperty)) ?? null
+    if (isJsonMap(parent)) return parent.get(String(at?.parentDataProperty)) ?? null
     return isArray(parent) ? (parent[Number(at?.parentDataProperty)] ?? null) : this.#value
   }
 

@@ -1,5 +1,6 @@
 // Finds the connectors in parsed JSON or YAML: REST request bodies and Strimzi resources.
 import { ConfigError } from '../../base/errors.ts'
+import { isObject } from '../../base/is-object.ts'
 import { didYouMean } from '../../base/nearest-name.ts'
 import type {
   ConnectorDefinition,
@@ -35,7 +36,7 @@ export function readDocuments(path: string, parsed: ParsedDocuments): ConnectorF
   const workers: LocatedSettings[] = []
   let otherResources = 0
   for (const document of parsed.documents.flatMap(itemsOf)) {
-    if (!isMapping(document)) {
+    if (!isObject(document)) {
       throw new ConfigError(`${path}: expected the configuration of a connector, or a list of them`)
     }
     const entry = new Entry(path, document, parsed)
@@ -50,7 +51,7 @@ export function readDocuments(path: string, parsed: ParsedDocuments): ConnectorF
 /** `kubectl get` wraps several resources in a `List`. */
 function itemsOf(document: unknown): readonly unknown[] {
   if (Array.isArray(document)) return document
-  const isList = isMapping(document) && isResource(document) && Array.isArray(document.items)
+  const isList = isObject(document) && isResource(document) && Array.isArray(document.items)
   return isList ? (document.items as readonly unknown[]) : [document]
 }
 
@@ -70,7 +71,7 @@ function isConnectorResource({ kind, apiVersion, spec }: Mapping): boolean {
 /** The body of `POST /connectors`, or of `PUT /connectors/NAME/config`. */
 function readRequest(entry: Entry, body: Mapping): ConnectorDefinition {
   const { name, config, initial_state: state } = body
-  if (!isMapping(config)) {
+  if (!isObject(config)) {
     entry.addSettings(body)
     return { ...entry.settings(), format: 'config', target: 'STARTED' }
   }
@@ -141,7 +142,7 @@ function readWorker(entry: Entry, resource: Mapping): LocatedSettings {
 
 function configOf(entry: Entry, spec: Mapping): Mapping {
   const config = spec.config ?? {}
-  if (!isMapping(config)) entry.reject(spec, 'config', 'spec.config must be a mapping of settings')
+  if (!isObject(config)) entry.reject(spec, 'config', 'spec.config must be a mapping of settings')
   return mappingOf(config)
 }
 
@@ -221,10 +222,6 @@ export function overriddenProblem(setting: string, line: number, laterLine: numb
   return { line, message, setting, isFatal: false }
 }
 
-function isMapping(value: unknown): value is Mapping {
-  return typeof value === 'object' && value !== null && !Array.isArray(value)
-}
-
 function mappingOf(value: unknown): Mapping {
-  return isMapping(value) ? value : {}
+  return isObject(value) ? value : {}
 }
