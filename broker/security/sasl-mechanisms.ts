@@ -1,4 +1,4 @@
-import { parseJaas } from '../../src/base/jaas-config.ts'
+import { parseJaasEntry } from '../../src/base/jaas-config.ts'
 import { SCRAM_MECHANISMS, type ScramMechanism } from '../../src/base/scram.ts'
 import type { NodePorts } from '../../src/ports/ports.ts'
 import type { Random } from '../../src/ports/random.ts'
@@ -146,7 +146,7 @@ function jaasOptions(
 ): ReadonlyMap<string, string> {
   const text = settings.optional(JAAS)
   if (text === null) throw settings.error(JAAS, `is not set. Expected: ${expected} required ...;`)
-  const { loginModule, options } = parseJaas(settings.nameOf(JAAS), text)
+  const { loginModule, options } = parseJaasEntry(settings.nameOf(JAAS), text)
   if (loginModule === expected || tolerated.includes(loginModule)) return options
   throw settings.error(JAAS, `names ${loginModule}, but only ${expected} is supported`)
 }

@@ -6,7 +6,7 @@ import type { Draft } from './draft.ts'
 import { saslListeners, settingPrefix } from './listeners.ts'
 
 /** The login modules of each section, in the syntax of `sasl.jaas.config`. */
-type JaasFile = ReadonlyMap<string, readonly string[]>
+type JaasSections = ReadonlyMap<string, readonly string[]>
 
 const LOGIN_OPTION = /-Djava\.security\.auth\.login\.config==?(?:"([^"]*)"|'([^']*)'|([^\s"']+))/
 /** A string, a comment, punctuation or a word. The last choice matches an unclosed string. */
@@ -53,7 +53,7 @@ export function applyServerJaas(draft: Draft, path: string): void {
   if (isOptional && mountedOrWritten(draft, path) === null) {
     return draft.warn(`the JAAS file ${path} does not exist`)
   }
-  const file = readJaasFile(draft, path)
+  const file = readJaasSections(draft, path)
   for (const { listener, mechanism, prefix } of missing) {
     const modules = file.get(`${listener.toLowerCase()}.KafkaServer`) ?? file.get('KafkaServer')
     const config = moduleFor(modules ?? [], mechanism)
@@ -80,7 +80,7 @@ export function applyClientJaas(draft: Draft, variable: string, prefixes: readon
   for (const prefix of prefixes) {
     const usesSasl = /^SASL/i.test(draft.get(`${prefix}security.protocol`) ?? '')
     if (!usesSasl || draft.get(`${prefix}sasl.jaas.config`) !== undefined) continue
-    const modules = readJaasFile(draft, path).get('KafkaClient') ?? []
+    const modules = readJaasSections(draft, path).get('KafkaClient') ?? []
     const config = moduleFor(modules, draft.get(`${prefix}sasl.mechanism`) ?? '')
     if (config === undefined) throw new ConfigError(`${path} has no KafkaClient section`)
     draft.properties[`${prefix}sasl.jaas.config`] = config
@@ -93,8 +93,11 @@ function moduleFor(modules: readonly string[], mechanism: string): string | unde
   return modules.find((text) => text.toLowerCase().includes(className)) ?? modules[0]
 }
 
-/** The error omits the file's text, which contains passwords. */
-function readJaasFile(draft: Draft, path: string): JaasFile {
+/**
+ * Removes comments and splits the file into entries, which the server or client reads with
+ * `parseJaasEntry`. The error omits the file's text, which contains passwords.
+ */
+function readJaasSections(draft: Draft, path: string): JaasSections {
   const text = mountedOrWritten(draft, path)
   if (text === null) throw new ConfigError(`The JAAS file ${path} does not exist`)
   const malformed = (): ConfigError =>

@@ -1,5 +1,5 @@
 // Replaces the settings that Kafka 4 removed together with ZooKeeper mode.
-import { parseJaas } from '../../src/base/jaas-config.ts'
+import { parseJaasEntry } from '../../src/base/jaas-config.ts'
 import type { Draft } from './draft.ts'
 import {
   controllerNames,
@@ -53,7 +53,7 @@ export function interBrokerUsers(properties: Properties): readonly ScramUser[] {
   const setting = `${settingPrefix(listener, mechanism)}sasl.jaas.config`
   const text = properties[setting]
   if (!mechanism.startsWith('SCRAM') || !saslListeners(properties).has(listener) || !text) return []
-  const { options } = parseJaas(setting, text)
+  const { options } = parseJaasEntry(setting, text)
   const [name, password] = [options.get('username'), options.get('password')]
   return name && password ? [{ mechanism, name, password }] : []
 }

@@ -13,7 +13,7 @@ export interface JaasEntry {
  * Parses `LoginModule required name="value" ...;` in `sasl.jaas.config`. Throws a
  * `ConfigError` that omits the value, because the value contains passwords.
  */
-export function parseJaas(setting: string, text: string): JaasEntry {
+export function parseJaasEntry(setting: string, text: string): JaasEntry {
   const [, loginModule = '', , options] = ENTRY.exec(text) ?? []
   const found = new Map<string, string>()
   let end = 0

@@ -1,5 +1,5 @@
 import { ConfigError } from '../../base/errors.ts'
-import { parseJaas, type JaasEntry } from '../../base/jaas-config.ts'
+import { parseJaasEntry, type JaasEntry } from '../../base/jaas-config.ts'
 import { SCRAM_MECHANISMS } from '../../base/scram.ts'
 import { oauthBearerMechanism } from './oauth-bearer-mechanism.ts'
 import {
@@ -57,7 +57,7 @@ function jaasEntry(settings: SaslSettings, modules: readonly string[]): JaasEntr
   if (text === null) {
     throw new ConfigError(`${name} is not set, expected "${modules[0]} required OPTIONS;"`)
   }
-  const entry = parseJaas(name, text)
+  const entry = parseJaasEntry(name, text)
   if (modules.includes(entry.loginModule)) return entry
   throw new ConfigError(`${name} has the login module ${entry.loginModule}, expected ${modules[0]}`)
 }

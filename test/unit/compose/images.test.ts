@@ -10,7 +10,7 @@ import {
   type Service,
 } from '../../../compose/images/index.ts'
 import { parseServerProperties } from '../../../fixture/internal.ts'
-import { parseJaas } from '../../../src/base/jaas-config.ts'
+import { parseJaasEntry } from '../../../src/base/jaas-config.ts'
 
 interface Given {
   readonly image?: string
@@ -49,7 +49,9 @@ const broker = (given: Given): BrokerService => cluster(given)[0]!
 const warningsOf = ({ notes }: Service): string =>
   notes.flatMap(({ level, text }) => (level === 'warning' ? text : [])).join('\n')
 const loginOf = ({ properties }: BrokerService, prefix: string): object =>
-  Object.fromEntries(parseJaas('', properties[`listener.name.${prefix}.sasl.jaas.config`]!).options)
+  Object.fromEntries(
+    parseJaasEntry('', properties[`listener.name.${prefix}.sasl.jaas.config`]!).options,
+  )
 
 const CP = 'confluentinc/cp-kafka:7.6.0'
 const BITNAMI = 'docker.io/bitnamilegacy/kafka:3.9'

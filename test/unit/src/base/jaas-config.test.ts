@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { parseJaas } from '../../../../src/base/jaas-config.ts'
+import { parseJaasEntry } from '../../../../src/base/jaas-config.ts'
 import { jaasLine } from '../../../../fixture/security/client-access.ts'
 
 const MODULE = 'org.apache.kafka.common.security.plain.PlainLoginModule'
@@ -8,7 +8,7 @@ function read(line: string): Readonly<Record<string, string>> {
   return Object.fromEntries(jaasOptions('sasl.jaas.config', line))
 }
 
-const jaasOptions = (setting: string, text: string) => parseJaas(setting, text).options
+const jaasOptions = (setting: string, text: string) => parseJaasEntry(setting, text).options
 
 describe('a login line', () => {
   it.each([
