@@ -1,14 +1,13 @@
+import { parseInteger } from '../src/base/int64.ts'
 import type { Uuid } from '../src/base/uuid.ts'
 import { ToolError } from './tool-errors.ts'
 
-const INT_MAX = 0x7fff_ffff
 const UUID_BYTES = 16
 const MAX_UUID_TEXT = 24
 
 /** Java's `Integer.parseInt`. Throws `ToolError` with Java's message. */
-export function parseInteger(text: string): number {
-  const number = /^[+-]?\d+$/.test(text) ? Number(text) : Number.NaN
-  if (number >= -INT_MAX - 1 && number <= INT_MAX) return number
+export function requireInt(text: string): number {
+  if (parseInteger(text, 32) !== null) return Number(text)
   throw new ToolError(`For input string: "${text}"`, 'java.lang.NumberFormatException')
 }
 

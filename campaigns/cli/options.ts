@@ -34,7 +34,7 @@ const DEFAULT_WALL_LIMIT_SECONDS = 120
 /** Mutually exclusive modes. */
 export const MODES: readonly Option[] = [
   new Option('--seeds <count>', 'run a campaign of this many seeds').argParser(parseCount),
-  new Option('--seed <seed>', 'run one seed and print its timeline').argParser(parseInteger),
+  new Option('--seed <seed>', 'run one seed and print its timeline').argParser(parseSafeInteger),
   new Option('--replay <file>', 'run a schedule file and print its timeline'),
   new Option(
     '--determinism <seeds>',
@@ -45,7 +45,7 @@ export const MODES: readonly Option[] = [
 ]
 
 export const DETAILS: readonly Option[] = [
-  new Option('--from <seed>', 'the first seed').argParser(parseInteger).default(1),
+  new Option('--from <seed>', 'the first seed').argParser(parseSafeInteger).default(1),
   new Option('--profile <name>', 'the kind of workload to generate')
     .choices(SWARM_PROFILES)
     .default('all'),
@@ -101,7 +101,7 @@ function flagOf(name: (typeof MODE_NAMES)[number]): string {
   return name === 'listMutants' ? '--list-mutants' : `--${name}`
 }
 
-function parseInteger(text: string): number {
+function parseSafeInteger(text: string): number {
   const value = Number(text)
   if (!/^\d+$/.test(text) || !Number.isSafeInteger(value)) {
     throw new InvalidArgumentError('Expected a non-negative integer.')
@@ -110,7 +110,7 @@ function parseInteger(text: string): number {
 }
 
 function parseCount(text: string): number {
-  const value = parseInteger(text)
+  const value = parseSafeInteger(text)
   if (value === 0) throw new InvalidArgumentError('Expected a positive integer.')
   return value
 }

@@ -2,7 +2,7 @@ import { topicPartitionKey } from '../../src/base/topic-partition.ts'
 import type { Admin, LogDirDescription } from '../../src/client/index.ts'
 import { brokersOf } from '../command-config.ts'
 import { namesInHashOrder, partitionsInHashOrder } from '../../src/base/java-hash-map.ts'
-import { parseInteger } from '../java-values.ts'
+import { requireInt } from '../java-values.ts'
 import type { KafkaTool, ToolIo } from '../kafka-tool.ts'
 import { flag, option, type ParsedOptions } from '../options/option-parser.ts'
 import { requireOptions } from '../options/option-rules.ts'
@@ -39,7 +39,7 @@ async function run(admin: Admin, options: ParsedOptions, io: ToolIo): Promise<vo
   const { endpoints } = await withCallName('listNodes', admin.cluster.brokers())
   const all = endpoints.map(({ id }) => id)
   const requested = itemsOf(options, 'broker-list')
-    .map(parseInteger)
+    .map(requireInt)
     .sort((a, b) => a - b)
   const unknown = requested.filter((id) => !all.includes(id))
   if (unknown.length > 0) {

@@ -1,5 +1,5 @@
 import { isIP } from 'node:net'
-import { parseInteger, duplicates } from '../java-values.ts'
+import { requireInt, duplicates } from '../java-values.ts'
 import { flag, option, type OptionSpec, type ParsedOptions } from '../options/option-parser.ts'
 import { forbidTogether } from '../options/option-rules.ts'
 import { ToolError, UsageError } from '../tool-errors.ts'
@@ -159,7 +159,7 @@ function checkAlter(options: ParsedOptions, types: readonly string[]): void {
 
 function isInteger(text: string): boolean {
   try {
-    parseInteger(text)
+    requireInt(text)
     return true
   } catch {
     return false

@@ -1,5 +1,5 @@
 import type { TopicPartition } from '../../src/base/topic-partition.ts'
-import { parseInteger } from '../java-values.ts'
+import { requireInt } from '../java-values.ts'
 import { ToolError } from '../tool-errors.ts'
 import { isInternalTopic, topicFilter } from '../topic-filter.ts'
 
@@ -47,9 +47,9 @@ function parseRule(rule: string): PartitionFilter {
     throw new ToolError(problem, 'java.lang.RuntimeException')
   }
   const isTopicWanted = topicFilterOf(topics === '' ? '.*' : topics)
-  const id = exact === undefined || exact === '' ? null : parseInteger(exact)
-  const first = from === undefined || from === '' ? 0 : parseInteger(from)
-  const end = to === undefined || to === '' ? Infinity : parseInteger(to)
+  const id = exact === undefined || exact === '' ? null : requireInt(exact)
+  const first = from === undefined || from === '' ? 0 : requireInt(from)
+  const end = to === undefined || to === '' ? Infinity : requireInt(to)
   const isPartitionWanted = (partition: number): boolean =>
     id === null ? partition >= first && partition < end : partition === id
   return {

@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import type { Uuid } from '../../src/base/uuid.ts'
 import type { Properties, QuorumEndpoint } from '../../src/client/index.ts'
 import { readLiteralProperties } from '../command-config.ts'
-import { parseInteger, parseUuid } from '../java-values.ts'
+import { requireInt, parseUuid } from '../java-values.ts'
 import { ToolError } from '../tool-errors.ts'
 
 const IS_VALID = 'Is this a valid controller configuration file?'
@@ -20,7 +20,7 @@ export function controllerOf(properties: Properties): NewController {
   if (idText === undefined) {
     throw new ToolError(`node.id not found in configuration file. ${IS_VALID}`)
   }
-  const id = parseInteger(idText)
+  const id = requireInt(idText)
   if (id < 0) throw new ToolError(`node.id was negative in configuration file. ${IS_VALID}`)
   if (!(properties['process.roles'] ?? '').includes('controller')) {
     throw new ToolError(

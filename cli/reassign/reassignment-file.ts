@@ -1,6 +1,6 @@
 import type { BrokerId } from '../../src/base/ids.ts'
 import { topicPartitionKey, type TopicPartition } from '../../src/base/topic-partition.ts'
-import { duplicates, javaList, parseInteger } from '../java-values.ts'
+import { duplicates, javaList, requireInt } from '../java-values.ts'
 import { checkJsonVersion, JsonInput, parseJson } from '../json-input.ts'
 import { ToolError } from '../tool-errors.ts'
 
@@ -107,7 +107,7 @@ export function parseTopicsToMove(text: string): readonly string[] {
 }
 
 export function parseBrokerList(text: string): readonly BrokerId[] {
-  const brokers = text.split(',').map(parseInteger)
+  const brokers = text.split(',').map(requireInt)
   const repeated = duplicates(brokers)
   if (repeated.length === 0) return brokers
   throw new ToolError(`Broker list contains duplicate entries: ${javaList(repeated)}`)

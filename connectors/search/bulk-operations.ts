@@ -1,7 +1,7 @@
+import { parseInteger } from '../../src/base/int64.ts'
 import { followsOriginal } from '../../connect/api/differences.ts'
 import { formattingSchema } from '../../connect/api/data/float-hints.ts'
 import { inferSchemaType, javaClassText } from '../../connect/api/data/java-class.ts'
-import { parseInteger } from '../../connect/api/data/java-number.ts'
 import { javaText } from '../../connect/api/data/java-text.ts'
 import { ConnectError, DataError } from '../../connect/api/errors.ts'
 import type { PluginContext, SinkRecord } from '../../connect/api/plugin-types.ts'

@@ -1,4 +1,4 @@
-import { isInt64, roundInt64 } from './int64.ts'
+import { parseInteger, roundInt64 } from './int64.ts'
 
 /** Kafka's `ConfigDef.Type`. `short` and `int` differ from `long` only in range. */
 export type ConfigType =
@@ -14,10 +14,7 @@ export type ConfigType =
 
 export type ConfigValue = boolean | number | string | readonly string[] | null
 
-const RANGES: Readonly<Record<'int' | 'short', readonly [number, number]>> = {
-  int: [-2147483648, 2147483647],
-  short: [-32768, 32767],
-}
+const BITS = { short: 16, int: 32, long: 64 } as const
 
 /** Java's `String.trim` removes spaces and control characters, but no other Unicode whitespace. */
 const JAVA_TRIM_PATTERN = /^[\0- ]+|(?<![\0- ])[\0- ]+$/g
@@ -40,8 +37,10 @@ export function parseConfigValue(type: ConfigType, text: string): ParsedValue {
       return parseBoolean(trimmed)
     case 'int':
     case 'short':
-    case 'long':
-      return parseInteger(type, trimmed)
+    case 'long': {
+      const value = parseInteger(trimmed, BITS[type])
+      return value === null ? { problem: notANumber(type) } : { value: roundInt64(value) }
+    }
     case 'double':
       return trimmed !== '' && Number.isFinite(Number(trimmed))
         ? { value: Number(trimmed) }
@@ -127,16 +126,6 @@ function parseBoolean(text: string): ParsedValue {
 
 function notANumber(type: ConfigType): string {
   return `Not a number of type ${type.toUpperCase()}`
-}
-
-function parseInteger(type: 'int' | 'short' | 'long', text: string): ParsedValue {
-  if (!/^[+-]?0*\d{1,19}$/.test(text)) return { problem: notANumber(type) }
-  const long = BigInt(text)
-  if (!isInt64(long)) return { problem: notANumber(type) }
-  const value = roundInt64(long)
-  if (type === 'long') return { value }
-  const [low, high] = RANGES[type]
-  return value < low || value > high ? { problem: notANumber(type) } : { value }
 }
 
 function checkRange(

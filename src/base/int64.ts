@@ -16,6 +16,15 @@ export function isInt64(value: bigint): boolean {
   return value >= LONG_MIN && value <= LONG_MAX
 }
 
+/** Java's Byte.parseByte to Long.parseLong. Returns null for invalid or out-of-range input. */
+export function parseInteger(text: string, bits: 8 | 16 | 32 | 64): number | bigint | null {
+  if (!/^[+-]?0*\d{1,19}$/.test(text)) return null
+
+  const exact = BigInt(text)
+  if (BigInt.asIntN(bits, exact) !== exact) return null
+  return isSafe(Number(exact)) ? Number(exact) : exact
+}
+
 /** The nearest number that is still an int64. */
 export function roundInt64(value: ExactInt64): number {
   if (typeof value === 'number') return value

@@ -121,7 +121,7 @@ export class StreamsConfig {
   integer(name: keyof typeof INTEGER_PROPERTIES): number {
     const [fallback, min] = INTEGER_PROPERTIES[name]
     const text = this.#properties[name]
-    return text === undefined ? fallback : parseInteger(name, text, min)
+    return text === undefined ? fallback : parseAtLeast(name, text, min)
   }
 
   /** The complete properties of one of the instance's clients. */
@@ -200,7 +200,7 @@ export class StreamsConfig {
 
   #integer(option: SettingName, fallback: number, min: number): number {
     const property = this.#property(option)
-    if (property !== null) return parseInteger(...property, min)
+    if (property !== null) return parseAtLeast(...property, min)
     const given = (this.options[option] ?? fallback) as number
     return checkIntegerOption(option, given, min, Number.MAX_SAFE_INTEGER)
   }
@@ -234,7 +234,7 @@ function stringProperties(properties: NonNullable<KafkaStreamsOptions['propertie
   return Object.fromEntries(entries) as Properties
 }
 
-function parseInteger(name: string, text: string, min: number): number {
+function parseAtLeast(name: string, text: string, min: number): number {
   const value = /^-?\d+$/.test(text.trim()) ? Number(text) : NaN
   if (value >= min) return value
   throw new ConfigError(`Property "${name}" must be an integer of at least ${min}, not "${text}"`)

@@ -62,9 +62,9 @@ async function main(args: readonly string[]): Promise<void> {
     .option(
       '--fuzz <seconds>',
       'send malformed requests for this long instead of comparing',
-      parseInteger,
+      parseDigits,
     )
-    .option('--seed <number>', 'random seed for --fuzz', parseInteger, 1)
+    .option('--seed <number>', 'random seed for --fuzz', parseDigits, 1)
     .exitOverride((error) => process.exit(error.exitCode === 0 ? 0 : 2))
     .parse([...args], { from: 'user' })
   const options = program.opts<Options>()
@@ -200,7 +200,7 @@ function showProgress(done: number, of: number, what: string): void {
   logUpdate(`[${'#'.repeat(filled)}${'.'.repeat(BAR_COLUMNS - filled)}] ${done}/${of} ${what}`)
 }
 
-function parseInteger(text: string): number {
+function parseDigits(text: string): number {
   if (!/^\d+$/.test(text)) throw new InvalidArgumentError('Expected a non-negative integer.')
   return Number(text)
 }

@@ -28,13 +28,6 @@ export function narrowInteger(
   return Number(BigInt.asIntN(bits, BigInt(int)))
 }
 
-/** Java's Byte.parseByte to Long.parseLong. Returns null for invalid or out-of-range input. */
-export function parseInteger(text: string, bits: 8 | 16 | 32 | 64): number | bigint | null {
-  if (!/^[+-]?0*\d{1,19}$/.test(text)) return null
-  const exact = BigInt(text.replace(/^\+/, ''))
-  return BigInt.asIntN(bits, exact) === exact ? plainInteger(exact) : null
-}
-
 /** Java's Double.parseDouble, without hexadecimal floats. Returns null for invalid input. */
 export function parseFloating(text: string): number | null {
   const trimmed = text.trim()

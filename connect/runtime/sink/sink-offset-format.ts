@@ -1,6 +1,6 @@
+import { parseInteger } from '../../../src/base/int64.ts'
 import type { TopicPartition } from '../../../src/base/topic-partition.ts'
 import type { SourceMap, TopicOffset } from '../../api/plugin-types.ts'
-import { parseInteger } from '../../api/data/java-number.ts'
 import { RequestError } from '../../api/errors.ts'
 import type { ConnectorOffset } from '../../store/offset-records.ts'
 

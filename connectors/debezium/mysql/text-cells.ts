@@ -60,8 +60,8 @@ function textParserOf({ type }: Column, adjustsYears: boolean): (text: string) =
   if (type === 'float') return (text) => Math.fround(Number(text))
   if (type === 'double' || type === 'real') return Number
   if (type === 'time') return parseTime
-  if (type === 'year') return (text) => parseInteger(text) || (adjustsYears ? 2000 : 0)
-  if (type.endsWith('int') || type === 'boolean') return parseInteger
+  if (type === 'year') return (text) => parseIntegerCell(text) || (adjustsYears ? 2000 : 0)
+  if (type.endsWith('int') || type === 'boolean') return parseIntegerCell
   if (type !== 'date' && type !== 'datetime' && type !== 'timestamp') return (text) => text
   return (text) => {
     const [, year, month, day, time] = DATE_TIME.exec(text) ?? fail('date')
@@ -70,7 +70,7 @@ function textParserOf({ type }: Column, adjustsYears: boolean): (text: string) =
   }
 }
 
-function parseInteger(text: string): Cell {
+function parseIntegerCell(text: string): Cell {
   if (text.length > SAFE_DIGITS) return plainInteger(BigInt(text))
   const value = Math.round(Number(text))
   return Number.isSafeInteger(value) ? value : fail('integer')

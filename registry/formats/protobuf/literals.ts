@@ -40,7 +40,7 @@ export function quote(text: string | Buffer): string {
 }
 
 /** Parses a decimal, octal or hexadecimal integer. */
-export function parseInteger(text: string): bigint | null {
+export function parseIntLiteral(text: string): bigint | null {
   const match = /^([+-]?)(?:0([0-7]{1,30})|(0[xX][\da-fA-F]{1,30}|0|[1-9]\d{0,30}))$/.exec(text)
   if (match === null) return null
   const magnitude = BigInt(match[3] ?? `0o${match[2]}`)
@@ -50,7 +50,7 @@ export function parseInteger(text: string): bigint | null {
 export function parseFloating(text: string): number | null {
   if (/^[+-]?inf(?:inity)?$/i.test(text)) return text.startsWith('-') ? -Infinity : Infinity
   if (/^[+-]?nan$/i.test(text)) return Number.NaN
-  const integer = parseInteger(text)
+  const integer = parseIntLiteral(text)
   if (integer !== null && integer !== 0n) return Number(integer)
   const isDecimal = /^[+-]?(?:\d+(?:\.\d*)?|\.\d+)(?:e[+-]?\d+)?f?$/i.test(text)
   return isDecimal ? Number.parseFloat(text) : null

@@ -1,6 +1,6 @@
 // The ranges, defaults and literals of scalar and enum fields.
 import { plainInteger, shortenFloat } from '../../../src/base/numbers.ts'
-import { parseFloating, parseInteger } from './literals.ts'
+import { parseFloating, parseIntLiteral } from './literals.ts'
 import { findOption, type Field, type OptionValue, type ScalarType } from './model.ts'
 
 /** An enum is its number. A 64-bit integer is a `bigint` only outside the safe range. */
@@ -62,7 +62,7 @@ export function parseLiteral(type: Field['type'], literal: OptionValue): Scalar 
   if (type === 'bool') return text === 'true' || text === 'false' ? text === 'true' : null
   return toScalar(
     type,
-    type === 'float' || type === 'double' ? parseFloating(text) : parseInteger(text),
+    type === 'float' || type === 'double' ? parseFloating(text) : parseIntLiteral(text),
   )
 }
 

@@ -2,7 +2,7 @@
 import type * as Protobuf from 'protobufjs'
 import { lazyPackage } from '../../../src/base/lazy-package.ts'
 import { checkSchemaDepth, InvalidSchemaError } from '../schema-format.ts'
-import { parseFloating, parseInteger, unescapeBytes } from './literals.ts'
+import { parseFloating, parseIntLiteral, unescapeBytes } from './literals.ts'
 import { excerpt, isIdentifier, type Option, type OptionValue } from './model.ts'
 
 const protobuf = lazyPackage<typeof Protobuf>('protobufjs')
@@ -89,7 +89,7 @@ export class TokenReader {
   }
 
   integer(): number {
-    const number = Number(parseInteger(this.#peekSigned()) ?? NaN)
+    const number = Number(parseIntLiteral(this.#peekSigned()) ?? NaN)
     if ((number | 0) !== number) throw this.unexpected('a 32-bit integer')
     this.next()
     return number

@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest'
-import { duplicates, javaList, parseInteger, parseUuid } from '../../../cli/java-values.ts'
+import { duplicates, javaList, requireInt, parseUuid } from '../../../cli/java-values.ts'
 
 describe('values as Java reads them', () => {
   it('are 32-bit integers', () => {
-    expect([parseInteger('+7'), parseInteger('-2147483648')]).toEqual([7, -2_147_483_648])
+    expect([requireInt('+7'), requireInt('-2147483648')]).toEqual([7, -2_147_483_648])
     for (const text of ['x', '', '1.5', '2147483648', ' 1']) {
-      expect(() => parseInteger(text)).toThrow(`For input string: "${text}"`)
+      expect(() => requireInt(text)).toThrow(`For input string: "${text}"`)
     }
   })
 
