@@ -10,6 +10,7 @@ import { execFileSync } from 'node:child_process'
 import { existsSync, rmSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { parseArgs } from 'node:util'
+import { buildPackage } from './support/contenders.ts'
 import { median, rounded } from './support/figures.ts'
 import type { Cost, Figures } from './support/fixture-once.ts'
 
@@ -30,6 +31,8 @@ const repeats = Number(repeatsText)
 if (!Number.isInteger(repeats) || repeats < 1) {
   throw new Error(`REPEATS must be a positive integer, but is "${repeatsText}"`)
 }
+
+buildPackage()
 const packages = baseline === undefined ? [ROOT] : [ROOT, resolve(baseline)]
 for (const root of packages) {
   if (!existsSync(join(root, 'dist'))) throw new Error(`Run "npm run build" in ${root} first`)

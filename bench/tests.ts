@@ -12,10 +12,10 @@
 // The figures are medians in ms, and exclude loading the libraries and starting the second member.
 // librdkafka needs python3 with confluent-kafka.
 import { execFile, spawnSync } from 'node:child_process'
-import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { Command, Option } from 'commander'
+import { buildPackage } from './support/contenders.ts'
 import { median } from './support/figures.ts'
 import { countOption } from './support/options.ts'
 import { CONSUMERS } from './support/test-consumers.ts'
@@ -46,7 +46,7 @@ const options = new Command('npm run bench tests --')
   .parse(process.argv.slice(3), { from: 'user' })
   .opts<Options>()
 
-if (!existsSync(join(import.meta.dirname, '../dist'))) throw new Error('Run "npm run build" first')
+buildPackage()
 const hasPython = spawnSync('python3', ['-c', 'import confluent_kafka']).status === 0
 const clients = options.client.filter((name) => hasPython || !name.startsWith('librdkafka'))
 if (clients.length < options.client.length) {

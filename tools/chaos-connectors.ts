@@ -1,5 +1,5 @@
 // Runs `kafkette chaos --connector` on each bundled connector against its real server, and on the
-// connectors in examples/chaos-connectors with and without their bugs. It needs a build, and what
+// connectors in examples/chaos-connectors with and without their bugs. It needs what
 // `npm run test:connectors` needs.
 //
 //   node tools/chaos-connectors.ts [--seeds COUNT] [--first SEED] [--jobs N] [--verbose] [CASE...]
@@ -12,6 +12,7 @@ import { LaunchedProcess } from '../launch/process/launched-process.ts'
 import type { ExternalServer } from '../launch/servers/external-server.ts'
 import { messageOf } from '../src/base/errors.ts'
 import { currentMain } from './build/current-main.ts'
+import { ensurePackage } from './build/on-demand.ts'
 import { CASES, SERVERS, type Case, type ServerName } from './chaos-connectors/cases.ts'
 
 /**
@@ -46,6 +47,8 @@ const { values, positionals } = parseArgs({
     verbose: { type: 'boolean', default: false },
   },
 })
+
+ensurePackage()
 const known = Object.keys(CASES)
 const names = positionals.length > 0 ? positionals : known
 const unknown = names.find((name) => !known.includes(name))

@@ -12,6 +12,7 @@ import { parseArgs } from 'node:util'
 import { LaunchedProcess } from '../launch/process/launched-process.ts'
 import type { Cause, Guarantee, ScenarioReport } from '../chaos/index.ts'
 import { DIST, ROOT } from './build/manifest.ts'
+import { ensurePackage } from './build/on-demand.ts'
 
 interface Application {
   readonly build?: string
@@ -55,6 +56,7 @@ if (values.build) {
   process.exit()
 }
 
+ensurePackage()
 const queue = names.flatMap((name) =>
   (['buggy', 'fixed'] as const).flatMap((version) =>
     Array.from({ length: Number(values[version]) }, (_, index) => {

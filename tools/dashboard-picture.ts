@@ -1,4 +1,4 @@
-// Takes the README's screenshot of the playground. It needs a build and Chromium.
+// Takes the README's screenshot of the playground. It needs Chromium.
 //
 //   node tools/dashboard-picture.ts && pngquant --force --ext .png docs/pictures/flow.png
 import { mkdtempDisposableSync, writeFileSync } from 'node:fs'
@@ -9,6 +9,7 @@ import { launchChromium } from '../bench/support/chromium.ts'
 import { renderPlayground } from '../fixture/dashboard/page.ts'
 import { encodeLink } from '../playground/link.ts'
 import { ROOT } from './build/manifest.ts'
+import { ensureDashboard } from './build/on-demand.ts'
 
 const consumer = {
   kind: 'add-consumer',
@@ -29,6 +30,7 @@ const link = encodeLink({
 const SETTLE_MS = 1000
 const MAX_STEPS = 200
 
+ensureDashboard()
 using directory = mkdtempDisposableSync(join(tmpdir(), 'kafkette-'))
 const file = join(directory.path, 'playground.html')
 writeFileSync(file, renderPlayground({ title: 'Playground' }, ''))

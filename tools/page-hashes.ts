@@ -1,5 +1,5 @@
 // Runs the simulated scenarios in Node and in the playground's worker in Chromium, and compares their
-// trace hashes. Usage: npm run build:dashboard && node tools/page-hashes.ts [--seed N] [SCENARIO...]
+// trace hashes. Usage: node tools/page-hashes.ts [--seed N] [SCENARIO...]
 import { launchChromium } from '../bench/support/chromium.ts'
 import { parseArgs } from 'node:util'
 import { createPage } from '../playground/page/playground-page.ts'
@@ -7,6 +7,7 @@ import { createKafkajsFactory } from '../campaigns/kafkajs/kafkajs-actor.ts'
 import { withGzip } from '../playground/scenarios/page-compression.ts'
 import { PLANS } from '../scenarios/catalogue.ts'
 import { runPlanAsync } from '../simulator/run/run-plan.ts'
+import { ensureDashboard } from './build/on-demand.ts'
 import { playScenario } from './page-hashes/scenario-in-page.ts'
 
 const { values, positionals } = parseArgs({
@@ -21,6 +22,7 @@ const scenarios = simulated.filter(
   ({ name }) => positionals.length === 0 || positionals.includes(name),
 )
 
+ensureDashboard()
 await using browser = await launchChromium()
 const page = await browser.newPage()
 await page.setContent((await createPage([], undefined)).html)

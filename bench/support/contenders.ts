@@ -11,7 +11,7 @@ export const BUILT_MAIN = new URL('../../dist/cli/main.js', import.meta.url)
 
 /** Brings `dist` up to date, and removes its code cache, so that a first start is a cold one. */
 export function buildPackage(): void {
-  const args = ['run', 'build', '--', '--if-stale']
+  const args = ['run', 'build', '--', '--if-stale', '--no-declarations']
   execFileSync('npm', args, { cwd: ROOT, stdio: ['ignore', 'ignore', 'inherit'] })
   rmSync(join(ROOT, 'node_modules/.cache/kafkette'), { recursive: true, force: true })
 }

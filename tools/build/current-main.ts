@@ -49,9 +49,14 @@ export function speedUpProcesses(): void {
     env['KAFKETTE_BUILT_BROKER'] = join(DIST, 'fixture/brokers/broker-process.js')
 }
 
-/** Whether `dist` is complete and newer than every source. Deleting a file changes its folder. */
+/** Whether `dist` is complete and newer than every source. */
 export function isBuildCurrent(): boolean {
-  const builtMs = statSync(NOTICES, { throwIfNoEntry: false })?.mtimeMs ?? 0
+  return isNewerThanSources(NOTICES)
+}
+
+/** Also notices a deleted source, because that changes its folder. */
+export function isNewerThanSources(output: string): boolean {
+  const builtMs = statSync(output, { throwIfNoEntry: false })?.mtimeMs ?? 0
   const isOlder = (...path: string[]): boolean => statSync(join(ROOT, ...path)).mtimeMs < builtMs
   return (
     [...SETTINGS, ...SOURCES].every((path) => isOlder(path)) &&

@@ -1,7 +1,7 @@
 // `npm run build`. For the layout of `dist`, see docs/decisions/0020-bundled-dependencies.md.
 import { cpSync, rmSync, writeFileSync } from 'node:fs'
-import { join, relative } from 'node:path'
-import { argv, env } from 'node:process'
+import { join } from 'node:path'
+import { parseArgs } from 'node:util'
 import { writeBundle } from './bundle.ts'
 import { bundledLicenses } from './bundled-licenses.ts'
 import { writeCommonJsEntries } from './commonjs-entries.ts'
@@ -20,10 +20,16 @@ const DATA_FILES = [
   'launch/apache-kafka/connect-pom.xml',
 ]
 
-if (!argv.includes('--if-stale') || !isBuildCurrent()) await build()
-// Only an installed package needs declarations. `npm ci` in another project may be installing one.
-const isCloneInstall = env['npm_command'] === 'ci' && relative(ROOT, env['INIT_CWD'] ?? '') === ''
-if (!isCloneInstall) addDeclarations()
+const { values: flags } = parseArgs({
+  options: {
+    'if-stale': { type: 'boolean', default: false },
+    // Only an installed package needs them.
+    'no-declarations': { type: 'boolean', default: false },
+  },
+})
+
+if (!flags['if-stale'] || !isBuildCurrent()) await build()
+if (!flags['no-declarations']) addDeclarations()
 
 async function build(): Promise<void> {
   for (const stale of [DIST, join(ROOT, 'node_modules/.cache/kafkette')]) {

@@ -46,7 +46,7 @@ export async function installIntoWorkspace() {
   process.env[WORKSPACE_VARIABLE] ??= mkdtempSync(join(tmpdir(), 'kafkette-package-'))
   if (!existsSync(workspace('installed.tar'))) {
     cpSync(join(ROOT, 'examples'), workspace('kafkette/examples'), { recursive: true })
-    // `npm ci` builds without declarations.
+    // CI builds without declarations.
     addDeclarations()
     await packTarball(workspace('kafkette'))
     const project = await UserProject.empty(24)
