@@ -34,7 +34,7 @@ export function includePattern(list: string): string {
   const compiled = catchPatternError(() => new JavaPattern(pattern))
   if (compiled instanceof PatternError) {
     // Kafka gives no reason, but a pattern that is valid in Java needs one.
-    const reason = compiled.message.includes(' not supported') ? ` ${compiled.message}` : ''
+    const reason = compiled.kind === 'invalid' ? '' : ` ${compiled.message}`
     throw new ToolError(`${pattern} is an invalid regex.${reason}`, 'java.lang.RuntimeException')
   }
   return pattern

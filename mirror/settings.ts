@@ -1,3 +1,4 @@
+import { toProblem } from '../src/base/config-def.ts'
 import {
   choiceSetting,
   ConnectorSettings,
@@ -74,8 +75,9 @@ function topicNamePart(value: unknown): string | null {
 function named<Table extends SettingTable>(table: Table): Table {
   const entries = Object.entries(table).map(([name, options]) => {
     const check: SettingOptions['check'] = (value) => {
-      const problem = options.check?.(value) ?? null
-      return problem === null || problem.includes(name) ? problem : `${name}: ${problem}`
+      const problem = toProblem(options.check?.(value))
+      if (problem === null || problem.message.includes(name)) return problem
+      return { kind: problem.kind, message: `${name}: ${problem.message}` }
     }
     return [name, { ...options, check }]
   })
@@ -397,14 +399,15 @@ function clientProblem(properties: Properties, side: Side, alias: string): Setti
       })
     } catch (error) {
       if (!(error instanceof ConfigError)) throw error
-      const { message } = error
+      const involved = new Set([error.setting, ...error.conflictsWith])
       const culprit = Object.keys(properties).findLast((each) => {
         const [, setting] =
           new RegExp(`^(?:${side}\\.cluster|(?:${side}\\.)?${kind})\\.(.+)`).exec(each) ?? []
-        return setting !== undefined && message.includes(setting)
+        return setting !== undefined && involved.has(setting)
       })
       return {
         name: culprit ?? name,
+        kind: error.kind,
         message: `Invalid ${kind} setting for cluster "${alias}": ${error.message}`,
       }
     }

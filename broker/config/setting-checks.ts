@@ -1,4 +1,5 @@
-import type { ConfigDef } from '../../src/base/config-def.ts'
+import type { ConfigProblem } from '../../src/base/errors.ts'
+import { validateText, type ConfigDef } from '../../src/base/config-def.ts'
 import { isProviderSetting } from '../../src/base/config-references.ts'
 import { trimValue } from '../../src/base/config-value.ts'
 import { nearestName } from '../../src/base/nearest-name.ts'
@@ -57,17 +58,20 @@ export class SettingChecks {
 
   /** The error for an invalid value, or for an unsupported one that would weaken security. */
   problemWith(name: string, text: string): string | null {
+    return this.findProblem(name, text)?.message ?? null
+  }
+
+  /** Like `problemWith`. Only the message of an `unsupported` problem never quotes the value. */
+  findProblem(name: string, text: string): ConfigProblem | null {
     const { listener, base } = splitSettingName(name)
     if (listener !== null && !isPerListener(base)) return null
     const key = this.#def.keys.get(base)
     const unsupported = findUnsupported('broker', { name, base, text }, key)
-    if (unsupported?.isRejected === true) return unsupported.message
+    if (unsupported?.isRejected === true) {
+      return { kind: 'unsupported', message: unsupported.message }
+    }
     if (key === undefined) return null
-    const problem = this.#def.problemWith(
-      base,
-      listener === null ? text : this.normalize(name, text),
-    )
-    return problem?.replace(`configuration ${base}`, () => `configuration ${name}`) ?? null
+    return validateText({ ...key, name }, listener === null ? text : this.normalize(name, text))
   }
 
   /** The warning for a known setting that has no effect on a node with these properties, or null. */

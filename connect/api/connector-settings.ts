@@ -6,11 +6,11 @@ import {
 } from './defined-config.ts'
 import type { PluginMode, Properties, SettingNotice } from './plugin-types.ts'
 import type { ConfigDef } from '../../src/base/config-def.ts'
-import { ConfigError } from '../../src/base/errors.ts'
+import { ConfigError, type ConfigProblem } from '../../src/base/errors.ts'
 
 export type SettingTable = Readonly<Record<string, SettingOptions>>
 
-export interface SettingProblem {
+export interface SettingProblem extends ConfigProblem {
   readonly name: string
   /** A complete sentence that names the setting. */
   readonly message: string
@@ -24,6 +24,16 @@ export interface MissingSettings {
   readonly reason: string
   /** Values that request nothing, usually the original's default. The empty value is implied. */
   readonly accepted?: readonly string[]
+}
+
+export interface IneffectiveSettings extends MissingSettings {
+  /** Set if they have no effect in the original either, which fails a strict check. */
+  readonly inOriginal?: SettingNotice['inOriginal']
+}
+
+interface UnsupportedSettings extends MissingSettings {
+  /** Set if they also fail in production. Otherwise a check reports them as not checked. */
+  readonly inOriginal?: 'rejected'
 }
 
 export interface SettingsDefinition<Table extends SettingTable> {
@@ -43,9 +53,9 @@ export interface SettingsDefinition<Table extends SettingTable> {
    */
   readonly removed?: Readonly<Record<string, string | null>>
   /** These affect neither the data nor security, and cause a warning. */
-  readonly ineffective?: readonly MissingSettings[]
+  readonly ineffective?: readonly IneffectiveSettings[]
   /** Ignoring these would change the data or weaken security, so they fail validation. */
-  readonly unsupported?: readonly MissingSettings[]
+  readonly unsupported?: readonly UnsupportedSettings[]
   /** Checks combinations of settings that are each valid. `properties` has the current names. */
   check?(
     values: ValuesOf<Table>,
@@ -124,8 +134,10 @@ export class ConnectorSettings<const Table extends SettingTable> {
   read(given: Properties, mode: PluginMode = {}): ValuesOf<Table> {
     const { values, problems } = this.#validate(this.effective(given, mode), mode)
     if (values instanceof ConfigError) throw values
-    if (problems[0] !== undefined) throw new ConfigError(problems[0].message)
-    return values
+
+    const [first] = problems
+    if (first === undefined) return values
+    throw new ConfigError(first.message, { kind: first.kind, setting: first.name })
   }
 
   /** The problems that the worker cannot find with `config`. */
@@ -157,7 +169,11 @@ export class ConnectorSettings<const Table extends SettingTable> {
           by === null ? 'does not have this setting' : `ignores this removed setting; use ${by}`
         return { name, message: `${name} ${outcome}. ${original} ${reason}` }
       })
-    const missing = this.#find(properties, ineffective, 'has no effect')
+    const missing = this.#find(properties, ineffective).map(({ name, group }) => ({
+      name,
+      inOriginal: group.inOriginal,
+      message: `${name} has no effect. ${group.reason}`,
+    }))
     const doubtful: Omit<SettingNotice, 'kind'>[] = []
     if (!(values instanceof ConfigError) && problems.length === 0) {
       const warnings = this.definition.warn?.(values, current, mode) ?? []
@@ -167,7 +183,7 @@ export class ConnectorSettings<const Table extends SettingTable> {
     return [
       ...outdated.map((each) => ({ kind: 'removed' as const, ...each })),
       ...[...overridden, ...missing].map((each) => ({ kind: 'ineffective' as const, ...each })),
-      ...doubtful.map((each) => ({ kind: 'doubtful' as const, ...each })),
+      ...doubtful.map((each) => ({ ...each, kind: 'doubtful' as const })),
     ]
   }
 
@@ -175,10 +191,14 @@ export class ConnectorSettings<const Table extends SettingTable> {
   #validate(properties: Properties, mode: PluginMode): Validation<Table> {
     const { renamed = {}, unsupported } = this.definition
     const current = this.withCurrentNames(properties)
-    const problems = this.#find(properties, unsupported, 'is not supported')
+    const problems = this.#find(properties, unsupported).map(({ name, group }): SettingProblem => ({
+      name,
+      kind: group.inOriginal === 'rejected' ? undefined : 'unsupported',
+      message: `${name} is not supported. ${group.reason}`,
+    }))
     for (const name of new Set(Object.values(renamed))) {
-      const message = name in properties ? null : this.#problemWith(name, current[name])
-      if (message !== null) problems.push({ name, message })
+      const problem = name in properties ? null : this.#problemWith(name, current[name])
+      if (problem !== null) problems.push({ name, ...problem })
     }
     let values: ValuesOf<Table>
     try {
@@ -207,23 +227,22 @@ export class ConnectorSettings<const Table extends SettingTable> {
     return (this.#current ??= defineConfig(this.definition.settings))
   }
 
-  #problemWith(name: string, text: string | undefined): string | null {
-    if (text !== undefined) return this.#currentConfig.problemWith(name, text)
+  #problemWith(name: string, text: string | undefined): ConfigProblem | null {
+    if (text !== undefined) return this.#currentConfig.findProblem(name, text)
     if (this.definition.settings[name]?.default !== undefined) return null
-    return `Missing required configuration "${name}" which has no default value.`
+    return { message: `Missing required configuration "${name}" which has no default value.` }
   }
 
-  #find(
+  #find<Group extends MissingSettings>(
     properties: Properties,
-    groups: readonly MissingSettings[] | undefined,
-    verdict: string,
-  ): SettingProblem[] {
+    groups: readonly Group[] | undefined,
+  ): readonly { name: string; group: Group }[] {
     return Object.entries(properties).flatMap(([name, text]) => {
       const group = groups?.find(({ names }) => isListed(name, names))
       const value = text.trim().toLowerCase()
       if (group === undefined || value === '' || this.config.keys.has(name)) return []
       if (group.accepted?.some((each) => each.toLowerCase() === value) === true) return []
-      return [{ name, message: `${name} ${verdict}. ${group.reason}` }]
+      return [{ name, group }]
     })
   }
 }
@@ -243,7 +262,10 @@ export function choiceSetting(
     check: (value) =>
       choices.some((choice) => choice.toLowerCase() === String(value).toLowerCase())
         ? null
-        : `Invalid value ${String(value)}: String must be one of (case insensitive): ${list}`,
+        : {
+            kind: 'unknown-choice',
+            message: `Invalid value ${String(value)}: String must be one of (case insensitive): ${list}`,
+          },
   }
 }
 

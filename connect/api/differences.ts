@@ -30,10 +30,10 @@ export function strictModeProblem(message: string): string {
 }
 
 /** Logs a `plugin.differs` warning, which a fixture shows at any log level. */
-export function warnOnce(context: PluginContext, message: string): void {
+export function warnOnce(context: PluginContext, message: string, setting?: string): void {
   const seen = reported.get(context) ?? new Set()
   if (seen.has(message) || seen.size >= MAX_REPORTED) return
   reported.set(context, seen.add(message))
   if (context.reportDifference === undefined) context.warn(message)
-  else context.reportDifference(message)
+  else context.reportDifference(message, setting)
 }

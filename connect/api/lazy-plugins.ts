@@ -160,10 +160,14 @@ function createConnector<Table extends SettingTable>({
   const planner = new LazyInstance<TaskPlanner, ConnectorContext>()
   return {
     validate: (properties, mode): readonly SettingReport[] =>
-      settings.problems(properties, mode).map(({ name, message }) => ({ name, errors: [message] })),
+      settings
+        .problems(properties, mode)
+        .map(({ name, kind, message }) => ({ name, kind, errors: [message] })),
     start: async (properties: Properties, context: ConnectorContext) => {
       settings.read(properties, context)
-      for (const warning of settings.warnings(properties, context)) warnOnce(context, warning)
+      for (const { name, message } of settings.notices(properties, context)) {
+        warnOnce(context, message, name ?? undefined)
+      }
       configured = properties
       if (typeof tasks !== 'function') return
       await planner.start(tasks, settings.effective(properties, context), context)

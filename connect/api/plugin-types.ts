@@ -1,3 +1,4 @@
+import type { ConfigProblemKind } from '../../src/base/errors.ts'
 import type { ConfigDef } from '../../src/base/config-def.ts'
 import type { TopicPartition } from '../../src/base/topic-partition.ts'
 import type { ClientPorts } from '../../src/client/client-ports.ts'
@@ -78,7 +79,9 @@ export interface PluginMode {
 export interface PluginContext extends PluginMode {
   warn(message: string): void
   /** @internal Logs a `plugin.differs` warning. See `followsOriginal`. */
-  readonly reportDifference?: (message: string) => void
+  readonly reportDifference?: (message: string, setting?: string) => void
+  /** @internal The caller reports notices and unknown settings itself, so the plugin does not. */
+  readonly omitsNotices?: boolean
   /** @internal Logs at the level `info`. */
   readonly inform?: (message: string) => void
 }
@@ -221,6 +224,8 @@ export interface ConnectorContext extends PluginContext {
 export interface SettingReport {
   readonly name: string
   readonly errors?: readonly string[]
+  /** @internal The kind of the errors. */
+  readonly kind?: ConfigProblemKind
   readonly recommendedValues?: readonly string[]
   /** Whether a configuration form should show the setting. Default: true. */
   readonly isVisible?: boolean
@@ -230,6 +235,8 @@ export interface SettingReport {
 export interface SettingNotice {
   /** `removed`: the original no longer reads it. `ineffective`: it has no effect here. */
   readonly kind: 'removed' | 'ineffective' | 'doubtful'
+  /** Set if an `ineffective` setting does not work in the original either. */
+  readonly inOriginal?: 'removed' | 'ignored'
   /** Null if the notice is about several settings. */
   readonly name: string | null
   readonly message: string
@@ -410,7 +417,9 @@ export interface AsyncConverterPlugin extends PluginBase {
   /** Receives the settings without their prefix. Throws `ConfigError` if they are invalid. */
   create(properties: Properties, use: 'key' | 'value', context: ConverterContext): AsyncConverter
   /** Checks settings that are valid according to `config`, when a connector is validated. */
-  validate?(properties: Properties): readonly Pick<SettingReport, 'name' | 'errors'>[]
+  validate?(
+    properties: Properties,
+  ): readonly Omit<SettingReport, 'recommendedValues' | 'isVisible'>[]
 }
 
 export interface HeaderConverterPlugin extends PluginBase {

@@ -1,4 +1,5 @@
 // Checks connector files without a cluster, a network or a driver.
+import { ConfigFileError } from '../../src/base/config-file-error.ts'
 import { ConfigError } from '../../src/base/errors.ts'
 import { redactText } from '../../src/base/redaction.ts'
 import {
@@ -117,9 +118,9 @@ async function readFiles(
       general.push({ severity: 'note', kind: 'note', file, line: null, setting: null, message })
     } catch (error) {
       if (!(error instanceof ConfigError)) throw error
-      const rest = error.message.startsWith(`${file}:`) ? error.message.slice(file.length) : ''
-      const [, line, message = error.message] = /^(?::(\d+))?: (.*)$/s.exec(rest) ?? []
-      const place = { file, line: line === undefined ? null : Number(line), setting: null }
+      const isLocated = error instanceof ConfigFileError
+      const message = isLocated ? error.problem : error.message
+      const place = { file, line: isLocated ? error.line : null, setting: null }
       general.push({ severity: 'error', kind: 'malformed', ...place, message })
     }
   }

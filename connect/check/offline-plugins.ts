@@ -33,13 +33,15 @@ interface OfflineOptions {
   /** The name of the in-memory registry that replaces the real one. */
   readonly registry: string
   readonly warn: (message: string) => void
+  /** See `PluginContext`. */
+  readonly omitsNotices?: boolean
 }
 
 /** Creates a task's converters and transforms, which need no server. Throws `ConfigError`. */
 export function createOfflinePlugins(
   { definition, worker, plugin, plugins, properties, converters }: CheckedConnector,
   changes: Properties,
-  { registry, warn }: OfflineOptions,
+  { registry, ...context }: OfflineOptions,
 ): TaskPlugins {
   const offline: Record<string, string> = { ...properties }
   for (const [name, submitted] of Object.entries(definition.config)) {
@@ -53,7 +55,7 @@ export function createOfflinePlugins(
     offline[setting] = own?.className ?? ''
   }
   const config = lenientConfig(plugin, { ...offline, ...changes })
-  return createTaskPlugins(worker.config, config, plugins, { warn }, { warn }, warn)
+  return createTaskPlugins(worker.config, config, plugins, context, context, context.warn)
 }
 
 export function usesRegistry({ plugin }: Component): boolean {

@@ -1,4 +1,5 @@
 // Validates the settings that a Java original or a Java client has, whether or not Kafkette has them.
+import type { ConfigProblem } from '../../src/base/errors.ts'
 import { ConfigDef, setting, type ConfigKey } from '../../src/base/config-def.ts'
 import { invalidValue, type ConfigType } from '../../src/base/config-value.ts'
 import { ORIGINAL_SETTINGS } from './original-settings.ts'
@@ -27,9 +28,9 @@ export function originalSettings(owner: string): ConfigDef {
 }
 
 /** Returns null if the value is valid, or if the original has no such setting. */
-export function originalProblem(owner: string, name: string, text: string): string | null {
+export function originalProblem(owner: string, name: string, text: string): ConfigProblem | null {
   const definition = originalSettings(owner)
-  return definition.keys.has(name) ? definition.problemWith(name, text) : null
+  return definition.keys.has(name) ? definition.findProblem(name, text) : null
 }
 
 /** `valid` is not enforced if a choice has a hyphen, or a parameter after a colon. */
@@ -41,5 +42,8 @@ function choiceCheck(name: string, valid = ''): ConfigKey['check'] {
   return (value) =>
     pattern.test(String(value))
       ? null
-      : invalidValue(name, String(value), `String must be one of: ${list}`)
+      : {
+          kind: 'unknown-choice',
+          message: invalidValue(name, String(value), `String must be one of: ${list}`),
+        }
 }

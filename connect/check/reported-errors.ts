@@ -1,4 +1,5 @@
 // Decides whether a plugin's error predicts a failure in production, or shows a gap in Kafkette.
+import type { ConfigProblem, ConfigProblemKind } from '../../src/base/errors.ts'
 import type { AnyPlugin } from '../api/plugin-types.ts'
 import { connectorSettings } from '../config/connector-settings.ts'
 import { componentOf, type CheckedConnector } from './checked-connector.ts'
@@ -6,10 +7,12 @@ import type { FindingKind } from './findings.ts'
 import { originalProblem, originalSettings } from './original-rules.ts'
 import { hasPlaceholder } from './placeholders.ts'
 
-/** How a bundled plugin words a limit of Kafkette, or a file that it cannot read. */
-const LIMITATION =
-  /\b(?:is|are) not (?:supported|implemented)\b|\bOnly \w+ is supported|\bKafkette\b|\bENOENT\b|\b[Cc]annot (?:read|load)\b/
-const ORIGINAL_REJECTS = /\brejects (?:it too|this configuration)\b/
+/** These problems may not occur in production. */
+const LIMITATIONS = new Set<ConfigProblemKind | undefined>([
+  'unsupported',
+  'missing-file',
+  'unreadable-file',
+])
 /** No driver accepts `jdbc:postgres:`. */
 const OTHER_DATABASE = /^jdbc:(?!postgres(?:ql)?:|mysql:|mariadb:|sqlite:|oracle:thin:)\w+:/
 const FILE_SETTING = /(?:location|file(?:name)?|path|cert|sslkey)$/
@@ -19,7 +22,7 @@ export function reportError(
   connector: CheckedConnector,
   kind: FindingKind,
   name: string | null,
-  error: string,
+  problem: ConfigProblem,
 ): void {
   const { worker, findings, redactor } = connector
   const { plugin, prefix, settings } = componentOf(connector, name ?? '')
@@ -28,20 +31,19 @@ export function reportError(
   // An alias that is a placeholder becomes part of the name.
   if (hasPlaceholder(text) || hasPlaceholder(name ?? '')) return
   const message =
-    (name === null || error.includes(name) ? '' : `${name}: `) + redactor.redact(error)
-  // A message may quote the value, whose words must not count.
-  const wording = text.trim() === '' ? error : error.replace(`value ${text.trim()}`, '')
+    (name === null || problem.message.includes(name) ? '' : `${name}: `) +
+    redactor.redact(problem.message)
   const skip = (reason: string): void =>
     findings.add('unchecked', name, `${name} was not checked: Kafkette ${reason}`)
   if (plugin === null || worker.userPlugins.includes(plugin)) findings.add(kind, name, message)
   else if (own === 'connection.url' && OTHER_DATABASE.test(text)) skip('has no dialect for it')
-  else if (wording.includes('must be one of') && isOriginalChoice(plugin, own, text)) {
+  else if (problem.kind === 'unknown-choice' && isOriginalChoice(plugin, own, text)) {
     skip('does not implement this value')
-  } else if (LIMITATION.test(wording) && !ORIGINAL_REJECTS.test(wording)) {
-    // The wording alone is no proof: a misspelled class name is "not supported" too.
+  } else if (LIMITATIONS.has(problem.kind)) {
+    // The kind alone is no proof: a misspelled class name is unsupported too.
     const isUnimplemented =
       own in settings && !plugin.config.keys.has(own) && !isCommon(plugin, own)
-    const isMissingFile = FILE_SETTING.test(own) && wording.includes('ENOENT')
+    const isMissingFile = FILE_SETTING.test(own) && problem.kind === 'missing-file'
     const reason = `not checked, because Kafkette cannot run it here: ${message}`
     findings.add('unchecked', name, reason, { isAllowable: isUnimplemented || isMissingFile })
   } else findings.add(kind, name, message)

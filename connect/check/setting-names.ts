@@ -27,8 +27,6 @@ const GROUP_SETTINGS = ['include', 'exclude', 'partitions', 'replication.factor'
 const REGISTRY_CLIENT =
   /^(?:schema\.registry\.(?:ssl|basic)|bearer\.auth|http|proxy|request\.header|rule|ssl|sasl)\./
 const PASSES_TO_DRIVER = /^io\.debezium\.connector\.(?:mysql|postgresql)\./
-/** How a plugin explains that its original ignores a setting too. */
-const NOT_IN_ORIGINAL = /\beither\b|\bdoes not apply to\b/
 
 export function checkNames(connector: CheckedConnector): void {
   const { plugin, properties, transforms, predicates, findings } = connector
@@ -209,19 +207,18 @@ function reportNotices(
 ): void {
   if (plugin === null) return
   const notices = plugin.notices?.(settings, pluginMode(worker.config)) ?? []
-  for (const { kind, name, message } of notices) {
+  for (const { kind, inOriginal, name, message } of notices) {
     const add = (as: FindingKind, text = prefix + message): void =>
       findings.add(as, prefix + name, text)
     if (name === null) findings.add('doubtful', setting, redactor.redact(message))
-    else if (kind === 'removed' || (kind === 'ineffective' && /\bremoved\b/.test(message)))
-      add('removed')
+    else if (kind === 'removed' || inOriginal === 'removed') add('removed')
     else if (/^database\.history\b/.test(name)) {
       add(
         'removed',
         `${name} has no effect. Debezium 2.0 renamed database.history to schema.history.internal`,
       )
     } else if (kind === 'doubtful' || plugin.config.keys.has(name)) add('doubtful')
-    else if (NOT_IN_ORIGINAL.test(message)) add('ignored')
+    else if (inOriginal === 'ignored') add('ignored')
     else if (!originalSettings(plugin.className).keys.has(name)) {
       add('note', `${prefix}${name}: the value was not checked, because Kafkette does not use it`)
     }

@@ -1,9 +1,10 @@
 // Runs the worker's validation, and then the checks that a task performs when it starts.
-import { messageOf } from '../../src/base/errors.ts'
+import { problemFromError } from '../api/problem-kind.ts'
+import { ConfigError, type ConfigProblem } from '../../src/base/errors.ts'
 import { clientConfigDefs } from '../../src/client/index.ts'
 import type { AnyPlugin, Properties } from '../api/plugin-types.ts'
 import { clientsOf } from '../config/override-validation.ts'
-import { validateConnector } from '../config/validate-connector.ts'
+import { runValidation } from '../config/validate-connector.ts'
 import { pluginMode } from '../config/worker-config.ts'
 import { creationGroups } from '../runtime/source/topic-creation.ts'
 import { closeConverters } from '../runtime/task-plugins.ts'
@@ -36,7 +37,7 @@ export async function validate(connector: CheckedConnector): Promise<void> {
     for (const [name, error] of errors) reportError(connector, 'invalid', name, error)
     await checkCombinations(connector, usable, errors)
   } catch (error) {
-    reportError(connector, 'invalid', null, messageOf(error))
+    reportError(connector, 'invalid', null, problemFromError(error))
     return
   }
   checkOriginalRules(connector, componentOf(connector, ''))
@@ -59,14 +60,15 @@ type Entries = readonly (readonly [name: string, text: string])[]
 async function findErrors(
   { worker, plugins }: CheckedConnector,
   settings: Entries,
-): Promise<ReadonlyMap<string, string>> {
+): Promise<ReadonlyMap<string, ConfigProblem>> {
   const context = { worker: worker.config, plugins, distributed: worker.distributed }
-  const { configs } = await validateConnector(Object.fromEntries(settings), context)
-  return new Map(
-    configs.flatMap(({ value: { name, errors } }) =>
-      errors.slice(0, 1).map((error) => [name, error] as const),
-    ),
-  )
+  const { problems } = await runValidation(Object.fromEntries(settings), context)
+
+  const first = new Map<string, ConfigProblem>()
+  for (const problem of problems) {
+    if (!first.has(problem.name)) first.set(problem.name, problem)
+  }
+  return first
 }
 
 /**
@@ -76,7 +78,7 @@ async function findErrors(
 async function checkCombinations(
   connector: CheckedConnector,
   settings: Entries,
-  earlier: ReadonlyMap<string, string>,
+  earlier: ReadonlyMap<string, ConfigProblem>,
 ): Promise<void> {
   const { plugin, findings, redactor } = connector
   const { config } = plugin
@@ -97,7 +99,7 @@ async function checkCombinations(
     if (open.includes(name) && !substituted.some(([each]) => each === name)) {
       findings.add('unchecked', 'connector.class', `the combination of settings ${reason}`)
     } else if (!earlier.has(name) && !hasPlaceholder(connector.properties[name])) {
-      const message = `${name} ${reason}. With a substitute value: ${redactor.redact(error)}`
+      const message = `${name} ${reason}. With a substitute value: ${redactor.redact(error.message)}`
       findings.add('unchecked', name, message)
     }
   }
@@ -142,7 +144,7 @@ function checkOverride(connector: CheckedConnector, name: string, text: string):
   const problem = originalProblem(client, own, text)
   if (problem !== null) {
     // Validation parses an override, but only the client applies the validator.
-    const isParsed = !/Not a number|Expected value to be/.test(problem)
+    const isParsed = problem.kind !== 'wrong-type'
     reportError(connector, isParsed ? 'task-fails' : 'invalid', name, problem)
     return isParsed
   }
@@ -211,8 +213,7 @@ function checkTopicCreation(connector: CheckedConnector): void {
   try {
     creationGroups(properties)
   } catch (error) {
-    const message = messageOf(error)
-    reportError(connector, 'task-fails', /^\S+/.exec(message)?.[0] ?? null, message)
+    reportError(connector, 'task-fails', settingOf(error), problemFromError(error))
   }
 }
 
@@ -228,30 +229,32 @@ function instantiate(connector: CheckedConnector, component: Component, changes:
     ),
   )
   if (plugin === null || isRejected) return
-  const notices = plugin.notices?.(settings, pluginMode(connector.worker.config)) ?? []
-  const warn = (message: string): void => {
-    // `checkNames` reports these, at the line of the setting.
-    const isAboutName = /^\w+\.converter: \S+ has no effect/.test(message)
-    if (isAboutName || notices.some((notice) => message.includes(notice.message))) return
+
+  const warn = (message: string): void =>
     findings.add('doubtful', setting, redactor.redact(message))
-  }
+  // `checkNames` reports the notices, each at the line of its setting.
+  const options = { warn, registry: 'unused', omitsNotices: true }
   try {
-    const created = createOfflinePlugins(connector, changes, { warn, registry: 'unused' })
+    const created = createOfflinePlugins(connector, changes, options)
     closeConverters(created)
     for (const { instance } of created.transforms) instance.close?.()
   } catch (error) {
-    const message = messageOf(error)
-    const own = Object.keys(settings).find((name) => message.includes(prefix + name))
+    const problem = problemFromError(error)
+    const own = Object.keys(settings).find((name) => prefix + name === settingOf(error))
     if (
       own !== undefined ||
       !involved.some((each) => Object.values(each.settings).some(hasPlaceholder))
     ) {
-      reportError(connector, 'task-fails', own === undefined ? setting : prefix + own, message)
+      reportError(connector, 'task-fails', own === undefined ? setting : prefix + own, problem)
     } else if (!involved.some(rejectsPlaceholder)) {
-      const text = `${setting} was not checked, because a value that is not known may cause this error: ${redactor.redact(message)}`
+      const text = `${setting} was not checked, because a value that is not known may cause this error: ${redactor.redact(problem.message)}`
       findings.add('unchecked', setting, text)
     }
   }
+}
+
+function settingOf(error: unknown): string | null {
+  return error instanceof ConfigError ? (error.setting ?? null) : null
 }
 
 function rejectsPlaceholder({ plugin, settings }: Component): boolean {

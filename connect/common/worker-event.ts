@@ -11,12 +11,19 @@ export interface WorkerEvent {
   readonly task: number | null
   /** A single line of text. */
   readonly message: string
+  /** @internal The connector setting that a warning is about. */
+  readonly setting?: string
 }
 
 export type WorkerEventListener = (event: WorkerEvent) => void
 
 export interface WorkerLogger {
-  emit(kind: WorkerEvent['kind'], level: WorkerEvent['level'], message: string): void
+  emit(
+    kind: WorkerEvent['kind'],
+    level: WorkerEvent['level'],
+    message: string,
+    setting?: string,
+  ): void
 }
 
 /** Returns a logger that adds the connector, task and logger name to every event. */
@@ -28,9 +35,17 @@ export function createWorkerLogger(
 ): WorkerLogger {
   const who = connector === null ? '' : `${connector}${task === null ? '' : `-${task}`}: `
   return {
-    emit: (kind, level, message) => {
+    emit: (kind, level, message, setting) => {
       const text = `${who}${message.replace(/(?<!\s)\s*\n\s*/g, ' ')}`
-      emit({ kind, level, connector, task, message: text, ...(logger && { logger }) })
+      emit({
+        kind,
+        level,
+        connector,
+        task,
+        message: text,
+        ...(logger && { logger }),
+        ...(setting && { setting }),
+      })
     },
   }
 }

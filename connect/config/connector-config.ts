@@ -61,7 +61,7 @@ export function parseConnectorConfig(
     return parse(properties, plugins, log)
   } catch (error) {
     if (!(error instanceof ConfigError) || name === '') throw error
-    throw new ConfigError(`connector "${name}": ${error.message}`)
+    throw new ConfigError(`connector "${name}": ${error.message}`, error)
   }
 }
 
@@ -126,7 +126,7 @@ function warnAboutUnknownSettings(
   for (const name of Object.keys(properties)) {
     if (known.has(name) || PASS_THROUGH_PREFIXES.some((prefix) => name.startsWith(prefix))) continue
     if (plugin.knowsSetting?.(name, properties) === true) continue
-    log.emit('setting.unknown', 'warn', `unknown setting "${name}"${didYouMean(name, known)}`)
+    log.emit('setting.unknown', 'warn', `unknown setting "${name}"${didYouMean(name, known)}`, name)
   }
 }
 
@@ -154,7 +154,12 @@ function warnAboutUnknownAliasSettings(
       const known = [...common, ...plugin.config.keys.keys()]
       if (known.includes(setting)) continue
       if (plugin.kind === 'transform' && plugin.knowsSetting?.(setting) === true) continue
-      log.emit('setting.unknown', 'warn', `unknown setting "${name}"${didYouMean(setting, known)}`)
+      log.emit(
+        'setting.unknown',
+        'warn',
+        `unknown setting "${name}"${didYouMean(setting, known)}`,
+        name,
+      )
     }
   }
 }

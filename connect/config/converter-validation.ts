@@ -97,8 +97,8 @@ export function checkConverters(
     })
     const isValid = [...values.values()].every(({ errors }) => errors.length === 0)
     const reports = isValid && !convertsHeaders(plugin) ? (plugin.validate?.(settings) ?? []) : []
-    for (const { name: setting, errors = [] } of reports) {
-      for (const error of errors) addError(values, setting, null, error)
+    for (const { name: setting, kind, errors = [] } of reports) {
+      for (const error of errors) addError(values, setting, null, error, kind)
     }
     return [buildResult(keys, [...values.values()], prefix)]
   })

@@ -1,5 +1,5 @@
 import type { ValidatedConfigValue, RawConfigValues } from '../../src/base/config-validation.ts'
-import { messageOf } from '../../src/base/errors.ts'
+import { messageOf, type ConfigProblemKind } from '../../src/base/errors.ts'
 import type { Properties, SourceConnector, SourceConnectorPlugin } from '../api/plugin-types.ts'
 import type { DistributedChecks } from './validation-context.ts'
 
@@ -58,8 +58,10 @@ export function addError(
   results: Map<string, ValidatedConfigValue>,
   name: string,
   value: string | null,
-  error: string,
+  message: string,
+  kind?: ConfigProblemKind,
 ): void {
+  const error = { kind, message }
   const found = results.get(name)
   if (found !== undefined) found.errors.push(error)
   else results.set(name, { name, value, errors: [error], recommended: [], isVisible: true })

@@ -30,7 +30,7 @@ export function checkClientOverrides(
       const parsed =
         key === undefined || text === null ? { value: text } : parseConfigValue(key.type, text)
       if ('problem' in parsed) throw new ConfigError(invalidValue(own, text ?? '', parsed.problem))
-      const errors = policy.allows(own) ? [] : [forbiddenByPolicy(policy, own)]
+      const errors = policy.allows(own) ? [] : [{ message: forbiddenByPolicy(policy, own) }]
       values.push({ name: own, value: parsed.value, errors, recommended: [], isVisible: true })
     }
     const defined = values.flatMap(({ name }) => keys.get(name) ?? [])

@@ -8,7 +8,7 @@ import type { ConnectorPlugin } from '../api/plugin-types.ts'
 import { RequestError } from '../api/errors.ts'
 import type { Plugins } from '../plugins/plugins.ts'
 import { aliasSettings } from './alias-settings.ts'
-import { buildResult } from './validation-result.ts'
+import { buildResult, type ValidationResult } from './validation-result.ts'
 import type { ConfigInfos } from './config-infos.ts'
 import { connectorSettings } from './connector-settings.ts'
 import { checkConverters, converterKeys } from './converter-validation.ts'
@@ -39,6 +39,15 @@ export async function validateConnector(
   properties: RawConfigValues,
   context: ValidationContext,
 ): Promise<ConfigInfos> {
+  const { className, problems, groups, configs } = await runValidation(properties, context)
+  return { name: className, error_count: problems.length, groups, configs }
+}
+
+/** Like `validateConnector`, but keeps the kind of each error, which the REST API does not have. */
+export async function runValidation(
+  properties: RawConfigValues,
+  context: ValidationContext,
+): Promise<ValidationResult & { readonly className: string }> {
   const raw = (await context.resolve?.(properties)) ?? properties
   checkListSizes(raw)
   const className = raw['connector.class'] ?? null
@@ -51,7 +60,8 @@ export async function validateConnector(
   }
   const plugin = connectorOf(className, context.plugins)
   const problem = versionProblem(plugin, raw['connector.plugin.version'] ?? null)
-  if (problem !== null) return reportVersionMismatch(className, plugin, problem, raw, context)
+  if (problem !== null)
+    return { className, ...reportVersionMismatch(plugin, problem, raw, context) }
 
   const keys = workerKeys(connectorSettings[plugin.kind], plugin, raw, context)
   const results = validateConfigs(keys, raw, (name) => classNamed(context.plugins, name))
@@ -65,8 +75,8 @@ export async function validateConnector(
     ...converters,
   ]
   return {
-    name: className,
-    error_count: infos.reduce((sum, { errorCount }) => sum + errorCount, 0),
+    className,
+    problems: infos.flatMap(({ problems }) => problems),
     groups: [...new Set(infos.flatMap(({ groups }) => groups))],
     configs: infos.flatMap(({ configs }) => configs),
   }
@@ -147,12 +157,12 @@ async function validatePluginSettings(
   const properties = withoutNulls(raw)
   const connector = create?.(plugin, properties) ?? plugin.create()
   const reports = (await connector.validate?.(properties, pluginMode(worker))) ?? []
-  for (const { name, errors = [], recommendedValues, isVisible } of reports) {
+  for (const { name, kind, errors = [], recommendedValues, isVisible } of reports) {
     const found = results.get(name)
     results.set(name, {
       name,
       value: found?.value ?? raw[name] ?? null,
-      errors: [...(found?.errors ?? []), ...errors],
+      errors: [...(found?.errors ?? []), ...errors.map((message) => ({ kind, message }))],
       recommended: recommendedValues ?? found?.recommended ?? [],
       isVisible: isVisible ?? found?.isVisible ?? true,
     })
@@ -162,12 +172,11 @@ async function validatePluginSettings(
 
 /** Only the common settings can be validated if the requested version is not installed. */
 function reportVersionMismatch(
-  className: string,
   plugin: ConnectorPlugin,
   problem: string,
   raw: RawConfigValues,
   context: ValidationContext,
-): ConfigInfos {
+): ValidationResult {
   const keys = [...connectorSettings.common.keys.values()].map((key) => {
     if (key.name === 'connector.plugin.version') return versionKey(key, plugin)
     const recommender = { isVisible: () => false }
@@ -180,8 +189,7 @@ function reportVersionMismatch(
     addError(results, name, null, problem)
   }
   rejectNulls(results, raw)
-  const { errorCount, groups, configs } = buildResult(keys, [...results.values()])
-  return { name: className, error_count: errorCount, groups, configs }
+  return buildResult(keys, [...results.values()])
 }
 
 /** Formats a map as Java does: `{a=1, b=null}`. */

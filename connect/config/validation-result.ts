@@ -1,3 +1,4 @@
+import type { SettingProblem } from '../api/connector-settings.ts'
 import type { ConfigKey } from '../../src/base/config-def.ts'
 import type { ValidatedConfigValue } from '../../src/base/config-validation.ts'
 import type { ConfigType } from '../../src/base/config-value.ts'
@@ -6,7 +7,8 @@ import { definitionOf, textOfValue } from './plugin-settings.ts'
 
 /** The validation results for a subset of a connector's settings. */
 export interface ValidationResult {
-  readonly errorCount: number
+  /** The errors in `configs`, with their kinds. */
+  readonly problems: readonly SettingProblem[]
   readonly groups: readonly string[]
   readonly configs: readonly ConfigInfo[]
 }
@@ -29,8 +31,13 @@ export function buildResult(
     if (value === undefined) continue
     configs.push({ definition: definitionOf(key, prefix), value: valueOf(value, key.type, prefix) })
   }
+
+  const problems = configs.flatMap(({ value: { name } }) => {
+    const errors = last.get(name.slice(prefix.length))?.errors ?? []
+    return errors.map(({ kind, message }) => ({ name, kind, message }))
+  })
   return {
-    errorCount: configs.reduce((sum, { value }) => sum + value.errors.length, 0),
+    problems,
     groups: [...new Set(keys.flatMap(({ about }) => about?.group ?? []))],
     configs,
   }
@@ -45,7 +52,7 @@ function valueOf(
     name: `${prefix}${name}`,
     value: textOfValue(value, type),
     recommended_values: recommended.map((each) => textOfValue(each, type) ?? 'null'),
-    errors,
+    errors: errors.map(({ message }) => message),
     visible: isVisible,
   }
 }

@@ -1,4 +1,4 @@
-import { ConfigDef, type Config } from '../../src/base/config-def.ts'
+import { ConfigDef, validateText, type Config } from '../../src/base/config-def.ts'
 import { invalidValue, trimValue } from '../../src/base/config-value.ts'
 import { ConfigError } from '../../src/base/errors.ts'
 import { didYouMean } from '../../src/base/nearest-name.ts'
@@ -53,7 +53,7 @@ export function pluginContext(worker: WorkerConfig, log: WorkerLogger): PluginCo
     ...pluginMode(worker),
     warn: (message) => log.emit('warning', 'warn', message),
     inform: (message) => log.emit('warning', 'info', message),
-    reportDifference: (message) => log.emit('plugin.differs', 'warn', message),
+    reportDifference: (message, setting) => log.emit('plugin.differs', 'warn', message, setting),
   }
 }
 
@@ -115,12 +115,13 @@ function parse(def: ConfigDef, given: Properties): WorkerConfig {
 /** Returns the trimmed value. Throws `ConfigError` if accepting it would weaken security. */
 function checkValue(def: ConfigDef, name: string, text: string): string {
   const base = name.replace(SCOPE_PREFIX, '')
-  const unsupported = findUnsupported('worker', { name, base, text }, def.keys.get(base))
+  const key = def.keys.get(base)
+  const unsupported = findUnsupported('worker', { name, base, text }, key)
   if (unsupported?.isRejected === true) throw new ConfigError(unsupported.message)
-  if (base !== CLIENT_AUTH || name === base) return trimValue(text)
+  if (key?.name !== CLIENT_AUTH || name === base) return trimValue(text)
   const value = trimValue(text).toLowerCase()
-  const problem = def.problemWith(base, value)
-  if (problem !== null) throw new ConfigError(problem.replace(base, name))
+  const problem = validateText({ ...key, name }, value)
+  if (problem !== null) throw new ConfigError(problem.message)
   return value
 }
 

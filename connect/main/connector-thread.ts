@@ -25,7 +25,7 @@ const context: ConnectorContext = {
   requestTaskReconfiguration: () => post({ kind: 'reconfiguration' }),
   raiseError: (error) => post({ kind: 'failure', error: serializeError(error) }),
   warn: (message) => post({ kind: 'warning', message }),
-  reportDifference: (message) => post({ kind: 'difference', message }),
+  reportDifference: (message, setting) => post({ kind: 'difference', message, setting }),
 }
 
 port.on('message', (message: ToConnector) => void respond(message))

@@ -55,7 +55,8 @@ export type FromConnector =
   | { readonly kind: 'error'; readonly number: number; readonly error: SerializedError }
   | { readonly kind: 'reconfiguration' }
   | { readonly kind: 'failure'; readonly error: SerializedError }
-  | { readonly kind: 'warning' | 'difference'; readonly message: string }
+  | { readonly kind: 'warning'; readonly message: string }
+  | { readonly kind: 'difference'; readonly message: string; readonly setting?: string }
 
 interface Waiter {
   readonly resolve: (result: ConnectorResult) => void
@@ -178,7 +179,7 @@ export class ThreadConnector implements RunnableConnector {
       case 'warning':
         return context?.warn(message.message)
       case 'difference':
-        return context?.reportDifference?.(message.message)
+        return context?.reportDifference?.(message.message, message.setting)
       case 'response':
       case 'error': {
         const waiter = this.#waiters.get(message.number)

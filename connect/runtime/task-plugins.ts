@@ -149,7 +149,10 @@ function headerConverterOf(
 
 function checkVersion(plugin: AnyPlugin, settings: Properties, name: ConverterSetting): void {
   const problem = versionProblem(plugin, settings['plugin.version'] ?? null)
-  if (problem !== null) throw new ConfigError(`${name}.plugin.version: ${problem}`)
+  if (problem !== null)
+    throw new ConfigError(`${name}.plugin.version: ${problem}`, {
+      setting: `${name}.plugin.version`,
+    })
 }
 
 /** A connector that sets its own converter inherits none of the worker's settings for it. */
@@ -185,7 +188,9 @@ function transformOf(
   const prefix = `transforms.${alias}.`
   const { type, predicate, negate, ...settings } = withPrefix(connector.properties, prefix)
   if (type === undefined) {
-    throw new ConfigError(`transforms lists "${alias}", but ${prefix}type is missing`)
+    throw new ConfigError(`transforms lists "${alias}", but ${prefix}type is missing`, {
+      setting: `${prefix}type`,
+    })
   }
   const plugin = plugins.find(['transform'], type.trim(), `${prefix}type`)
   let context = whileCreated
@@ -194,7 +199,9 @@ function transformOf(
   context = whileRunning
   if (predicate === undefined) {
     if (negate === undefined) return { className: plugin.className, instance: transform }
-    throw new ConfigError(`${prefix}negate is set, but ${prefix}predicate is not`)
+    throw new ConfigError(`${prefix}negate is set, but ${prefix}predicate is not`, {
+      setting: `${prefix}negate`,
+    })
   }
   const wanted = !isTrue(negate, `${prefix}negate`)
   const condition = predicateOf(predicate.trim(), `${prefix}predicate`, connector, plugins)
@@ -215,12 +222,15 @@ function predicateOf(
     const known = aliases.length === 0 ? 'predicates is empty' : `known: ${aliases.join(', ')}`
     throw new ConfigError(
       `${settingName} is "${alias}", which is not listed in predicates; ${known}`,
+      { setting: settingName },
     )
   }
   const prefix = `predicates.${alias}.`
   const { type, ...settings } = withPrefix(connector.properties, prefix)
   if (type === undefined) {
-    throw new ConfigError(`predicates lists "${alias}", but ${prefix}type is missing`)
+    throw new ConfigError(`predicates lists "${alias}", but ${prefix}type is missing`, {
+      setting: `${prefix}type`,
+    })
   }
   const plugin = plugins.find(['predicate'], type.trim(), `${prefix}type`)
   return withErrorPrefix(alias, () => plugin.create(settings))
@@ -229,7 +239,9 @@ function predicateOf(
 function isTrue(text: string | undefined, settingName: string): boolean {
   const value = (text ?? 'false').trim().toLowerCase()
   if (value === 'true' || value === 'false') return value === 'true'
-  throw new ConfigError(`${settingName} is "${text ?? ''}", expected true or false`)
+  throw new ConfigError(`${settingName} is "${text ?? ''}", expected true or false`, {
+    setting: settingName,
+  })
 }
 
 /** Applies a transform only to the records for which the predicate returns `wanted` (KIP-585). */
@@ -262,6 +274,7 @@ function prefixedContext(
 ): PluginContext {
   return {
     ...pluginMode(worker),
+    omitsNotices: parent().omitsNotices,
     warn: (message) => parent().warn(`${name}: ${message}`),
     reportDifference: (message) => warnOnce(parent(), `${name}: ${message}`),
   }
@@ -272,7 +285,7 @@ function withErrorPrefix<T>(name: string, create: () => T): T {
   try {
     return create()
   } catch (error) {
-    if (error instanceof ConfigError) throw new ConfigError(`${name}: ${error.message}`)
-    throw error
+    if (!(error instanceof ConfigError)) throw error
+    throw new ConfigError(`${name}: ${error.message}`, { kind: error.kind })
   }
 }

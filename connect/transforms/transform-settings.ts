@@ -1,5 +1,5 @@
 import { setting, type ConfigKey } from '../../src/base/config-def.ts'
-import { invalidValue, type ConfigValue } from '../../src/base/config-value.ts'
+import { invalidValue } from '../../src/base/config-value.ts'
 import { regexProblem } from '../api/regex-problem.ts'
 
 /** Shared by the transforms that read fields. */
@@ -8,7 +8,7 @@ export const REPLACE_NULL: ConfigKey = setting('replace.null.with.default', 'boo
 })
 
 /** Adds a validator, which returns Kafka's error message or null. */
-function withValidator(key: ConfigKey, check: (value: ConfigValue) => string | null): ConfigKey {
+function withValidator(key: ConfigKey, check: ConfigKey['check']): ConfigKey {
   return { ...key, check }
 }
 

@@ -4,7 +4,11 @@ import {
   type ValuesOf,
 } from '../../connect/api/defined-config.ts'
 import { CONNECT_VERSION } from '../../connect/api/connect-version.ts'
-import type { AsyncConverterPlugin, Properties } from '../../connect/api/plugin-types.ts'
+import type {
+  AsyncConverterPlugin,
+  Properties,
+  SettingReport,
+} from '../../connect/api/plugin-types.ts'
 import { registryClientOptions } from '../../registry/client/client-settings.ts'
 import type { SchemaType } from '../../registry/formats/schema-format.ts'
 import { ConfigError } from '../../src/base/errors.ts'
@@ -52,7 +56,8 @@ export function definePlugin<Settings extends Readonly<Record<string, SettingOpt
       const values = defineConfig(formatSettings).read(properties)
       rejectUnsupported(properties)
       const client = registryClientOptions(properties)
-      for (const warning of ignoredSettings(properties, config)) context.warn(warning)
+      for (const warning of ignoredSettings(properties, config, context.omitsNotices))
+        context.warn(warning)
       return new RegistryConverter(settings['schemas.cache.config'], async (signal) => {
         const [{ SchemaResolver }, format] = await Promise.all([
           import('./schema-resolver.ts'),
@@ -71,13 +76,13 @@ export function definePlugin<Settings extends Readonly<Record<string, SettingOpt
   }
 }
 
-function validate(properties: Properties): readonly { name: string; errors: readonly string[] }[] {
+function validate(properties: Properties): readonly SettingReport[] {
   try {
     rejectUnsupported(properties)
     registryClientOptions(properties)
     return []
   } catch (error) {
     if (!(error instanceof ConfigError)) throw error
-    return [{ name: /^[\w.-]*/.exec(error.message)?.[0] ?? '', errors: [error.message] }]
+    return [{ name: error.setting ?? '', kind: error.kind, errors: [error.message] }]
   }
 }

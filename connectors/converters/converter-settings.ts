@@ -115,22 +115,29 @@ const REJECTED: Readonly<Record<string, RegExp>> = {
 /** The worker uses these. */
 const WORKER_SETTINGS = new Set(['converter.type', 'plugin.version'])
 
-/** Throws `ConfigError`, whose message starts with the name of the setting. */
+/** Throws a `ConfigError` that has a `setting`. */
 export function rejectUnsupported(properties: Properties): void {
   for (const [name, safe] of Object.entries(REJECTED)) {
     if (!safe.test((properties[name] ?? '').trim()))
-      throw new ConfigError(`${name} is not supported; remove it`)
+      throw new ConfigError(`${name} is not supported; remove it`, {
+        kind: 'unsupported',
+        setting: name,
+      })
   }
 }
 
 /** Returns a warning for each setting that has no effect. */
-export function ignoredSettings(properties: Properties, { keys }: ConfigDef): readonly string[] {
+export function ignoredSettings(
+  properties: Properties,
+  { keys }: ConfigDef,
+  omitsUnknown = false,
+): readonly string[] {
   return Object.keys(properties).flatMap((name) => {
     if (isClientSetting(name, properties) || WORKER_SETTINGS.has(name) || name in REJECTED)
       return []
     if (name.endsWith('basic.auth.user.info'))
       return `${name} is ignored because basic.auth.credentials.source is URL`
-    if (keys.has(name)) return []
+    if (keys.has(name) || omitsUnknown) return []
     return `${name} has no effect${didYouMean(name, [...keys.keys()])}`
   })
 }

@@ -75,7 +75,9 @@ function readOptions(query: string): { options: URLSearchParams; ignoredOptions:
   }
   const mechanism = options.get('authmechanism')
   if (mechanism !== null && !MECHANISMS.includes(mechanism))
-    throw new ConfigError(`This authMechanism is not supported. Use ${MECHANISMS.join(', ')}`)
+    throw new ConfigError(`This authMechanism is not supported. Use ${MECHANISMS.join(', ')}`, {
+      kind: 'unsupported',
+    })
   return { options, ignoredOptions }
 }
 

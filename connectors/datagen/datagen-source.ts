@@ -1,5 +1,6 @@
+import { problemKindOf } from '../../connect/api/problem-kind.ts'
 import { warnOnce } from '../../connect/api/differences.ts'
-import { ConfigDef, setting, type Config } from '../../src/base/config-def.ts'
+import { ConfigDef, setting, type Config, type CheckResult } from '../../src/base/config-def.ts'
 import { invalidValue, type ConfigValue } from '../../src/base/config-value.ts'
 import { ConfigError, KafketteError } from '../../src/base/errors.ts'
 import { optionalSchema } from '../../connect/api/data/schema.ts'
@@ -111,7 +112,7 @@ class DatagenConnector extends NumberedTasksConnector {
       return []
     } catch (error) {
       if (!(error instanceof KafketteError)) throw error
-      return [{ name, errors: [error.message] }]
+      return [{ name, kind: problemKindOf(error), errors: [error.message] }]
     }
   }
 }
@@ -187,9 +188,12 @@ function isQuickstart(name: string): name is keyof typeof QUICKSTARTS {
   return Object.hasOwn(QUICKSTARTS, name)
 }
 
-function checkQuickstart(value: ConfigValue): string | null {
+function checkQuickstart(value: ConfigValue): CheckResult {
   if (typeof value !== 'string' || value === '' || isQuickstart(value.toLowerCase())) return null
-  return invalidValue('quickstart', value, `String must be one of: ${QUICKSTART_NAMES}`)
+  return {
+    kind: 'unknown-choice',
+    message: invalidValue('quickstart', value, `String must be one of: ${QUICKSTART_NAMES}`),
+  }
 }
 
 async function loadGenerator(properties: Properties): Promise<RecordGenerator> {

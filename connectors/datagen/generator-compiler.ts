@@ -78,7 +78,7 @@ export class GeneratorCompiler {
       throw new ConfigError(`a value could exceed ${MAX_RECORD_COST} bytes; set a smaller length`)
     } catch (error) {
       if (!(error instanceof ConfigError) || error instanceof FieldError) throw error
-      throw new FieldError(`Cannot generate ${path}: ${error.message}`)
+      throw new FieldError(`Cannot generate ${path}: ${error.message}`, { kind: error.kind })
     }
   }
 

@@ -7,7 +7,9 @@ export function readLimitedFile(path: string, maxBytes: number): Buffer {
     const stats = statSync(path)
     if (stats.isFile() && stats.size <= maxBytes) return readFileSync(path)
   } catch (error) {
-    throw new ConfigError(`Cannot read ${path}: ${messageOf(error)}`)
+    const isMissing = (error as NodeJS.ErrnoException).code === 'ENOENT'
+    const kind = isMissing ? 'missing-file' : 'unreadable-file'
+    throw new ConfigError(`Cannot read ${path}: ${messageOf(error)}`, { kind })
   }
   throw new ConfigError(`${path} must be a regular file of at most ${maxBytes} bytes`)
 }

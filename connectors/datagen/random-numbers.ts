@@ -55,7 +55,9 @@ export function decimalRange(
   args: ArgProperties,
 ): (random: RandomInt) => Buffer {
   if (precision > MAX_PRECISION) {
-    throw new ConfigError(`a precision above ${MAX_PRECISION} is not supported`)
+    throw new ConfigError(`a precision above ${MAX_PRECISION} is not supported`, {
+      kind: 'unsupported',
+    })
   }
   const range = args.object('range')
   const limit = Number(`1e${precision - scale}`)

@@ -177,5 +177,7 @@ function sum(numbers: readonly number[]): number {
 }
 
 function unsupported(construct: string): ConfigError {
-  return new ConfigError(`regex contains ${construct}, which is not supported`)
+  return new ConfigError(`regex contains ${construct}, which is not supported`, {
+    kind: 'unsupported',
+  })
 }

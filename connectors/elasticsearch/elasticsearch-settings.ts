@@ -114,6 +114,7 @@ export const elasticsearchSettings = new ConnectorSettings({
   ineffective: [
     {
       names: 'type.name topic.index.map auto.create.indices.at.start',
+      inOriginal: 'ignored',
       reason: "Current versions of Confluent's connector do not have this setting either.",
     },
     {

@@ -117,6 +117,6 @@ export function connectionProblems(
     return [{ name: 'dialect.name', message }]
   } catch (error) {
     if (!(error instanceof ConfigError)) throw error
-    return [{ name: 'connection.url', message: error.message }]
+    return [{ name: 'connection.url', kind: error.kind, message: error.message }]
   }
 }

@@ -153,7 +153,9 @@ export function parseJdbcUrl(url: string, properties: Pairs, timeZone: string): 
   parameters.accept('connectionTimeZone', timeZone)
   const warnings = parameters.unread.map((name) => {
     if (UNSUPPORTED[target.kind].test(name)) {
-      throw new ConfigError(`The connection parameter ${name} is not supported.`)
+      throw new ConfigError(`The connection parameter ${name} is not supported.`, {
+        kind: 'unsupported',
+      })
     }
     const hint = /timezone$/i.test(name) ? ' Timestamps are converted with db.timezone.' : ''
     return `The connection parameter ${name} has no effect.${hint}`

@@ -1,4 +1,5 @@
 // The settings that MongoDB's source and sink have in common, and their kinds of setting.
+import { problemFromError } from '../../connect/api/problem-kind.ts'
 import {
   choiceSetting,
   type MissingSettings,
@@ -6,7 +7,7 @@ import {
 } from '../../connect/api/connector-settings.ts'
 import type { SettingOptions, ValuesOf } from '../../connect/api/defined-config.ts'
 import type { Properties } from '../../connect/api/plugin-types.ts'
-import { ConfigError, messageOf } from '../../src/base/errors.ts'
+import { ConfigError, type ConfigProblem } from '../../src/base/errors.ts'
 import { isDocument, type BsonDocument, type BsonValue } from '../databases/bson/bson-values.ts'
 import { parseBsonDocument, parseBsonValue } from '../databases/bson/json-parser.ts'
 import { parseMongoUri } from '../databases/mongodb-uri.ts'
@@ -34,7 +35,7 @@ export function parsedSetting(
   documentation: string,
   value = '',
 ): Setting<'string', string> {
-  const check = (text: unknown): string | null =>
+  const check = (text: unknown): ConfigProblem | null =>
     text === '' ? null : failureOf(() => parse(String(text)))
   return { ...textSetting(documentation, value), check }
 }
@@ -51,20 +52,21 @@ export function optionalChoice(
   }
 }
 
-/** Returns the message of the error that `action` throws, or null. */
-export function failureOf(action: () => unknown): string | null {
+/** Returns the error that `action` throws, or null. */
+export function failureOf(action: () => unknown): ConfigProblem | null {
   try {
     action()
     return null
   } catch (error) {
-    return messageOf(error)
+    return problemFromError(error)
   }
 }
 
 /** Reports the error that `action` throws as a problem with a setting. */
 export function problemsOf(name: string, action: () => unknown): SettingProblem[] {
-  const message = failureOf(action)
-  return message === null ? [] : [{ name, message: `Invalid ${name}: ${message}` }]
+  const problem = failureOf(action)
+  if (problem === null) return []
+  return [{ name, kind: problem.kind, message: `Invalid ${name}: ${problem.message}` }]
 }
 
 /** Returns the part of a class name after `prefix`, if it is one of `names`. Throws `ConfigError`. */
@@ -77,6 +79,7 @@ export function implementedClass<Name extends string>(
   if (name !== undefined) return name
   throw new ConfigError(
     `The class ${className} is not supported. Use one of these from ${PACKAGE}.${prefix}: ${names.join(', ')}`,
+    { kind: 'unsupported' },
   )
 }
 

@@ -96,10 +96,12 @@ export const openSearchSettings = new ConnectorSettings({
   ineffective: [
     {
       names: 'index.prefix index.suffix type.name',
+      inOriginal: 'ignored',
       reason: "Aiven's connector does not have it either. Rename indices with RegexRouter.",
     },
     {
       names: 'write.method',
+      inOriginal: 'ignored',
       reason: "Aiven's connector does not have it either. Use index.write.method.",
     },
   ],

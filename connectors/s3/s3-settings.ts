@@ -125,7 +125,7 @@ const OBJECT_SETTINGS = {
     check: (value) =>
       value === null || CANNED_ACLS.includes(String(value))
         ? null
-        : `String must be one of: ${CANNED_ACLS.join(', ')}`,
+        : { kind: 'unknown-choice', message: `String must be one of: ${CANNED_ACLS.join(', ')}` },
     documentation: 'The canned ACL of new objects.',
   },
   's3.object.tagging': {

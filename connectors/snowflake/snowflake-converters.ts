@@ -34,7 +34,10 @@ const registryPlugin = definePlugin(
     'reader.schema': {
       type: 'string',
       default: '',
-      check: (text) => (text === '' ? null : "It is not supported; the writer's schema is used"),
+      check: (text) =>
+        text === ''
+          ? null
+          : { kind: 'unsupported', message: "It is not supported; the writer's schema is used" },
       documentation: 'Not supported.',
     },
   },

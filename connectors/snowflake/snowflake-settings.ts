@@ -192,7 +192,7 @@ export const version4Settings = new ConnectorSettings({
     const problems = findProblems(values, () => version4Tables(values))
     if ((properties[SCHEMATIZATION] ?? '').trim() !== '') return problems
     const message = `${SCHEMATIZATION} is true by default, and must be set to false. ${TWO_COLUMNS}`
-    return [...problems, { name: SCHEMATIZATION, message }]
+    return [...problems, { name: SCHEMATIZATION, kind: 'unsupported', message }]
   },
 })
 
@@ -259,7 +259,7 @@ function findProblems(values: SharedValues, readTables: () => TableNames): Setti
       return []
     } catch (error) {
       if (!(error instanceof ConfigError)) throw error
-      return [{ name, message: `${name} is invalid: ${error.message}.` }]
+      return [{ name, kind: error.kind, message: `${name} is invalid: ${error.message}.` }]
     }
   })
 }

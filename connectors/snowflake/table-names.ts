@@ -1,3 +1,4 @@
+import { problemKindOf } from '../../connect/api/problem-kind.ts'
 import { DataError } from '../../connect/api/errors.ts'
 import { ConfigError } from '../../src/base/errors.ts'
 import { javaHash } from '../../src/base/java-hash.ts'
@@ -40,7 +41,8 @@ export class TableNames {
         throw new ConfigError(`expected topic:table at position ${at}`)
       }
       const problem = catchPatternError(() => this.#add(topic.replaceAll('"', ''), table))
-      if (problem instanceof PatternError) throw new ConfigError(problem.message)
+      if (problem instanceof PatternError)
+        throw new ConfigError(problem.message, { kind: problemKindOf(problem) })
     }
   }
 

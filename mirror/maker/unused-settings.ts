@@ -110,8 +110,8 @@ export function findUnusedSettings(properties: Properties): readonly UnusedSetti
  * Whether the event is a worker's or connector's warning about an unknown setting. Those receive
  * settings that are meant for others, and do not know the keys as the file spells them.
  */
-export function isCoveredByFileCheck({ kind, message }: WorkerEvent): boolean {
-  return kind === 'setting.unknown' && !/"(transforms|predicates)\./.test(message)
+export function isCoveredByFileCheck({ kind, setting = '' }: WorkerEvent): boolean {
+  return kind === 'setting.unknown' && !/^(transforms|predicates)\./.test(setting)
 }
 
 function checkTopKey(key: string, example: Flow, properties: Properties): UnusedSetting | null {

@@ -28,7 +28,7 @@ const TLS_SETTING =
   /^schema\.registry\.ssl\.(?:(?:key|trust)store\.(?:location|password|type)|keystore\.(?:key|certificate\.chain)|truststore\.certificates|key\.password|protocol|enabled\.protocols|cipher\.suites|provider|engine\.factory\.class|(?:endpoint\.identification|trustmanager)\.algorithm)$/
 const MAX_TIMEOUT_MS = 2 ** 31 - 1
 
-/** Throws `ConfigError`, whose message starts with the name of the setting. */
+/** Throws a `ConfigError` that has a `setting`. */
 export function registryClientOptions(properties: Properties): RegistryClientOptions {
   const texts = textOf(properties, URLS)
     .split(',')
@@ -36,11 +36,16 @@ export function registryClientOptions(properties: Properties): RegistryClientOpt
     .filter((text) => text !== '')
   if (texts.some((text) => text.startsWith(MOCK_PREFIX))) {
     if (texts.length === 1) return { urls: texts }
-    throw new ConfigError(`${URLS} cannot combine a ${MOCK_PREFIX} URL with other URLs`)
+    throw new ConfigError(`${URLS} cannot combine a ${MOCK_PREFIX} URL with other URLs`, {
+      setting: URLS,
+    })
   }
   const urls = urlsOf(texts)
   if (textOf(properties, 'proxy.host') !== '') {
-    throw new ConfigError('proxy.host is not supported; connect to the schema registry directly')
+    throw new ConfigError('proxy.host is not supported; connect to the schema registry directly', {
+      kind: 'unsupported',
+      setting: 'proxy.host',
+    })
   }
   const authorization = authorizationOf(properties, urls)
   return {
@@ -64,7 +69,9 @@ function textOf(properties: Properties, name: string): string {
 
 function urlsOf(texts: readonly string[]): readonly URL[] {
   if (texts.length === 0)
-    throw new ConfigError(`${URLS} is required, for example http://localhost:8081`)
+    throw new ConfigError(`${URLS} is required, for example http://localhost:8081`, {
+      setting: URLS,
+    })
   return texts.map((text, index) => {
     const url = URL.parse(text)
     // An "@" after the host means that a delimiter in the password ended the host early.
@@ -76,6 +83,7 @@ function urlsOf(texts: readonly string[]): readonly URL[] {
       return url
     throw new ConfigError(
       `${URLS} must list URLs such as http://localhost:8081, but entry ${index + 1} is invalid. Percent-encode special characters in credentials`,
+      { setting: URLS },
     )
   })
 }
@@ -93,12 +101,16 @@ function authorizationOf(properties: Properties, urls: readonly URL[]): string |
   const credentials = credentialsOf(properties, urls)
   const token = textOf(properties, BEARER_TOKEN)
   if (!['', 'STATIC_TOKEN'].includes(textOf(properties, BEARER_SOURCE).toUpperCase())) {
-    throw new ConfigError(`${BEARER_SOURCE} supports only STATIC_TOKEN, with ${BEARER_TOKEN}`)
+    throw new ConfigError(`${BEARER_SOURCE} supports only STATIC_TOKEN, with ${BEARER_TOKEN}`, {
+      setting: BEARER_SOURCE,
+    })
   }
   if (token === '')
     return credentials === '' ? null : `Basic ${Buffer.from(credentials).toString('base64')}`
   if (credentials !== '')
-    throw new ConfigError(`${BEARER_TOKEN} cannot be combined with basic authentication`)
+    throw new ConfigError(`${BEARER_TOKEN} cannot be combined with basic authentication`, {
+      setting: BEARER_TOKEN,
+    })
   return `Bearer ${headerValue(BEARER_TOKEN, token)}`
 }
 
@@ -108,13 +120,15 @@ function credentialsOf(properties: Properties, urls: readonly URL[]): string {
   if (source === 'USER_INFO') {
     const userInfo = userInfoOf(properties)
     if (userInfo.includes(':')) return userInfo
-    throw new ConfigError(`${USER_INFO} must have the form USER:PASSWORD`)
+    throw new ConfigError(`${USER_INFO} must have the form USER:PASSWORD`, { setting: USER_INFO })
   }
-  if (source !== 'URL') throw new ConfigError(`${BASIC_SOURCE} must be URL or USER_INFO`)
+  if (source !== 'URL')
+    throw new ConfigError(`${BASIC_SOURCE} must be URL or USER_INFO`, { setting: BASIC_SOURCE })
   const { unescape } = process.getBuiltinModule('node:querystring')
   const all = urls.map(({ username, password }) => unescape(`${username}:${password}`))
   const [first = '', ...others] = new Set(all.filter((each) => each !== ':'))
-  if (others.length > 0) throw new ConfigError(`${URLS} must have the same credentials in each URL`)
+  if (others.length > 0)
+    throw new ConfigError(`${URLS} must have the same credentials in each URL`, { setting: URLS })
   return first
 }
 
@@ -122,7 +136,8 @@ function headersOf(properties: Properties): Properties {
   return Object.fromEntries(
     Object.entries(withPrefix(properties, HEADER_PREFIX)).map(([name, value]) => {
       const setting = HEADER_PREFIX + name
-      if (!/^[\w.-]+$/.test(name)) throw new ConfigError(`${setting} is not a valid header name`)
+      if (!/^[\w.-]+$/.test(name))
+        throw new ConfigError(`${setting} is not a valid header name`, { setting })
       return [name.toLowerCase(), headerValue(setting, value.trim())]
     }),
   )
@@ -130,7 +145,7 @@ function headersOf(properties: Properties): Properties {
 
 function headerValue(setting: string, value: string): string {
   if (/^[ -~]*$/.test(value)) return value
-  throw new ConfigError(`${setting} must contain only printable ASCII characters`)
+  throw new ConfigError(`${setting} must contain only printable ASCII characters`, { setting })
 }
 
 /** A request has one timeout, which is the sum of those that are set. As in Java, 0 disables it. */
@@ -138,7 +153,7 @@ function timeoutOf(properties: Properties): number | undefined {
   const given = TIMEOUTS.filter((name) => textOf(properties, name) !== '').map((name) => {
     const text = textOf(properties, name)
     if (/^\d+$/.test(text)) return Number(text) || Infinity
-    throw new ConfigError(`${name} must be a number of milliseconds, at least 0`)
+    throw new ConfigError(`${name} must be a number of milliseconds, at least 0`, { setting: name })
   })
   return given.length === 0
     ? undefined
@@ -153,6 +168,9 @@ function tlsOf(properties: Properties): RegistryClientOptions['tls'] {
     return clientTls(withPrefix(properties, 'schema.registry.'), '')
   } catch (error) {
     if (!(error instanceof ConfigError)) throw error
-    throw new ConfigError(messageOf(error).replaceAll(/(?<=^| )ssl\./g, 'schema.registry.ssl.'))
+
+    const message = messageOf(error).replaceAll(/(?<=^| )ssl\./g, 'schema.registry.ssl.')
+    const setting = error.setting && `schema.registry.${error.setting}`
+    throw new ConfigError(message, { kind: error.kind, setting })
   }
 }

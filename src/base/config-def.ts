@@ -7,8 +7,11 @@ import {
   type ConfigType,
   type ConfigValue,
 } from './config-value.ts'
-import { ConfigError } from './errors.ts'
+import { ConfigError, type ConfigProblem } from './errors.ts'
 import { nearestName } from './nearest-name.ts'
+
+/** A validator's error message, with or without a kind, or null if the value is valid. */
+export type CheckResult = string | ConfigProblem | null
 
 /** The definition of one configuration property (Kafka's `ConfigDef.ConfigKey`). */
 export interface ConfigKey {
@@ -21,7 +24,7 @@ export interface ConfigKey {
   readonly importance: 'high' | 'medium' | 'low'
   readonly isInternal: boolean
   /** A validator for rules that `valid` cannot express. Returns the error message, or null. */
-  readonly check?: ((value: ConfigValue) => string | null) | undefined
+  readonly check?: ((value: ConfigValue) => CheckResult) | undefined
   readonly about?: ConfigKeyMetadata | undefined
 }
 
@@ -60,7 +63,7 @@ export interface ConfigKeyOptions extends ConfigKeyMetadata {
    */
   readonly valid?: string
   /** A custom validator. Returns an error message, or null if the parsed value is valid. */
-  readonly check?: (value: ConfigValue) => string | null
+  readonly check?: (value: ConfigValue) => CheckResult
 }
 
 /** Defines a property (Kafka's `ConfigDef.define`). An undefined `defaultValue` makes it required. */
@@ -110,6 +113,7 @@ export class ConfigDef {
       else if (key.defaultValue === undefined) {
         throw new ConfigError(
           `Missing required configuration "${key.name}" which has no default value.`,
+          { setting: key.name },
         )
       }
     })
@@ -118,11 +122,14 @@ export class ConfigDef {
 
   /** Returns the error message if `text` is not a valid value for `name`, otherwise null. */
   problemWith(name: string, text: string): string | null {
+    return this.findProblem(name, text)?.message ?? null
+  }
+
+  /** @internal Like `problemWith`, with the kind of the problem. */
+  findProblem(name: string, text: string): ConfigProblem | null {
     const key = this.keys.get(name)
-    if (key === undefined) return `Unknown ${this.#noun} config name: ${name}`
-    const parsed = parseConfigValue(key.type, text)
-    if ('problem' in parsed) return invalidValue(name, text, parsed.problem)
-    return validateParsedValue(key, parsed.value)
+    if (key === undefined) return { message: `Unknown ${this.#noun} config name: ${name}` }
+    return validateText(key, text)
   }
 
   unknownNames(properties: Readonly<Record<string, string>>): readonly UnknownName[] {
@@ -134,17 +141,34 @@ export class ConfigDef {
 
 function parseValid(key: ConfigKey, text: string): ConfigValue {
   const parsed = parseConfigValue(key.type, text)
-  if ('problem' in parsed) throw new ConfigError(invalidValue(key.name, text, parsed.problem))
+  if ('problem' in parsed) {
+    const message = invalidValue(key.name, text, parsed.problem)
+    throw new ConfigError(message, { kind: 'wrong-type', setting: key.name })
+  }
+
   const problem = validateParsedValue(key, parsed.value)
-  if (problem !== null) throw new ConfigError(problem)
-  return parsed.value
+  if (problem === null) return parsed.value
+  throw new ConfigError(problem.message, { kind: problem.kind, setting: key.name })
 }
 
-/** Returns Kafka's error message if a parsed value is invalid, otherwise null. */
-export function validateParsedValue(key: ConfigKey, value: ConfigValue): string | null {
+/** Returns Kafka's error if `text` is not a valid value, otherwise null. */
+export function validateText(key: ConfigKey, text: string): ConfigProblem | null {
+  const parsed = parseConfigValue(key.type, text)
+  if ('value' in parsed) return validateParsedValue(key, parsed.value)
+  return { kind: 'wrong-type', message: invalidValue(key.name, text, parsed.problem) }
+}
+
+/** Returns Kafka's error if a parsed value is invalid, otherwise null. */
+export function validateParsedValue(key: ConfigKey, value: ConfigValue): ConfigProblem | null {
   const violation = checkConfigValue(key, value)
-  if (violation !== null) return invalidValue(key.name, violation.shown, violation.problem)
-  return key.check?.(value) ?? null
+  if (violation === null) return toProblem(key.check?.(value))
+
+  const { kind, shown, problem } = violation
+  return { kind, message: invalidValue(key.name, shown, problem) }
+}
+
+export function toProblem(result: CheckResult = null): ConfigProblem | null {
+  return typeof result === 'string' ? { message: result } : result
 }
 
 /** Parsed configuration. Getters assert that the property exists and has the requested type. */

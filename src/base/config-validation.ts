@@ -1,4 +1,5 @@
-import { validateParsedValue, type ConfigKey } from './config-def.ts'
+import type { ConfigProblem } from './errors.ts'
+import { validateParsedValue, toProblem, type ConfigKey, type CheckResult } from './config-def.ts'
 import { invalidValue, parseConfigValue, type ConfigValue } from './config-value.ts'
 
 /** Unparsed values from a JSON request, which may contain explicit nulls. */
@@ -9,7 +10,7 @@ export interface ValidatedConfigValue {
   readonly name: string
   /** Null if the property is unset or could not be parsed. */
   readonly value: ConfigValue
-  readonly errors: string[]
+  readonly errors: ConfigProblem[]
   readonly recommended: readonly ConfigValue[]
   readonly isVisible: boolean
 }
@@ -39,7 +40,7 @@ export function validateConfigs(
 }
 
 /** Returns the error message if a value, which may be null, is invalid; otherwise null. */
-export function validateNullableValue(key: ConfigKey, value: ConfigValue): string | null {
+export function validateNullableValue(key: ConfigKey, value: ConfigValue): CheckResult {
   if (value !== null) return validateParsedValue(key, value)
   const { name, valid, defaultValue } = key
   // A validator accepts null only if the property's default is null.
@@ -55,27 +56,30 @@ function readValue(
   key: ConfigKey,
   raw: RawConfigValues,
   resolveClass: ClassResolver,
-): { readonly value: ConfigValue; readonly errors: string[] } {
+): { readonly value: ConfigValue; readonly errors: ConfigProblem[] } {
   const { name, type, defaultValue } = key
-  const errors: string[] = []
+  const errors: ConfigProblem[] = []
   let value: ConfigValue = null
   const text = Object.hasOwn(raw, name) ? raw[name] : undefined
   if (text === undefined) {
     if (defaultValue === undefined) {
-      errors.push(`Missing required configuration "${name}" which has no default value.`)
+      errors.push({
+        message: `Missing required configuration "${name}" which has no default value.`,
+      })
     } else value = defaultValue
   } else if (text !== null) {
     const parsed = parseConfigValue(type, text)
-    if ('problem' in parsed) errors.push(invalidValue(name, text, parsed.problem))
-    else value = parsed.value
+    if ('problem' in parsed) {
+      errors.push({ kind: 'wrong-type', message: invalidValue(name, text, parsed.problem) })
+    } else value = parsed.value
     if (type === 'class' && value !== null) {
       value = resolveClass(String(value))
       if (value === null) {
-        errors.push(invalidValue(name, text, `Class ${text} could not be found.`))
+        errors.push({ message: invalidValue(name, text, `Class ${text} could not be found.`) })
       }
     }
   }
-  const problem = validateNullableValue(key, value)
+  const problem = toProblem(validateNullableValue(key, value))
   if (problem !== null) errors.push(problem)
   return { value, errors }
 }

@@ -1,4 +1,5 @@
 import { parseInteger, roundInt64 } from './int64.ts'
+import type { ConfigProblemKind } from './errors.ts'
 
 /** Kafka's `ConfigDef.Type`. `short` and `int` differ from `long` only in range. */
 export type ConfigType =
@@ -58,6 +59,7 @@ export function parseConfigValue(type: ConfigType, text: string): ParsedValue {
 export interface RuleViolation {
   readonly shown: string
   readonly problem: string
+  readonly kind?: ConfigProblemKind
 }
 
 /** Formats a message like Kafka's `ConfigException`. */
@@ -157,5 +159,9 @@ function checkChoice(choices: RegExpExecArray, value: ConfigValue): RuleViolatio
   const wrong = items.find((item) => !allowed.some((choice) => same(choice, item)))
   if (wrong === undefined) return null
   const how = ignoreCase ? ' (case insensitive)' : ''
-  return { shown: wrong, problem: `String must be one of${how}: ${allowed.join(', ')}` }
+  return {
+    shown: wrong,
+    problem: `String must be one of${how}: ${allowed.join(', ')}`,
+    kind: 'unknown-choice',
+  }
 }

@@ -51,10 +51,56 @@ export class CommittedLossError extends KafketteError {
   }
 }
 
+/**
+ * Why a setting is rejected.
+ *
+ * - `wrong-type`: the text cannot be parsed as the setting's type.
+ * - `unknown-choice`: the value is not one of the setting's choices.
+ * - `unsupported`: Kafkette does not implement it, but Apache Kafka or the Java original may.
+ * - `missing-file`, `unreadable-file`: it refers to a file that is not available on this machine.
+ */
+export type ConfigProblemKind =
+  | 'wrong-type'
+  | 'unknown-choice'
+  | 'unsupported'
+  | 'missing-file'
+  | 'unreadable-file'
+
+export interface ConfigProblem {
+  readonly message: string
+  /** Undefined if the setting is invalid for any other reason. */
+  readonly kind?: ConfigProblemKind
+}
+
+interface ConfigErrorDetails {
+  readonly kind?: ConfigProblemKind
+  readonly setting?: string
+  readonly conflictsWith?: readonly string[]
+}
+
 /** An invalid option or configuration property, which the message names. Code: `CONFIG`. */
 export class ConfigError extends KafketteError {
-  constructor(message: string) {
+  /** Private, so that Node does not print the details after the stack trace. */
+  readonly #details: ConfigErrorDetails
+
+  constructor(message: string, details: ConfigErrorDetails = {}) {
     super('CONFIG', message)
+    this.#details = details
+  }
+
+  /** @internal */
+  get kind(): ConfigProblemKind | undefined {
+    return this.#details.kind
+  }
+
+  /** @internal The name of the rejected setting, if it is known. */
+  get setting(): string | undefined {
+    return this.#details.setting
+  }
+
+  /** @internal The other settings of an invalid combination. */
+  get conflictsWith(): readonly string[] {
+    return this.#details.conflictsWith ?? []
   }
 }
 

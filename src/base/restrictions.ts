@@ -106,7 +106,7 @@ export function rejectIgnoredRestriction(
   if (match === null || prefix === null) return
   const intended = prefix + match.name
   if (properties[intended]?.trim().toLowerCase() === text.trim().toLowerCase()) return
-  throw weakenedSecurity(`${name} has no effect (did you mean "${intended}"?)`)
+  throw weakenedSecurity(`${name} has no effect (did you mean "${intended}"?)`, name)
 }
 
 /**
@@ -158,8 +158,8 @@ function findHiddenRestriction(
   return null
 }
 
-export function weakenedSecurity(problem: string): ConfigError {
-  return new ConfigError(`${problem}, and ignoring it would weaken security`)
+export function weakenedSecurity(problem: string, setting?: string): ConfigError {
+  return new ConfigError(`${problem}, and ignoring it would weaken security`, { setting })
 }
 
 /** The warning for a client whose `security.protocol` does not use its login or its stores. */

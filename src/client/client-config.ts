@@ -202,11 +202,11 @@ export function deliveryTimeoutMs(config: Config): number {
   return config.isSet('delivery.timeout.ms') ? deliveryMs : Math.max(deliveryMs, minMs)
 }
 
-function idempotenceConflict(config: Config): string | null {
-  if (requiredAcks(config) !== -1) return 'acks must be "all"'
-  if (config.int('retries') === 0) return 'retries must be above 0'
+function idempotenceConflict(config: Config): { name: string; rule: string } | null {
+  if (requiredAcks(config) !== -1) return { name: 'acks', rule: 'must be "all"' }
+  if (config.int('retries') === 0) return { name: 'retries', rule: 'must be above 0' }
   if (config.int('max.in.flight.requests.per.connection') > 5) {
-    return 'max.in.flight.requests.per.connection must be at most 5'
+    return { name: 'max.in.flight.requests.per.connection', rule: 'must be at most 5' }
   }
   return null
 }
@@ -214,22 +214,29 @@ function idempotenceConflict(config: Config): string | null {
 function checkProducer(config: Config): void {
   const acks = config.string('acks')
   if (!['all', '-1', '0', '1'].includes(acks)) {
-    throw new ConfigError(`acks is "${acks}", expected all, -1, 0 or 1`)
+    throw new ConfigError(`acks is "${acks}", expected all, -1, 0 or 1`, { setting: 'acks' })
   }
   const conflict = idempotenceConflict(config)
   const isExplicit = config.isSet('enable.idempotence') && config.boolean('enable.idempotence')
   if (isExplicit && conflict !== null) {
-    throw new ConfigError(`enable.idempotence is true, so ${conflict}`)
+    throw new ConfigError(`enable.idempotence is true, so ${conflict.name} ${conflict.rule}`, {
+      setting: 'enable.idempotence',
+      conflictsWith: [conflict.name],
+    })
   }
   if (config.nullableString('transactional.id') !== null && !isIdempotent(config)) {
-    const why = conflict ?? 'enable.idempotence must be true'
-    throw new ConfigError(`transactional.id is set, so ${why}`)
+    const { name, rule } = conflict ?? { name: 'enable.idempotence', rule: 'must be true' }
+    throw new ConfigError(`transactional.id is set, so ${name} ${rule}`, {
+      setting: 'transactional.id',
+      conflictsWith: [name],
+    })
   }
   const deliveryMs = config.int('delivery.timeout.ms')
   const minMs = config.long('linger.ms') + config.int('request.timeout.ms')
   if (deliveryMs < minMs && config.isSet('delivery.timeout.ms')) {
     throw new ConfigError(
       `delivery.timeout.ms is ${deliveryMs}, expected at least linger.ms + request.timeout.ms = ${minMs}`,
+      { setting: 'delivery.timeout.ms', conflictsWith: ['linger.ms', 'request.timeout.ms'] },
     )
   }
 }
@@ -248,9 +255,15 @@ function checkConsumer(config: Config): void {
     ? CONSUMER_PROTOCOL_CONFIGS
     : CLASSIC_PROTOCOL_CONFIGS) {
     if (!config.isSet(name)) continue
-    throw new ConfigError(`${name} cannot be set when group.protocol=${protocol}`)
+    throw new ConfigError(`${name} cannot be set when group.protocol=${protocol}`, {
+      setting: name,
+      conflictsWith: ['group.protocol'],
+    })
   }
   if (config.int('heartbeat.interval.ms') >= config.int('session.timeout.ms')) {
-    throw new ConfigError('heartbeat.interval.ms must be lower than session.timeout.ms')
+    throw new ConfigError('heartbeat.interval.ms must be lower than session.timeout.ms', {
+      setting: 'heartbeat.interval.ms',
+      conflictsWith: ['session.timeout.ms'],
+    })
   }
 }

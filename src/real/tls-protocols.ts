@@ -20,13 +20,17 @@ export function protocolOptions(
   if (versions.length === 0) {
     throw new ConfigError(
       `ssl.enabled.protocols is "${settings['ssl.enabled.protocols']}", expected TLSv1.2 or TLSv1.3`,
+      { setting: 'ssl.enabled.protocols' },
     )
   }
   const context = settings['ssl.protocol'] ?? 'TLSv1.3'
   const isTls12 = context.toLowerCase() === 'tlsv1.2'
   // As in Java, the context limits only the versions that a client offers.
   if (side === 'client' && !UNRESTRICTED_CONTEXTS.has(context.toLowerCase())) {
-    if (!isTls12) throw new ConfigError(`ssl.protocol is "${context}", expected TLSv1.2 or TLSv1.3`)
+    if (!isTls12)
+      throw new ConfigError(`ssl.protocol is "${context}", expected TLSv1.2 or TLSv1.3`, {
+        setting: 'ssl.protocol',
+      })
     versions = versions.filter((version) => version === 'TLSv1.2')
   }
   const suites = listOf(settings['ssl.cipher.suites']).map(openSslName)
@@ -38,6 +42,7 @@ export function protocolOptions(
   if (minVersion === undefined) {
     throw new ConfigError(
       'ssl.enabled.protocols, ssl.protocol and ssl.cipher.suites have no TLS version in common',
+      { setting: 'ssl.enabled.protocols' },
     )
   }
   const maxVersion = versions.at(-1) ?? minVersion
@@ -58,6 +63,7 @@ function openSslName(suite: string): string {
   if (suite.startsWith('TLS_') && supported.includes(name.toLowerCase())) return name
   throw new ConfigError(
     `ssl.cipher.suites has the unsupported suite "${suite}", expected a name such as TLS_AES_256_GCM_SHA384`,
+    { setting: 'ssl.cipher.suites' },
   )
 }
 

@@ -9,6 +9,12 @@ import { protocolOptions } from './tls-protocols.ts'
 
 type Properties = Readonly<Record<string, string>>
 
+/** The setting that provides a store. `detail` follows its name in a message. */
+interface StoreSource {
+  readonly setting: string
+  readonly detail?: string
+}
+
 const IDENTIFICATION = 'ssl.endpoint.identification.algorithm'
 const STORE_TYPES = ['JKS', 'PKCS12', 'PEM']
 
@@ -108,7 +114,10 @@ function choiceOf(settings: Properties, name: string, choices: readonly string[]
   const choice = choices.find((each) => each.toLowerCase() === value.toLowerCase())
   if (choice !== undefined) return choice
   const expected = choices.length === 0 ? '' : `; expected ${choices.join(', ')}`
-  throw new ConfigError(`${name} is "${value}", which is not supported${expected}`)
+  throw new ConfigError(`${name} is "${value}", which is not supported${expected}`, {
+    kind: 'unsupported',
+    setting: name,
+  })
 }
 
 function keyOptions(settings: Properties): SecureContextOptions | null {
@@ -117,7 +126,7 @@ function keyOptions(settings: Properties): SecureContextOptions | null {
   const inlineKey = settings['ssl.keystore.key']
   const inlineChain = settings['ssl.keystore.certificate.chain']
   if (inlineKey !== undefined && inlineChain !== undefined) {
-    const source = 'ssl.keystore.key with ssl.keystore.certificate.chain'
+    const source = { setting: 'ssl.keystore.key', detail: 'with ssl.keystore.certificate.chain' }
     return keyPair(source, () => parsePem(`${inlineKey}\n${inlineChain}`), key)
   }
   const path = settings['ssl.keystore.location']
@@ -125,11 +134,13 @@ function keyOptions(settings: Properties): SecureContextOptions | null {
     if (inlineKey === undefined && inlineChain === undefined) return null
     throw new ConfigError(
       'ssl.keystore.key and ssl.keystore.certificate.chain must be set together to provide a private key',
+      { setting: 'ssl.keystore.key' },
     )
   }
   const bytes = read('ssl.keystore.location', path)
   try {
-    return keyPair(`ssl.keystore.location ${path}`, () => parseStore(bytes, { store, key }), key)
+    const source = { setting: 'ssl.keystore.location', detail: path }
+    return keyPair(source, () => parseStore(bytes, { store, key }), key)
   } catch (error) {
     // OpenSSL reads some PKCS12 files that the library cannot, such as those with a UTF-8 password.
     const options = { pfx: bytes, passphrase: key }
@@ -139,44 +150,52 @@ function keyOptions(settings: Properties): SecureContextOptions | null {
 }
 
 function keyPair(
-  source: string,
+  source: StoreSource,
   parse: () => StoreContents,
   password: string,
 ): SecureContextOptions {
   const passwords = 'ssl.keystore.password and ssl.key.password'
   const pair = decode(source, passwords, () => keyPairOf(parse(), password))
   if (pair !== null) return pair
-  throw new ConfigError(`${source} does not contain a private key with a matching certificate`)
+  throw storeError(source, 'does not contain a private key with a matching certificate')
 }
 
 function trustOptions(settings: Properties): SecureContextOptions {
   const inline = settings['ssl.truststore.certificates']
-  if (inline !== undefined) return trusted('ssl.truststore.certificates', () => parsePem(inline))
+  if (inline !== undefined)
+    return trusted({ setting: 'ssl.truststore.certificates' }, () => parsePem(inline))
   const path = settings['ssl.truststore.location']
   if (path === undefined) return {}
   const bytes = read('ssl.truststore.location', path)
   const store = settings['ssl.truststore.password']
-  return trusted(`ssl.truststore.location ${path}`, () => parseStore(bytes, { store }))
+  const source = { setting: 'ssl.truststore.location', detail: path }
+  return trusted(source, () => parseStore(bytes, { store }))
 }
 
-function trusted(source: string, parse: () => StoreContents): SecureContextOptions {
+function trusted(source: StoreSource, parse: () => StoreContents): SecureContextOptions {
   // Node would skip a corrupt certificate without an error.
   const ca = decode(source, 'ssl.truststore.password', () =>
     parse().certificates.map((pem) => new X509Certificate(pem).toString()),
   )
   if (ca.length > 0) return { ca }
-  throw new ConfigError(`${source} does not contain a certificate`)
+  throw storeError(source, 'does not contain a certificate')
 }
 
 /** Omits the parser's message, which may quote the password or the store. */
-function decode<T>(source: string, passwords: string, action: () => T): T {
+function decode<T>(source: StoreSource, passwords: string, action: () => T): T {
   try {
     return action()
   } catch {
-    throw new ConfigError(
-      `${source} cannot be read. Check ${passwords}, and that the format is PEM, PKCS12 or JKS`,
+    throw storeError(
+      source,
+      `cannot be read. Check ${passwords}, and that the format is PEM, PKCS12 or JKS`,
     )
   }
+}
+
+function storeError({ setting, detail }: StoreSource, problem: string): ConfigError {
+  const subject = detail === undefined ? setting : `${setting} ${detail}`
+  return new ConfigError(`${subject} ${problem}`, { setting })
 }
 
 function isUsable(options: SecureContextOptions): boolean {
@@ -192,6 +211,7 @@ function read(name: string, path: string): Buffer {
   try {
     return readFileSync(path)
   } catch (error) {
-    throw new ConfigError(`${name}: ${messageOf(error)}`)
+    const kind = (error as NodeJS.ErrnoException).code === 'ENOENT' ? 'missing-file' : undefined
+    throw new ConfigError(`${name}: ${messageOf(error)}`, { kind, setting: name })
   }
 }

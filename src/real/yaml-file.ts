@@ -1,6 +1,7 @@
 // Reads YAML and JSON files that users write. The library parses them; this file sets the limits.
 import { Composer, type CST, isAlias, isMap, isScalar, Lexer, type ParsedNode, Parser } from 'yaml'
 import type { Scalar, YAMLMap } from 'yaml'
+import { ConfigFileError } from '../base/config-file-error.ts'
 import { ConfigError } from '../base/errors.ts'
 import { indexLines, type KeyLines } from '../base/line-index.ts'
 import { readLimitedText } from './input-file.ts'
@@ -179,7 +180,7 @@ class YamlReader {
   }
 
   #error(offset: number, message: string): ConfigError {
-    return new ConfigError(`${this.#path}:${this.#lineAt(offset)}: ${message}`)
+    return new ConfigFileError(this.#path, this.#lineAt(offset), message)
   }
 }
 

@@ -1,3 +1,4 @@
+import { problemKindOf } from '../../api/problem-kind.ts'
 import { withPrefix } from '../../../src/base/with-prefix.ts'
 import { ConfigError, hasErrorCode } from '../../../src/base/errors.ts'
 import { JavaPattern } from '../../../src/base/patterns/java-pattern.ts'
@@ -64,8 +65,11 @@ function patternOf(group: string, name: string, list: string): JavaPattern {
   const patterns = list.split(',').map((each) => each.trim())
   const pattern = catchPatternError(() => new JavaPattern(patterns.join('|')))
   if (pattern instanceof JavaPattern) return pattern
+
+  const setting = `${PREFIX}${group}.${name}`
   throw new ConfigError(
-    `${PREFIX}${group}.${name} is "${list}", which is not a valid pattern: ${pattern.message}`,
+    `${setting} is "${list}", which is not a valid pattern: ${pattern.message}`,
+    { kind: problemKindOf(pattern), setting },
   )
 }
 
@@ -73,7 +77,8 @@ function numberOf(group: string, name: string, text: string | undefined): number
   const number = Number(text?.trim() === '' ? Number.NaN : text)
   if (Number.isInteger(number) && (number >= 1 || number === -1)) return number
   const input = text === undefined ? 'missing' : `"${text}"`
-  throw new ConfigError(`${PREFIX}${group}.${name} is ${input}, expected -1 or a positive integer`)
+  const setting = `${PREFIX}${group}.${name}`
+  throw new ConfigError(`${setting} is ${input}, expected -1 or a positive integer`, { setting })
 }
 
 export interface TopicCreatorOptions {

@@ -17,7 +17,10 @@ function fixed(value: boolean | string | null, reason: string): SettingOptions {
     check: (found) =>
       String(found).toLowerCase() === String(value).toLowerCase()
         ? null
-        : `This value is not supported, because ${reason}. ${fix}.`,
+        : {
+            kind: 'unsupported',
+            message: `This value is not supported, because ${reason}. ${fix}.`,
+          },
   }
 }
 

@@ -1,4 +1,5 @@
 import { createHash, getHashes } from 'node:crypto'
+import { toProblem } from '../../../src/base/config-def.ts'
 import { followsOriginal } from '../../../connect/api/differences.ts'
 import type { PluginContext, Properties } from '../../../connect/api/plugin-types.ts'
 import type { SettingProblem } from '../../../connect/api/connector-settings.ts'
@@ -78,9 +79,11 @@ export class ColumnRules {
 export function columnRuleProblems(properties: Properties): readonly SettingProblem[] {
   return Object.entries(properties).flatMap(([name, list]) => {
     if (!/^column\.(?:truncate|mask)\./.test(name)) return []
-    const problem = ruleNameProblem(name) ?? patternListProblem(list)
+    const problem = toProblem(ruleNameProblem(name) ?? patternListProblem(list))
+    if (problem === null) return []
+
     const shown = name.replace(/(?<=\.salt\.).*/, '[hidden]')
-    return problem === null ? [] : [{ name, message: `${shown} is invalid. ${problem}` }]
+    return [{ name, kind: problem.kind, message: `${shown} is invalid. ${problem.message}` }]
   })
 }
 

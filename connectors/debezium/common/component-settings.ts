@@ -106,7 +106,7 @@ export class ComponentSettings {
       if (settings === undefined) {
         const classes = [...this.#builtIns[list].keys()].filter((name) => !name.includes('.mysql.'))
         const message = `${prefix}type names the Java class ${className}, which is not supported. The built-in classes are: ${classes.join(', ') || 'none'}.`
-        return { name: list, message }
+        return { name: list, kind: 'unsupported', message }
       }
       try {
         settings.read(options)
@@ -115,6 +115,7 @@ export class ComponentSettings {
         if (!(error instanceof ConfigError)) throw error
         return {
           name: list,
+          kind: error.kind,
           message: `${list} has an invalid ${prefix}* setting. ${error.message}`,
         }
       }

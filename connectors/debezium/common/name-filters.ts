@@ -1,3 +1,5 @@
+import { problemFromError } from '../../../connect/api/problem-kind.ts'
+import type { ConfigProblem } from '../../../src/base/errors.ts'
 import { JavaPattern } from '../../../src/base/patterns/java-pattern.ts'
 import { catchPatternError, PatternError } from '../../../src/base/patterns/pattern-error.ts'
 
@@ -23,10 +25,10 @@ export function nameFilter(include: string | null, exclude: string | null = null
 }
 
 /** Describes the first invalid expression of a list, or returns null. */
-export function patternListProblem(list: string | null): string | null {
+export function patternListProblem(list: string | null): ConfigProblem | null {
   for (const source of splitPatterns(list)) {
     const compiled = catchPatternError(() => new JavaPattern(source))
-    if (compiled instanceof PatternError) return `Invalid regex: ${compiled.message}`
+    if (compiled instanceof PatternError) return problemFromError(compiled, 'Invalid regex: ')
   }
   return null
 }

@@ -1,3 +1,4 @@
+import type { CheckResult } from '../../../src/base/config-def.ts'
 import type { ValuesOf } from '../../../connect/api/defined-config.ts'
 import type { Properties } from '../../../connect/api/plugin-types.ts'
 import { invalidValue, type ConfigValue } from '../../../src/base/config-value.ts'
@@ -7,6 +8,7 @@ import {
   type MissingSettings,
   type SettingProblem,
   type SettingTable,
+  type IneffectiveSettings,
 } from '../../../connect/api/connector-settings.ts'
 import { SIGNAL_FAMILIES, SIGNAL_INEFFECTIVE, SIGNAL_SETTINGS } from '../signals/signal-settings.ts'
 import { COLUMN_RULE_FAMILIES, columnRuleProblems } from './column-rules.ts'
@@ -81,7 +83,7 @@ export const SHARED_SETTINGS = {
     type: 'string',
     default: null,
     documentation: 'Replaces the primary key as the record key: table:column,column;table:column.',
-    check: (value: ConfigValue): string | null => {
+    check: (value: ConfigValue): CheckResult => {
       const patterns = keyColumnPatterns(value === null ? null : String(value))
       if (patterns !== null) return patternListProblem(patterns.join(','))
       return invalidValue(
@@ -301,10 +303,11 @@ export const SHARED_REMOVED = {
   'transaction.topic': 'topic.transaction',
 }
 
-export const SHARED_INEFFECTIVE: readonly MissingSettings[] = [
+export const SHARED_INEFFECTIVE: readonly IneffectiveSettings[] = [
   {
     names: 'source.struct.version',
     accepted: ['v2'],
+    inOriginal: 'removed',
     reason: 'Debezium has removed it, and always writes v2.',
   },
   { names: 'notification.http.*', reason: 'There is no http notification channel.' },

@@ -159,7 +159,11 @@ export const debeziumJdbcSettings = new ConnectorSettings({
   ineffective: [
     { names: 'connection.provider connection.pool.*', reason: 'A task has one connection.' },
     { names: HARMLESS_HIBERNATE, reason: 'The connector does not use Hibernate.' },
-    { names: 'collection.table.format', reason: 'The original does not read it either.' },
+    {
+      names: 'collection.table.format',
+      inOriginal: 'ignored',
+      reason: 'The original does not read it either.',
+    },
     { names: 'dialect.sqlserver.*', reason: 'It applies only to SQL Server.', accepted: ['false'] },
     { names: 'openlineage.*', reason: 'No lineage events are sent.', accepted: ['false'] },
   ],
@@ -213,7 +217,7 @@ function connectionProblems(values: SinkValues): SettingProblem[] {
     connectionZoneOf(values)
   } catch (error) {
     if (!(error instanceof ConfigError)) throw error
-    return [{ name: 'connection.url', message: error.message }]
+    return [{ name: 'connection.url', kind: error.kind, message: error.message }]
   }
   if (flavorOf(values) !== null) return []
   const message =
@@ -263,6 +267,7 @@ function hibernateProblems(properties: Properties): SettingProblem[] {
     .filter((name) => !harmless.some((prefix) => name.startsWith(prefix)))
     .map((name) => ({
       name,
+      kind: 'unsupported',
       message: `${name} is not supported. The connector does not use Hibernate.`,
     }))
 }

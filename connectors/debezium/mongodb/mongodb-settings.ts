@@ -1,3 +1,4 @@
+import { problemFromError } from '../../../connect/api/problem-kind.ts'
 import {
   choiceSetting,
   ConnectorSettings,
@@ -7,7 +8,7 @@ import {
 import type { ValuesOf } from '../../../connect/api/defined-config.ts'
 import type { Properties } from '../../../connect/api/plugin-types.ts'
 import { invalidValue, type ConfigValue } from '../../../src/base/config-value.ts'
-import { messageOf } from '../../../src/base/errors.ts'
+import type { ConfigProblem } from '../../../src/base/errors.ts'
 import { isDocument, type BsonDocument } from '../../databases/bson/bson-values.ts'
 import { parseBsonDocument, parseBsonValue } from '../../databases/bson/json-parser.ts'
 import { parseMongoUri } from '../../databases/mongodb-uri.ts'
@@ -223,6 +224,7 @@ export const MONGODB_SETTINGS = new ConnectorSettings({
         include.schema.changes skip.messages.without.change
         snapshot.mode.configuration.based.snapshot.schema
         snapshot.mode.configuration.based.snapshot.on.schema.error`,
+      inOriginal: 'ignored',
       reason: `${ORIGINAL} does not use it for MongoDB either.`,
     },
     ...SHARED_INEFFECTIVE,
@@ -243,6 +245,7 @@ export const MONGODB_SETTINGS = new ConnectorSettings({
     },
     {
       names: 'mongodb.connection.string.shard.params',
+      inOriginal: 'rejected',
       reason: `${ORIGINAL} rejects it too. Put the options in ${URI}.`,
     },
     ...SHARED_UNSUPPORTED,
@@ -254,8 +257,8 @@ export const MONGODB_SETTINGS = new ConnectorSettings({
     ...formatProblems(properties),
     ...values[FILTER_OVERRIDES].flatMap((collection) => {
       const name = `${FILTER_OVERRIDES}.${collection}`
-      const message = problemOf(name, () => parseBsonDocument(properties[name] ?? '{}'))
-      return message === null ? [] : [{ name: FILTER_OVERRIDES, message }]
+      const problem = problemOf(name, () => parseBsonDocument(properties[name] ?? '{}'))
+      return problem === null ? [] : [{ name: FILTER_OVERRIDES, ...problem }]
     }),
   ],
   warn: (values, properties) => [
@@ -303,9 +306,10 @@ function listProblems(values: MongoValues): SettingProblem[] {
         .split(',')
         .every((each) => entry.test(each))
     const expected = kind === 'database' ? 'DATABASE' : 'DATABASE.COLLECTION'
-    const literalProblem = hasNames ? null : `Expected a list of ${expected}`
+    const literalProblem = hasNames ? null : { message: `Expected a list of ${expected}` }
     const problem = isLiteral ? literalProblem : patternListProblem(list)
-    return problem === null ? [] : [{ name, message: invalidValue(name, list, problem) }]
+    if (problem === null) return []
+    return [{ ...problem, name, message: invalidValue(name, list, problem.message) }]
   })
 }
 
@@ -380,12 +384,12 @@ function describeMistakes(values: MongoValues, properties: Properties): string[]
   return warnings
 }
 
-function problemOf(name: string, parse: () => unknown): string | null {
+function problemOf(name: string, parse: () => unknown): ConfigProblem | null {
   try {
     parse()
     return null
   } catch (error) {
-    return `Invalid value for configuration ${name}: ${messageOf(error)}`
+    return problemFromError(error, `Invalid value for configuration ${name}: `)
   }
 }
 

@@ -1,3 +1,4 @@
+import type { CheckResult } from '../../../src/base/config-def.ts'
 import type { ValuesOf } from '../../../connect/api/defined-config.ts'
 import { invalidValue, type ConfigValue } from '../../../src/base/config-value.ts'
 import {
@@ -167,7 +168,7 @@ const SETTINGS = {
     type: 'string',
     default: '',
     documentation: 'Sets the replica identity of captured tables: pattern:FULL,pattern:INDEX name.',
-    check: (value: ConfigValue): string | null => {
+    check: (value: ConfigValue): CheckResult => {
       const rules = identityRules(String(value))
       if (rules !== null) return patternListProblem(String(value))
       return invalidValue(
@@ -293,11 +294,13 @@ export const POSTGRES_SETTINGS = new ConnectorSettings({
         database.server.id table.ignore.builtin schema.refresh.mode include.schema.comments
         snapshot.mode.configuration.based.snapshot.schema
         snapshot.mode.configuration.based.snapshot.on.schema.error`,
+      inOriginal: 'ignored',
       reason: 'It does not apply to PostgreSQL with pgoutput.',
     },
     {
       names: 'truncate.handling.mode',
       accepted: ['skip'],
+      inOriginal: 'removed',
       reason: 'Debezium has removed it. Use skipped.operations=none.',
     },
     {

@@ -1,3 +1,4 @@
+import type { CheckResult } from '../../../src/base/config-def.ts'
 import type { ValuesOf } from '../../../connect/api/defined-config.ts'
 import {
   choiceSetting,
@@ -7,14 +8,17 @@ import {
 import type { ConfigValue } from '../../../src/base/config-value.ts'
 import { splitQualifiedName } from './qualified-names.ts'
 
-function channelCheck(name: string, ...known: string[]): (value: ConfigValue) => string | null {
+function channelCheck(name: string, ...known: string[]): (value: ConfigValue) => CheckResult {
   return (value) => {
     const channel = String(value ?? '')
       .split(',')
       .find((each) => each !== '' && !known.includes(each.toLowerCase()))
     if (channel === undefined) return null
     const reason = channel === 'jmx' ? 'Kafkette has no JMX' : 'it would need a Java class'
-    return `Channel "${channel}" in ${name} is not supported, because ${reason}. The channels are ${known.join(', ')}.`
+    return {
+      kind: 'unsupported',
+      message: `Channel "${channel}" in ${name} is not supported, because ${reason}. The channels are ${known.join(', ')}.`,
+    }
   }
 }
 

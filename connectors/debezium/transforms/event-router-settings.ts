@@ -1,5 +1,5 @@
 import type { SettingOptions, ValuesOf } from '../../../connect/api/defined-config.ts'
-import { invalidValue } from '../../../src/base/config-value.ts'
+import { invalidValue, type ConfigValue } from '../../../src/base/config-value.ts'
 import { ConnectorSettings } from '../../../connect/api/connector-settings.ts'
 import { ADJUSTMENT_MODES } from '../common/avro-names.ts'
 import { ORIGINAL } from '../common/original-validation.ts'
@@ -42,12 +42,7 @@ const SETTINGS = {
   [PLACEMENT]: {
     type: 'list',
     default: [],
-    check: (value) => {
-      const entries = Array.isArray(value) ? value.map(String) : []
-      const invalid = entries.find((text) => parsePlacement(text) === null)
-      const expected = 'Expected column:place[:alias], where place is header, envelope or partition'
-      return invalid === undefined ? null : invalidValue(PLACEMENT, invalid, expected)
-    },
+    check: (value) => placementProblem(PLACEMENT, value),
     documentation: 'More columns to emit, as column:header|envelope|partition[:alias].',
   },
   'table.field.additional.missing': {
@@ -151,4 +146,11 @@ export function parsePlacement(text: string): Placement | null {
   const place = name.toLowerCase()
   const isPlace = place === 'header' || place === 'envelope' || place === 'partition'
   return isPlace && rest.length === 0 ? { column, place, alias: alias || column } : null
+}
+
+export function placementProblem(name: string, value: ConfigValue): string | null {
+  const entries = Array.isArray(value) ? value.map(String) : []
+  const invalid = entries.find((text) => parsePlacement(text) === null)
+  const expected = 'Expected column:place[:alias], where place is header, envelope or partition'
+  return invalid === undefined ? null : invalidValue(name, invalid, expected)
 }

@@ -26,7 +26,14 @@ const SETTINGS = {
     check: (value) => {
       if (value === null || HANDLING_BY_MODE.has(String(value).toLowerCase())) return null
       const modes = [...HANDLING_BY_MODE.keys()].join(', ')
-      return invalidValue(MODE, String(value), `String must be one of (case insensitive): ${modes}`)
+      return {
+        kind: 'unknown-choice',
+        message: invalidValue(
+          MODE,
+          String(value),
+          `String must be one of (case insensitive): ${modes}`,
+        ),
+      }
     },
     documentation:
       'How to handle delete events and tombstones: drop, tombstone (the default), rewrite, rewrite-with-tombstone or delete-to-tombstone.',

@@ -29,7 +29,8 @@ export function debeziumTransformPlugin<Table extends SettingTable>(
     notices: (properties, mode) => settings.notices(properties, mode),
     create: (properties, context = QUIET) => {
       const values = settings.read(properties, context)
-      for (const { kind, message } of settings.notices(properties, context)) {
+      const notices = context.omitsNotices === true ? [] : settings.notices(properties, context)
+      for (const { kind, message } of notices) {
         if (kind === 'removed') warnOnce(context, message)
         else context.warn(message)
       }

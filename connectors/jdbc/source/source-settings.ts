@@ -1,3 +1,4 @@
+import type { CheckResult } from '../../../src/base/config-def.ts'
 import type { ValuesOf } from '../../../connect/api/defined-config.ts'
 import { regexProblem } from '../../../connect/api/regex-problem.ts'
 import { invalidValue, type ConfigValue } from '../../../src/base/config-value.ts'
@@ -22,7 +23,14 @@ const SETTINGS = {
     check: (value: ConfigValue) =>
       value === null || MODES.includes(String(value))
         ? null
-        : invalidValue('mode', String(value), `String must be one of: ${MODES.join(', ')}`),
+        : {
+            kind: 'unknown-choice',
+            message: invalidValue(
+              'mode',
+              String(value),
+              `String must be one of: ${MODES.join(', ')}`,
+            ),
+          },
     documentation:
       'How rows are selected: bulk, incrementing, timestamp or timestamp+incrementing.',
   },
@@ -232,12 +240,12 @@ export function parseMapping(text: string): { pattern: string; columns: readonly
   return { pattern, columns: columns.map((column) => column.trim()) }
 }
 
-function listProblem(value: ConfigValue, check: (item: string) => string | null): string | null {
+function listProblem(value: ConfigValue, check: (item: string) => CheckResult): CheckResult {
   const items = typeof value === 'object' && value !== null ? value : []
   return items.map(check).find((problem) => problem !== null) ?? null
 }
 
-function mappingProblem(name: string, text: string, form: string): string | null {
+function mappingProblem(name: string, text: string, form: string): CheckResult {
   const { pattern, columns } = parseMapping(text)
   const isValid =
     pattern !== '' && !columns.includes('') && text.endsWith(']') === form.endsWith(']')

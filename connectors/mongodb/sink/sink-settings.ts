@@ -104,11 +104,12 @@ function overrideProblems(properties: Properties, topic: string): SettingProblem
   const config = defineConfig(TOPIC_SETTINGS)
   const invalid = overridesIn(properties).flatMap(({ key, name, topic: owner }) => {
     const definition = name === 'errors.tolerance' ? `mongo.${name}` : name
-    const message = owner === topic ? config.problemWith(definition, properties[key] ?? '') : null
-    return message === null ? [] : [{ name: key, message: `${key}: ${message}` }]
+    const problem = owner === topic ? config.findProblem(definition, properties[key] ?? '') : null
+    if (problem === null) return []
+    return [{ name: key, kind: problem.kind, message: `${key}: ${problem.message}` }]
   })
   if (invalid.length > 0) return invalid
   return topicProblems(readTopicValues(propertiesOfTopic(properties, topic))).map(
-    ({ name, message }) => ({ name, message: `For the topic ${topic}: ${message}` }),
+    ({ name, kind, message }) => ({ name, kind, message: `For the topic ${topic}: ${message}` }),
   )
 }

@@ -99,5 +99,6 @@ function digitsOf(letter: string, count: number): readonly [Part, string] {
   if (part !== undefined && count <= 2) return [part, String.raw`\d{${count},2}`]
   throw new ConfigError(
     `${letter.repeat(count)} is not supported in a date format. Use M, d, H, m, s, S, ${[...OTHER_LETTERS.keys()].join(', ')}`,
+    { kind: 'unsupported' },
   )
 }

@@ -130,7 +130,10 @@ export const TOPIC_SETTINGS = {
   ),
   'timeseries.timefield.auto.convert.locale.language.tag': {
     ...textSetting('The language of month names. Only English is supported.'),
-    check: (tag) => (/^(?:en(?:-.+)?)?$/i.test(String(tag)) ? null : 'Only English is supported'),
+    check: (tag) =>
+      /^(?:en(?:-.+)?)?$/i.test(String(tag))
+        ? null
+        : { kind: 'unsupported', message: 'Only English is supported' },
   },
 } as const satisfies Record<string, SettingOptions>
 

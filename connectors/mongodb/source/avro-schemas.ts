@@ -3,7 +3,7 @@
 import { Schema, STRING_SCHEMA, type SchemaType } from '../../../connect/api/data/schema.ts'
 import { Struct, validateValue } from '../../../connect/api/data/struct.ts'
 import type { Value } from '../../../connect/api/data/value.ts'
-import { ConfigError, messageOf } from '../../../src/base/errors.ts'
+import { ConfigError, messageOf, type ConfigProblemKind } from '../../../src/base/errors.ts'
 import {
   isJsonArray,
   isJsonObject,
@@ -71,7 +71,8 @@ function readName(name: string, scope: Scope): Schema {
   if (type !== undefined) return new Schema(type)
   const qualified = `${scope.namespace}.${name}`
   const record = scope.records.get(scope.records.has(qualified) ? qualified : name)
-  if (record === null) throw invalid(scope, `The recursive record ${name} is not supported.`)
+  if (record === null)
+    throw invalid(scope, `The recursive record ${name} is not supported.`, 'unsupported')
   if (record !== undefined) return record
   const advice = name === 'enum' ? ' Use string.' : name === 'fixed' ? ' Use bytes.' : ''
   throw invalid(scope, `Unsupported Avro schema type: '${name}'.${advice}`)
@@ -123,8 +124,9 @@ function defaultOf(schema: Schema, json: Json): Value {
   return struct
 }
 
-function invalid({ path }: Scope, message: string): ConfigError {
+function invalid({ path }: Scope, message: string, kind?: ConfigProblemKind): ConfigError {
   return new ConfigError(
     path.length === 0 ? message : `Field '${path.join('.')}' is invalid. ${message}`,
+    { kind },
   )
 }

@@ -13,9 +13,6 @@ type Role = 'annotation' | 'assertion' | 'schemas' | 'named schemas'
 type ReadChild = (source: JsonValue, path: string) => SchemaNode
 
 const TYPES: readonly JsonValue[] = 'null boolean integer number string array object'.split(' ')
-/** Valid Java syntax that only our engine lacks. Such a pattern fails when it is used. */
-const UNSUPPORTED_PATTERN =
-  /^(?!The character property \\p\{(?!In|Is|java|bl|LD|L1|all)).* not supported/
 
 const isNumber = (value: JsonValue): value is ExactNumber => value instanceof ExactNumber
 const isSchema = (value: JsonValue): boolean => isJsonMap(value) || typeof value === 'boolean'
@@ -116,7 +113,8 @@ export function readKeywords(node: SchemaNode, source: JsonObject, read: ReadChi
   }
   for (const pattern of [...node.strings('pattern'), ...node.named('patternProperties').keys()]) {
     const error = catchPatternError(() => parseJavaPattern(pattern))
-    if (error instanceof PatternError && !UNSUPPORTED_PATTERN.test(error.message)) {
+    // Valid Java syntax that only our engine lacks fails when the pattern is used.
+    if (error instanceof PatternError && error.kind !== 'unsupported') {
       failAt(location, `has an invalid pattern: ${error.message}`)
     }
   }

@@ -56,6 +56,7 @@ class Compiler {
     if (this.#nodes > MAX_NODES) {
       throw new PatternError(
         `Repetitions that expand to more than ${MAX_NODES} elements are not supported`,
+        'unsupported',
       )
     }
     switch (node.kind) {

@@ -13,10 +13,12 @@ import {
   type CaseFolding,
   type CharacterTest,
 } from './java-characters.ts'
-import { PatternError } from './pattern-error.ts'
+import { PatternError, type PatternErrorKind } from './pattern-error.ts'
 
 const MAX_LENGTH = 100_000
 export const MAX_DEPTH = 200
+/** The start of the character properties that Java may have and this engine lacks. */
+const JAVA_ONLY_PROPERTY = /^(?:In|Is|java|bl|LD|L1|all)/
 const MAX_REPEAT = 2 ** 31 - 1
 /** A character class costs one more matcher step for each this many characters of its source. */
 const CLASS_LENGTH_PER_STEP = 16
@@ -60,7 +62,10 @@ export interface ParsedPattern {
 /** Parses java.util.regex syntax. Throws `PatternError` in the format of Java's syntax errors. */
 export function parseJavaPattern(source: string): ParsedPattern {
   if (source.length > MAX_LENGTH) {
-    throw new PatternError(`Patterns longer than ${MAX_LENGTH} characters are not supported`)
+    throw new PatternError(
+      `Patterns longer than ${MAX_LENGTH} characters are not supported`,
+      'unsupported',
+    )
   }
   return new Parser(source).parse()
 }
@@ -203,7 +208,7 @@ class Parser {
 
   #setFlags(change: string): void {
     const unsupported = /[xUc]/.exec(change)
-    if (unsupported !== null) throw this.#error(`The flag (?${unsupported[0]}) is not supported`)
+    if (unsupported !== null) throw this.#unsupported(`The flag (?${unsupported[0]})`)
     const [added = '', removed = ''] = change.split('-')
     const enabled = this.#flags + added
     this.#flags = ['i', 'd', 'm', 's', 'u']
@@ -213,7 +218,7 @@ class Parser {
 
   #escape(): PatternNode {
     const unsupported = this.#read(/X|b\{g\}/y)
-    if (unsupported !== null) throw this.#error(`The escape \\${unsupported} is not supported`)
+    if (unsupported !== null) throw this.#unsupported(`The escape \\${unsupported}`)
     const anchor = escapedAnchor(this.#text.charAt(this.#at), this.#flags)
     if (anchor !== null) {
       this.#at += 1
@@ -257,7 +262,10 @@ class Parser {
     const name = this.#accept('{') ? this.#read(/([^}]*)\}/y) : this.#next()
     if (name === null) throw this.#error('Unclosed character family', this.#text.length)
     const test = propertyClass(name, this.#folding)
-    if (test === null) throw this.#error(`The character property \\p{${name}} is not supported`)
+    if (test === null) {
+      const kind = JAVA_ONLY_PROPERTY.test(name) ? 'unsupported' : 'unknown-property'
+      throw this.#error(`The character property \\p{${name}} is not supported`, this.#at - 1, kind)
+    }
     return letter === 'p' ? test : (code) => !test(code)
   }
 
@@ -283,7 +291,7 @@ class Parser {
         if (this.#sees(/$/y)) throw this.#error('Illegal control escape sequence')
         return codePointOf(this.#next()) ^ 0x40
       case 'N':
-        throw this.#error('The escape \\N is not supported')
+        throw this.#unsupported('The escape \\N')
       default: {
         const code = /[a-zA-Z\d]/.test(letter) ? CONTROL_ESCAPES[letter] : codePointOf(letter)
         if (code === undefined) throw this.#error('Illegal/unsupported escape sequence')
@@ -308,13 +316,13 @@ class Parser {
       if (this.#sees(/$/y)) throw this.#error('Unclosed character class')
       if (this.#accept('&&')) {
         if (union.length === 0 || this.#sees(/\]/y)) {
-          throw this.#error('An empty operand of && is not supported')
+          throw this.#unsupported('An empty operand of &&')
         }
-        if (operands.length > 1) throw this.#error('A second && in one class is not supported')
+        if (operands.length > 1) throw this.#unsupported('A second && in one class')
         union = []
         operands.push(union)
       } else if (operands.length > 1 && this.#accept('&')) {
-        throw this.#error('An unescaped & after && is not supported')
+        throw this.#unsupported('An unescaped & after &&')
       } else {
         union.push(this.#accept('[') ? this.#nested(() => this.#characterClass()) : this.#range())
       }
@@ -349,7 +357,7 @@ class Parser {
   #nested<T>(parse: () => T): T {
     this.#depth += 1
     if (this.#depth > MAX_DEPTH) {
-      throw this.#error(`Nesting deeper than ${MAX_DEPTH} levels is not supported`)
+      throw this.#unsupported(`Nesting deeper than ${MAX_DEPTH} levels`)
     }
     const result = parse()
     this.#depth -= 1
@@ -381,10 +389,14 @@ class Parser {
     return match[1] ?? match[0]
   }
 
-  #error(description: string, index: number = this.#at - 1): PatternError {
-    if (index < 0) return new PatternError(`${description}\n${this.#source}`)
+  #unsupported(construct: string): PatternError {
+    return this.#error(`${construct} is not supported`, this.#at - 1, 'unsupported')
+  }
+
+  #error(description: string, index: number = this.#at - 1, kind?: PatternErrorKind): PatternError {
+    if (index < 0) return new PatternError(`${description}\n${this.#source}`, kind)
     const caret = index < this.#source.length ? `\n${' '.repeat(index)}^` : ''
-    return new PatternError(`${description} near index ${index}\n${this.#source}${caret}`)
+    return new PatternError(`${description} near index ${index}\n${this.#source}${caret}`, kind)
   }
 }
 

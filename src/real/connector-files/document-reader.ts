@@ -1,6 +1,6 @@
 // Finds the connectors in parsed JSON or YAML: REST request bodies and Strimzi resources.
-import { ConfigError } from '../../base/errors.ts'
 import { isObject } from '../../base/is-object.ts'
+import { ConfigFileError } from '../../base/config-file-error.ts'
 import { didYouMean } from '../../base/nearest-name.ts'
 import type {
   ConnectorDefinition,
@@ -37,7 +37,11 @@ export function readDocuments(path: string, parsed: ParsedDocuments): ConnectorF
   let otherResources = 0
   for (const document of parsed.documents.flatMap(itemsOf)) {
     if (!isObject(document)) {
-      throw new ConfigError(`${path}: expected the configuration of a connector, or a list of them`)
+      throw new ConfigFileError(
+        path,
+        null,
+        'expected the configuration of a connector, or a list of them',
+      )
     }
     const entry = new Entry(path, document, parsed)
     if (!isResource(document)) connectors.push(readRequest(entry, document))

@@ -1,5 +1,6 @@
 // Reads connector files: properties, JSON request bodies, and Strimzi resources in YAML or JSON.
 import { Pair, parseLines } from 'dot-properties'
+import { ConfigFileError } from '../../base/config-file-error.ts'
 import { ConfigError } from '../../base/errors.ts'
 import { indexLines } from '../../base/line-index.ts'
 import { readLimitedText } from '../input-file.ts'
@@ -54,8 +55,12 @@ async function parseYaml(path: string, text: string): Promise<ConnectorFile> {
   try {
     return readDocuments(path, parseManifests(path, text))
   } catch (error) {
-    if (!(error instanceof ConfigError) || !/\{\{[-\s.]/.test(text)) throw error
-    throw new ConfigError(`${error.message}. If the file is a template, render it first`)
+    if (!(error instanceof ConfigFileError) || !/\{\{[-\s.]/.test(text)) throw error
+    throw new ConfigFileError(
+      path,
+      error.line,
+      `${error.problem}. If the file is a template, render it first`,
+    )
   }
 }
 

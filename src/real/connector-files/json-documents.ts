@@ -1,4 +1,5 @@
-import { ConfigError, messageOf } from '../../base/errors.ts'
+import { ConfigFileError } from '../../base/config-file-error.ts'
+import { messageOf } from '../../base/errors.ts'
 import { findJsonLimitViolation } from '../../base/json-limits.ts'
 import { indexLines, type KeyLines } from '../../base/line-index.ts'
 import { redactText } from '../../base/redaction.ts'
@@ -55,14 +56,14 @@ export function parseJsonDocument(
 
 function checkSyntax(path: string, text: string, lineAt: (offset: number) => number): void {
   const violation = findJsonLimitViolation(text)
-  if (violation !== null) throw new ConfigError(`${path}: ${violation}`)
+  if (violation !== null) throw new ConfigFileError(path, null, violation)
   try {
     JSON.parse(text)
   } catch (error) {
     const message = redactText(messageOf(error)).replaceAll(/\s+/g, ' ')
     const position = /at position (\d+)/.exec(message)?.[1]
-    const place = position === undefined ? path : `${path}:${lineAt(Number(position))}`
+    const line = position === undefined ? null : lineAt(Number(position))
     const hint = /(?:^|\s)(?:\/[/*]|#)/.test(text) ? ' (JSON does not allow comments)' : ''
-    throw new ConfigError(`${place}: invalid JSON${hint}: ${message}`)
+    throw new ConfigFileError(path, line, `invalid JSON${hint}: ${message}`)
   }
 }

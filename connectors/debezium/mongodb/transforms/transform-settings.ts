@@ -4,7 +4,7 @@ import {
   type SettingTable,
 } from '../../../../connect/api/connector-settings.ts'
 import type { ValuesOf } from '../../../../connect/api/defined-config.ts'
-import { eventRouterSettings } from '../../transforms/event-router-settings.ts'
+import { eventRouterSettings, placementProblem } from '../../transforms/event-router-settings.ts'
 import { extractStateSettings } from '../../transforms/extract-state-settings.ts'
 import { ORIGINAL } from '../mongodb-settings.ts'
 
@@ -55,6 +55,7 @@ export const documentStateSettings = new ConnectorSettings({
   ineffective: [
     {
       names: 'route.by.field drop.fields.*',
+      inOriginal: 'ignored',
       reason: `${ORIGINAL} does not use it in this transform either.`,
     },
     {
@@ -81,9 +82,7 @@ const OUTBOX = {
   'collection.fields.additional.placement': {
     type: 'list',
     default: [],
-    check: (value) =>
-      ROUTER['table.fields.additional.placement'].check(value)?.replace('table.', 'collection.') ??
-      null,
+    check: (value) => placementProblem('collection.fields.additional.placement', value),
     documentation: 'More fields to emit, as field:header|envelope|partition[:alias].',
   },
   'collection.field.additional.missing': choiceSetting(
@@ -110,15 +109,18 @@ export const outboxSettings = new ConnectorSettings({
   ineffective: [
     {
       names: 'collection.op.invalid.behavior',
+      inOriginal: 'ignored',
       reason: `${ORIGINAL} does not read it either. Use table.op.invalid.behavior.`,
     },
     {
       names: 'collection.field.event.type',
       accepted: ['type'],
+      inOriginal: 'ignored',
       reason: `${ORIGINAL} does not use it either. Use collection.fields.additional.placement.`,
     },
     {
       names: 'table.field.* table.fields.* table.expand.json.payload table.json.*',
+      inOriginal: 'ignored',
       reason: `${ORIGINAL} does not read it either. The names of these settings start with "collection".`,
     },
     { names: 'tracing.*', reason: 'Kafkette does not create OpenTelemetry spans.' },
