@@ -33,6 +33,10 @@ const SCRIPTS = {
   log: 'Micro-benchmark: appends to and reads from one partition log',
   wire: 'Micro-benchmark: message codecs and record batches',
 }
+/** These do not parse `--help`, and would run the benchmark instead. */
+const WITHOUT_COMMANDER = new Set(
+  'dashboard fixture groups log registry security sim wire'.split(' '),
+)
 const ALL = { ...COMMANDS, ...SCRIPTS }
 const LIST = Object.entries(ALL)
   .map(([name, description]) => `  ${name.padEnd(12)}${description}\n`)
@@ -47,7 +51,7 @@ if (name === undefined || name === '--help') {
   const script = new URL(`${name}.ts`, import.meta.url)
   const help = args.includes('--help') || args.includes('-h') ? openingComment(script) : null
   if (help !== null) process.stdout.write(`${help}\n`)
-  if (help?.includes('  npm run bench ') !== true) await import(script.href)
+  if (help === null || !WITHOUT_COMMANDER.has(name)) await import(script.href)
 } else if (Object.hasOwn(COMMANDS, name)) {
   const { buildPackage, BUILT_MAIN } = await import('./support/contenders.ts')
   buildPackage()

@@ -1,3 +1,4 @@
+import { isEndedByPeer } from '../src/base/errors.ts'
 import type { EventField, EventSink } from '../src/ports/events.ts'
 import { monotonicMs } from '../src/real/system-timers.ts'
 
@@ -11,13 +12,16 @@ const CONNECTION_EVENTS = new Set([
   'client.disconnected',
 ])
 
+/** `address` is set if the warning is about one broker. */
+type Warn = (message: string, address?: string) => void
+
 /** Tells the user why a client keeps retrying. Each warning is printed once. */
 export function connectionWarnings(print: (line: string) => void): EventSink {
   return new RetryWarnings((message) => print(`warning: ${message}`))
 }
 
 /** Reports only connection failures, because a Connect worker logs its other retries itself. */
-export function unreachableBrokerWarnings(warn: (message: string) => void): EventSink {
+export function unreachableBrokerWarnings(warn: Warn): EventSink {
   const warnings = new RetryWarnings(warn)
   return {
     emit: (kind, fields) => {
@@ -27,28 +31,31 @@ export function unreachableBrokerWarnings(warn: (message: string) => void): Even
 }
 
 class RetryWarnings implements EventSink {
-  readonly #warn: (message: string) => void
+  readonly #warn: Warn
   readonly #failures = new Map<string, { readonly count: number; readonly atMs: number }>()
   readonly #printed = new Set<string>()
   readonly #open = new Set<string>()
+  /** The connections whose next `client.disconnected` follows from a failed authentication. */
+  readonly #unauthenticated = new Set<string>()
   #hasConnected = false
-  #authenticationFailure: EventField | undefined
 
-  constructor(warn: (message: string) => void) {
+  constructor(warn: Warn) {
     this.#warn = warn
   }
 
   emit(kind: string, fields: Readonly<Record<string, EventField>>): void {
-    const { address, lane, topics, what, why } = fields
+    const { address, lane, topics, what, why, code } = fields
     const connection = `${String(address)} ${String(lane)}`
     if (kind === 'client.connected') {
       this.#hasConnected = true
       this.#open.add(connection)
     } else if (kind === 'client.authentication-failed') {
-      this.#authenticationFailure = why
+      this.#unauthenticated.add(connection)
+      this.#onAuthenticationError(String(address), String(why))
     } else if (kind === 'client.disconnected') {
       const wasOpen = this.#open.delete(connection)
-      if (typeof why === 'string') this.#onConnectionError(String(address), why, wasOpen)
+      if (this.#unauthenticated.delete(connection) || typeof why !== 'string') return
+      this.#onConnectionError(String(address), why, String(code ?? ''), wasOpen)
     } else if (kind === 'client.metadata-problem') {
       this.#warnAfter(ATTEMPTS, `no metadata for ${String(topics)}`)
     } else if (kind === 'client.retrying') {
@@ -56,29 +63,40 @@ class RetryWarnings implements EventSink {
     }
   }
 
-  #onConnectionError(address: string, why: string, wasOpen: boolean): void {
-    if (why === this.#authenticationFailure) {
-      // The first operation fails with this error, so only later failures need a warning.
-      if (this.#hasConnected) this.#warnAfter(1, `cannot authenticate to ${address} (${why})`)
-      return
-    }
-    if (wasOpen) {
-      this.#warnAfter(ATTEMPTS, `${address} keeps closing the connection (it may require SASL)`)
-      return
-    }
-    const [code] = /\bE[A-Z]{4,}\b/.exec(why) ?? [why]
-    const isRejected = !this.#hasConnected && /closed by the peer|ECONNRESET|secure TLS/.test(why)
-    const hint = isRejected ? '; check security.protocol and the ssl.* configs' : ''
-    this.#warnAfter(this.#hasConnected ? 2 : 1, `${address} cannot be reached (${code}${hint})`)
+  #onAuthenticationError(address: string, why: string): void {
+    // The first operation fails with this error, so only later failures need a warning.
+    if (!this.#hasConnected) return
+    this.#warnAfter(1, `cannot authenticate to ${address} (${why})`, address)
   }
 
-  #warnAfter(attempts: number, problem: string): void {
+  #onConnectionError(address: string, why: string, code: string, wasOpen: boolean): void {
+    if (wasOpen) {
+      this.#warnAfter(
+        ATTEMPTS,
+        `${address} keeps closing the connection (it may require SASL)`,
+        address,
+      )
+      return
+    }
+
+    // A name such as ECONNREFUSED says enough, but EOF or EAI_AGAIN does not.
+    const cause = /^E[A-Z]{4,}$/.test(code) ? code : why
+    const isRejected = !this.#hasConnected && isEndedByPeer(code)
+    const hint = isRejected ? '; check security.protocol and the ssl.* configs' : ''
+    this.#warnAfter(
+      this.#hasConnected ? 2 : 1,
+      `${address} cannot be reached (${cause}${hint})`,
+      address,
+    )
+  }
+
+  #warnAfter(attempts: number, problem: string, address?: string): void {
     const atMs = monotonicMs()
     const last = this.#failures.get(problem)
     const count = last !== undefined && atMs - last.atMs < WINDOW_MS ? last.count + 1 : 1
     this.#failures.set(problem, { count, atMs })
     if (count < attempts || this.#printed.has(problem)) return
     this.#printed.add(problem)
-    this.#warn(`${problem}, trying again`)
+    this.#warn(`${problem}, trying again`, address)
   }
 }

@@ -1,7 +1,10 @@
 import { spawnSync } from 'node:child_process'
 import { availableParallelism, cpus, release, totalmem, type } from 'node:os'
 import { ApacheKafka } from '../../launch/apache-kafka/apache-kafka.ts'
-import { MissingRequirementError } from '../../launch/apache-kafka/requirements.ts'
+import {
+  MissingRequirementError,
+  MissingMavenError,
+} from '../../launch/apache-kafka/requirements.ts'
 import { kafketteDistribution, type Distribution } from '../../launch/process/distribution.ts'
 import type { Properties } from '../../launch/process/properties.ts'
 import { settings as checkSettingNames } from '../../fixture/internal.ts'
@@ -140,7 +143,7 @@ async function findKafka({ kafkaHome }: SessionOptions, hooks: SessionHooks): Pr
   try {
     return await ApacheKafka.find(process.env, hooks.progress)
   } catch (error) {
-    if (!(error instanceof MissingRequirementError && error.message.includes('Maven'))) throw error
+    if (!(error instanceof MissingMavenError)) throw error
     throw new MissingRequirementError(`${error.message} Or pass an installation to --kafka-home.`)
   }
 }

@@ -22,7 +22,8 @@ const NO_ERRORS: readonly RecordError[] = []
 /** Below this, adding a timestamp delta from `scanRecords` cannot round. */
 const EXACT_BASE_TIMESTAMP_MAX = 2 ** 52
 const VARINT_BYTES_MAX = 5
-const OVERLONG_SIZE = 'a record whose size is an overlong varint'
+
+class OverlongSizeError extends WireError {}
 
 /** A record that caused its batch to be rejected (KIP-467). */
 export interface RecordError {
@@ -86,7 +87,7 @@ export function summarizeRecords(
   try {
     return readAll(new Reader(records, start), header, exactBaseTimestamp(batch, 0), rules)
   } catch (error) {
-    return broken(error, error instanceof WireError && error.message === OVERLONG_SIZE)
+    return broken(error, error instanceof OverlongSizeError)
   }
 }
 
@@ -184,7 +185,9 @@ function readFields(reader: Reader, maxBytes: number): RecordFields {
 }
 
 function startOfRecord(reader: Reader): number {
-  if (isOverlongVarint(reader.buffer, reader.position)) throw new WireError(OVERLONG_SIZE)
+  if (isOverlongVarint(reader.buffer, reader.position)) {
+    throw new OverlongSizeError('a record whose size is an overlong varint')
+  }
   return reader.varint()
 }
 

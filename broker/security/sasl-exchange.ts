@@ -2,7 +2,12 @@
 export type SaslReply =
   | { readonly kind: 'more'; readonly token: Buffer }
   /** OAUTHBEARER sends its error as a challenge, which the client acknowledges (RFC 7628). */
-  | { readonly kind: 'rejected'; readonly token: Buffer; readonly reason: string }
+  | {
+      readonly kind: 'rejected'
+      readonly token: Buffer
+      readonly reason: string
+      readonly isExpired?: boolean
+    }
   | {
       readonly kind: 'authenticated'
       readonly token: Buffer

@@ -100,7 +100,7 @@ export class SaslSession {
   #apply(reply: SaslReply): SaslAuthenticateResponse {
     if (reply.kind === 'failed') return this.#reject(reply.message)
     const response = { errorCode: ErrorCode.NONE, errorMessage: '', authBytes: reply.token }
-    if (reply.kind === 'rejected') this.#reportFailure(reply.reason)
+    if (reply.kind === 'rejected') this.#reportFailure(reply.reason, reply.isExpired)
     if (reply.kind !== 'authenticated') return { ...response, sessionLifetimeMs: 0 }
     if (this.#user !== null && this.#user !== reply.user) {
       return this.#reject(
@@ -138,9 +138,13 @@ export class SaslSession {
     return { errorCode, errorMessage, authBytes: NO_BYTES, sessionLifetimeMs: 0 }
   }
 
-  #reportFailure(reason: string): void {
+  #reportFailure(reason: string, isExpired = false): void {
     this.#isFailureReported = true
-    this.#options.events.emit('authentication.failed', { ...this.#describe(), reason })
+    this.#options.events.emit('authentication.failed', {
+      ...this.#describe(),
+      reason,
+      ...(isExpired && { isExpired }),
+    })
   }
 
   #describe(): Record<'client' | 'listener' | 'mechanism', string> {

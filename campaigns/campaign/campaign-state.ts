@@ -48,8 +48,9 @@ export class CampaignState {
     if (!existsSync(state.path)) return { state: CampaignState.create(folder, header), done: [] }
     const lines = jsonLines(state.path)
     const found = lines.next().value as CampaignHeader | undefined
-    const what = found === undefined ? 'nothing' : describe(found)
-    if (what !== describe(header)) {
+    const { commit, profile, size } = header
+    if (found?.commit !== commit || found.profile !== profile || found.size !== size) {
+      const what = found === undefined ? 'nothing' : describe(found)
       throw new ConfigError(
         `${state.path} contains ${what}, not ${describe(header)}; omit --resume to start over`,
       )

@@ -1,4 +1,5 @@
 import { EventEmitter } from '#kafkajs-platform'
+import { socketCodeOf } from '../../src/base/errors.ts'
 import type { Address, Connection } from '../../src/ports/network.ts'
 import type { NodePorts } from '../../src/ports/ports.ts'
 
@@ -64,7 +65,7 @@ export class PortSocket extends EventEmitter {
     if (this.#isOver) return
     this.#isClosed = true
     if (error !== null) {
-      const [code = 'ECONNRESET'] = error.message.split(':')
+      const code = socketCodeOf(error) ?? 'ECONNRESET'
       this.#emitUnlessOver('error', Object.assign(new Error(error.message), { code }))
     }
     this.#emitUnlessOver('end')

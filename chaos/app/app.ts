@@ -17,6 +17,17 @@ export interface AppOptions {
   readonly onOutput: ((text: string) => void) | undefined
 }
 
+/** A command ended without being told to. */
+export class AppExitError extends KafketteError {
+  /** Such as "exited with code 1". */
+  readonly how: string
+
+  constructor(how: string) {
+    super('PROCESS', `the application ${how}`)
+    this.how = how
+  }
+}
+
 /** An application in a child process, which can be started again after it has ended. */
 export class CommandApp {
   readonly #command: AppCommand
@@ -61,7 +72,7 @@ export class CommandApp {
     void started.exited.then(({ code, signal }) => {
       if (this.#isEnding) return
       const how = signal === null ? `exited with code ${code}` : `was killed by ${signal}`
-      onExit(spawnError ?? new KafketteError('PROCESS', `the application ${how}`), code === 0)
+      onExit(spawnError ?? new AppExitError(how), code === 0)
     })
   }
 

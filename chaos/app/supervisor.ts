@@ -1,7 +1,7 @@
 import { exponentialBackoffMs } from '../../src/base/backoff.ts'
 import { KafketteError } from '../../src/base/errors.ts'
 import { findFreePort } from '../../src/real/free-port.ts'
-import { FunctionApp } from './app.ts'
+import { FunctionApp, AppExitError } from './app.ts'
 import type { ConnectorApp } from '../connect/connector-app.ts'
 import type { RunEnvironment } from '../environment.ts'
 import type { Shutdown } from '../watch/evidence.ts'
@@ -282,11 +282,8 @@ export class Supervisor {
     ) {
       const line = instance.app.output.split('\n').find((each) => /error/i.test(each))
       const detail = line === undefined ? '' : ` (${quote(line.trim())})`
-      return this.remove(
-        instance,
-        0,
-        error.message.replace('the application', 'another instance') + detail,
-      )
+      const reason = error instanceof AppExitError ? `another instance ${error.how}` : error.message
+      return this.remove(instance, 0, reason + detail)
     }
     this.#lastToExit = instance ?? undefined
     if (!(await clock.until(LOG_DELAY_MS, hasFaultFired))) {

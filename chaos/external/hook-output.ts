@@ -22,8 +22,13 @@ export class NotCreatedYetError extends KafketteError {
   }
 }
 
+/** Its message already names the hook. */
+export class HookError extends KafketteError {
+  override readonly name: string = 'KafketteError'
+}
+
 export function hookError(message: string, cause?: unknown): KafketteError {
-  return new KafketteError('APPLICATION', message, cause === undefined ? {} : { cause })
+  return new HookError('APPLICATION', message, cause === undefined ? {} : { cause })
 }
 
 /** Returns null if the ID is valid. */

@@ -1,6 +1,6 @@
 import { types } from 'node:util'
 import { expected } from '../../simulator/plan/schema.ts'
-import { KafketteError, messageOf } from '../../src/base/errors.ts'
+import { messageOf } from '../../src/base/errors.ts'
 import { isObject } from '../../src/base/is-object.ts'
 import { monotonicMs } from '../../src/real/system-timers.ts'
 import { within } from '../../src/real/until.ts'
@@ -12,6 +12,7 @@ import {
   LineParser,
   NotCreatedYetError,
   OutputLimits,
+  HookError,
   type SinkRow,
 } from './hook-output.ts'
 import { HttpRecorder, type RecordingEndpoint } from './http-recorder.ts'
@@ -115,7 +116,7 @@ async function readFunction(
     })
   }
   const collecting = collect().catch((error: unknown) => {
-    if (error instanceof KafketteError && error.message.startsWith(name)) throw error
+    if (error instanceof HookError) throw error
     throw hookError(`${name} threw: ${messageOf(error)}`, error)
   })
   const rows = await within(context, collecting)

@@ -244,10 +244,8 @@ export class FaultInjector {
     const { peers = 'all' } = fault
     const others = peers === 'all' ? ['clients', 'brokers'] : [peers]
     const cut = this.#cluster.cut({ between: [id, others], optional: true })
-    log(
-      'injected',
-      `is cut off from the ${others.join(' and the ').replace('brokers', 'other brokers')}`,
-    )
+    const names = others.map((each) => (each === 'brokers' ? 'other brokers' : each))
+    log('injected', `is cut off from the ${names.join(' and the ')}`)
     held?.release()
     await this.#clock.sleep(durationMs(fault, CUT_MS))
     cut.remove()

@@ -75,8 +75,8 @@ function start(properties: Properties, flags: Flags, redactor: Redactor): Promis
       .flatMap((list) => list.split(','))
       .filter((alias) => alias !== ''),
     ports: (flow) =>
-      workerPorts(flags, (message) =>
-        redactor.redact(`[${flowName(flow)}] ${withAlias(message, properties, flow)}`),
+      workerPorts(flags, (message, address) =>
+        redactor.redact(`[${flowName(flow)}] ${withAlias(message, address, properties, flow)}`),
       ),
     unreachable: 'retry',
     toleratesMistakes: true,
@@ -88,12 +88,14 @@ function start(properties: Properties, flags: Flags, redactor: Redactor): Promis
 }
 
 /** A client's warning has only the broker's address. */
-function withAlias(message: string, properties: Properties, { source, target }: Flow): string {
-  const words = message.split(' ')
+function withAlias(
+  message: string,
+  address: string | undefined,
+  properties: Properties,
+  { source, target }: Flow,
+): string {
   const alias = [source, target].find((each) =>
-    properties[`${each}.bootstrap.servers`]
-      ?.split(',')
-      .some((server) => words.includes(server.trim())),
+    properties[`${each}.bootstrap.servers`]?.split(',').some((server) => server.trim() === address),
   )
   return alias === undefined ? message : `cluster "${alias}": ${message}`
 }

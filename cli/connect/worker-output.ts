@@ -22,12 +22,12 @@ export function workerLogging({ logLevel = 'info', logFormat }: LogFlags): {
 /** The ports of a worker. They log why its clients keep reconnecting, as worded by `reword`. */
 export function workerPorts(
   flags: LogFlags,
-  reword: (message: string) => string = (message) => message,
+  reword: (message: string, address?: string) => string = (message) => message,
 ): ClientPorts {
   const { onEvent } = workerLogging(flags)
   const isEnabled = LOG_LEVELS.indexOf(flags.logLevel ?? 'info') <= LOG_LEVELS.indexOf('warn')
-  const events = unreachableBrokerWarnings((problem) => {
-    const message = reword(problem)
+  const events = unreachableBrokerWarnings((problem, address) => {
+    const message = reword(problem, address)
     if (isEnabled) onEvent({ kind: 'warning', level: 'warn', connector: null, task: null, message })
   })
   return { clock: new NodeClock(), network: new NodeNetwork(), random: new NodeRandom(), events }

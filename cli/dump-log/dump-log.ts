@@ -118,19 +118,15 @@ function dumpRecords(
     }
     lastOffset = record.offset
     const parts: string[] = skipsRecordMetadata ? [] : [recordText(header, record)]
+    let prefix = '|'
     if (printsData && !header.isControl) {
       const { key, payload } = decoder(record)
       if (key !== null) parts.push(`key: ${key}`)
+      // Kafka omits the prefix when the line has only a payload.
+      if (parts.length === 0) prefix = ''
       if (payload !== null) parts.push(`payload: ${payload}`)
     }
-    io.out(lineOf(parts))
+    io.out(parts.length === 0 ? '' : [prefix, ...parts].join(' '))
   }
   return lastOffset
-}
-
-function lineOf(parts: readonly string[]): string {
-  const [first = ''] = parts
-  if (first === '') return ''
-  // Kafka omits the "|" prefix when the line has only a payload.
-  return first.startsWith('payload: ') ? ` ${first}` : `| ${parts.join(' ')}`
 }

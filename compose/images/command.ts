@@ -54,7 +54,7 @@ export function commandUsers({ service, commandText }: Draft): readonly ScramUse
   // The command may run a script in a way that the reader does not follow.
   const isUnread =
     CREDENTIAL.test(commandText) && !commands.flat().some((word) => CREDENTIAL.test(word))
-  if (isUnread || actions.some((action) => 'what' in action && action.what === UNKNOWN_USER)) {
+  if (isUnread || actions.some((action) => action.kind === 'security' && action.createsUser)) {
     throw new ConfigError(`The command is not executed, and it ${UNKNOWN_USER}`)
   }
   return actions.flatMap((action) => (action.kind === 'user' ? action.user : []))

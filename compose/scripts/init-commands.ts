@@ -19,7 +19,11 @@ export type InitAction = { readonly server: string | null } & (
   | { readonly kind: 'topic'; readonly name: string; readonly options: TopicOptions }
   | { readonly kind: 'user'; readonly user: ScramUser }
   /** `security` actions cannot be skipped in a cluster that has an authorizer. */
-  | { readonly kind: 'unsupported' | 'security'; readonly what: string }
+  | {
+      readonly kind: 'unsupported' | 'security'
+      readonly what: string
+      readonly createsUser?: true
+    }
 )
 
 export function findInitActions(words: readonly string[]): InitAction[] {
@@ -47,6 +51,7 @@ type Action = WithoutServer<InitAction>
 
 const unsupported = (what: string): Action => ({ kind: 'unsupported', what })
 const security = (what: string): Action => ({ kind: 'security', what })
+const unknownUser: Action = { kind: 'security', what: UNKNOWN_USER, createsUser: true }
 
 function kafkaTopics(args: Arguments): Action[] {
   if (args.has('--alter') || args.has('--delete')) return [unsupported('alters or deletes topics')]
@@ -64,7 +69,7 @@ function kafkaConfigs(args: Arguments): Action[] {
   const config = args.last('--add-config') ?? ''
   if (!config.includes('SCRAM-')) return [unsupported('alters configs')]
   const users = credentials(config, args.last('--entity-name', '--user'))
-  return users.length > 0 ? users : [security(UNKNOWN_USER)]
+  return users.length > 0 ? users : [unknownUser]
 }
 
 /** Reads each `SCRAM-SHA-256=[name=a,password=b]`. Only kafka-storage has the name in the list. */
@@ -119,7 +124,7 @@ function topic(
 
 function user(given: ScramUser): Action {
   return Object.values(given).some((text: string) => text.includes(UNKNOWN))
-    ? security(UNKNOWN_USER)
+    ? unknownUser
     : { kind: 'user', user: given }
 }
 

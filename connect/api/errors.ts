@@ -39,6 +39,22 @@ export class RequestError extends KafketteError {
   }
 }
 
+/** A connector failed validation. The message lists every error, in Kafka Connect's wording. */
+export class InvalidConnectorError extends RequestError {
+  override readonly name: string = 'RequestError'
+  readonly problems: readonly string[]
+
+  constructor(problems: readonly string[]) {
+    const lines = [
+      `Connector configuration is invalid and contains the following ${problems.length} error(s):`,
+      ...problems,
+      'You can also find the above list of errors at the endpoint `/connector-plugins/{connectorType}/config/validate`',
+    ]
+    super(400, lines.join('\n'))
+    this.problems = problems
+  }
+}
+
 /** Another worker must handle the request (Java's NotLeaderException, NotAssignedException). */
 export class ForwardError extends KafketteError {
   /** That worker's REST URL, or null if it is currently unknown. */

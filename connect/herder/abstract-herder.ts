@@ -6,7 +6,7 @@ import { withNulls, withoutNulls } from '../config/null-values.ts'
 import { listPlugins, pluginDefinitions } from '../config/plugin-settings.ts'
 import { validateConnector } from '../config/validate-connector.ts'
 import type { DistributedChecks } from '../config/validation-context.ts'
-import { RequestError } from '../api/errors.ts'
+import { RequestError, InvalidConnectorError } from '../api/errors.ts'
 import { parseLogLevel, type LoggerLevel, type Loggers } from '../common/loggers.ts'
 import type { RunState } from '../common/run-state.ts'
 import type { Metric } from '../api/metric.ts'
@@ -209,16 +209,10 @@ export abstract class AbstractHerder {
   }
 }
 
-/** Throws a 400 `RequestError` that lists every validation error, in Kafka Connect's wording. */
+/** Throws `InvalidConnectorError` if the validation found an error. */
 export function requireValidConfig({ error_count: count, configs }: ConfigInfos): void {
   if (count === 0) return
-  const errors = configs.flatMap(({ value }) => value.errors)
-  const lines = [
-    `Connector configuration is invalid and contains the following ${count} error(s):`,
-    ...errors,
-    'You can also find the above list of errors at the endpoint `/connector-plugins/{connectorType}/config/validate`',
-  ]
-  throw new RequestError(400, lines.join('\n'))
+  throw new InvalidConnectorError(configs.flatMap(({ value }) => value.errors))
 }
 
 function reportOf({ state, workerId, version, trace }: InstanceStatus): InstanceReport {

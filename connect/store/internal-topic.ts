@@ -35,5 +35,6 @@ export async function ensureInternalTopic(
   if (policy === null) return
   throw new ConfigError(
     `Topic '${name}' supplied via the '${setting}' property is required to have 'cleanup.policy=compact' to guarantee consistency and durability of ${contents}, but found the topic currently has 'cleanup.policy=${policy}'. Continuing would likely result in eventually losing ${contents} and problems restarting this Connect cluster in the future. Change the '${setting}' property in the Connect worker configurations to use a topic with 'cleanup.policy=compact'.`,
+    { setting },
   )
 }

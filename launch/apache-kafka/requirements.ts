@@ -11,6 +11,11 @@ export class MissingRequirementError extends KafketteError {
   }
 }
 
+/** Only downloads need Maven, so an installed release avoids this error. */
+export class MissingMavenError extends MissingRequirementError {
+  override readonly name: string = 'MissingRequirementError'
+}
+
 /** Returns `java` from JAVA_HOME if that is set, or from PATH. Throws `MissingRequirementError`. */
 export function findJava(env: NodeJS.ProcessEnv): string {
   const home = env['JAVA_HOME'] ?? ''
@@ -25,10 +30,10 @@ export function findJava(env: NodeJS.ProcessEnv): string {
   )
 }
 
-/** Throws `MissingRequirementError` if `mvn` is not on PATH. */
+/** Throws `MissingMavenError` if `mvn` is not on PATH. */
 export function findMaven(env: NodeJS.ProcessEnv): string {
   if (outputOf('mvn', ['-v'], env) !== null) return 'mvn'
-  throw new MissingRequirementError(
+  throw new MissingMavenError(
     'Maven is required to download Apache Kafka, but "mvn" could not be run. ' +
       'Install the "maven" package.',
   )

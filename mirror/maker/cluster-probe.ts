@@ -1,4 +1,4 @@
-import { hasErrorCode, isError, messageOf } from '../../src/base/errors.ts'
+import { hasErrorCode, isError, messageOf, isEndedByPeer } from '../../src/base/errors.ts'
 import { Admin, isRetriableError, type ClientPorts } from '../../src/client/index.ts'
 import { ConnectError } from '../../connect/api/errors.ts'
 import type { Properties } from '../../connect/api/plugin-types.ts'
@@ -24,14 +24,17 @@ export class ClusterProbe {
   readonly #admin: Admin
   readonly #closing = new AbortController()
   #lastError = 'no response'
+  #isRejected = false
   #brokers: number | null = null
 
   /** `settings` configure an admin client. Throws `ConnectError` if they are invalid. */
   constructor(alias: string, settings: Properties, ports: ClientPorts) {
     this.alias = alias
     this.#servers = settings['bootstrap.servers']?.trim() ?? ''
-    const emit = (kind: string, { why }: Readonly<Record<string, unknown>>): void => {
-      if (kind === 'client.disconnected' && typeof why === 'string') this.#lastError = why
+    const emit = (kind: string, { why, code }: Readonly<Record<string, unknown>>): void => {
+      if (kind !== 'client.disconnected' || typeof why !== 'string') return
+      this.#lastError = why
+      this.#isRejected = typeof code === 'string' && isEndedByPeer(code)
     }
     try {
       this.#admin = new Admin(
@@ -53,8 +56,7 @@ export class ClusterProbe {
 
   /** Describes a cluster that has not responded. */
   get problem(): string {
-    const isRejected = /closed by the peer|ECONNRESET|secure TLS/.test(this.#lastError)
-    const hint = isRejected ? '; check its security.protocol' : ''
+    const hint = this.#isRejected ? '; check its security.protocol' : ''
     return `Cannot reach cluster "${this.alias}" at ${this.#servers} (${this.#lastError}${hint})`
   }
 

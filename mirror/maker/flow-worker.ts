@@ -1,7 +1,12 @@
 import { isDeepStrictEqual } from 'node:util'
 import { messageOf } from '../../src/base/errors.ts'
 import type { ClientPorts } from '../../src/client/index.ts'
-import { ConnectError, ForwardError, RequestError } from '../../connect/api/errors.ts'
+import {
+  ConnectError,
+  ForwardError,
+  RequestError,
+  InvalidConnectorError,
+} from '../../connect/api/errors.ts'
 import type { Properties } from '../../connect/api/plugin-types.ts'
 import type { WorkerLogger } from '../../connect/common/worker-event.ts'
 import {
@@ -233,8 +238,8 @@ export class FlowWorker implements MirrorFlow {
   }
 }
 
-/** Drops the first and last line of a validation failure. The last refers to the REST API. */
+/** The full message of a validation failure refers to the REST API. */
 function validationErrorsOf(error: unknown): string {
-  const lines = messageOf(error).split('\n')
-  return lines.length > 2 ? lines.slice(1, -1).join('; ') : messageOf(error)
+  if (!(error instanceof InvalidConnectorError)) return messageOf(error)
+  return error.problems.join('; ').replaceAll('\n', '; ')
 }

@@ -125,6 +125,7 @@ class ScenarioActivity implements Activity {
       verdict,
       summary: broken === null ? conclusion : `${failureLabel(broken)}: ${reason}`,
       details: [...checks, `Trace: ${traceHash}`],
+      traceHash,
       violationMs: broken === null ? null : atMs,
       timeline: [],
     }

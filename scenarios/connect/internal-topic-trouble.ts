@@ -5,7 +5,6 @@ import { at, connectWorkers, leaderOf } from '../lib/plan-builders.ts'
 import { scenario } from '../lib/scenario.ts'
 
 const POLICY = { topic: 'worker-offset', name: 'cleanup.policy' } as const
-const POLICY_ERROR = /'worker-offset'.*'cleanup.policy=compact'.*'cleanup.policy=delete'/
 
 /**
  * The leaders of the offset and config topics are killed, and the offset topic then temporarily
@@ -37,8 +36,8 @@ export const internalTopicTrouble = scenario('internal-topic-trouble', {
       return { isMet: count === 2, detail: `${count}` }
     }),
     shows('a worker rejects the wrong policy', (evidence) => {
-      const { length } = eventsOf(evidence, 'workload.worker-refused').filter(({ event }) =>
-        POLICY_ERROR.test(String(event.fields['reason'])),
+      const { length } = eventsOf(evidence, 'workload.worker-refused').filter(
+        ({ event }) => event.fields['setting'] === 'offset.storage.topic',
       )
       return { isMet: length > 0, detail: `${length} times` }
     }),

@@ -49,7 +49,7 @@ export default defineScenario({
         // kafkajs does not read the broker's rejection, so its own error names only the SASL state.
         const failures = k.events({ kind: 'authentication.failed' })
         const reasons = failures.map(({ fields }) => fields.reason)
-        const reason = reasons.find((each) => /expir/i.test(each))
+        const reason = failures.find(({ fields }) => fields.isExpired)?.fields.reason
         const isRejected = typeof errors.get('caching') === 'string' && reason !== undefined
         return verify(isRejected, reason ?? reasons.join(', '))
       },

@@ -116,12 +116,32 @@ export class TimeoutError extends KafketteError {
  * show only a network callback and is expensive to capture while a broker is down.
  */
 export class ConnectionError extends KafketteError {
-  constructor(message: string, options?: { readonly cause?: unknown }) {
+  readonly #socketCode: string | null
+
+  constructor(
+    message: string,
+    options?: { readonly cause?: unknown; readonly socketCode?: string },
+  ) {
     const limit = Error.stackTraceLimit
     Error.stackTraceLimit = 0
     super('CONNECTION', message, options)
     Error.stackTraceLimit = limit
+    this.#socketCode = options?.socketCode ?? socketCodeOf(options?.cause)
   }
+
+  /** @internal See `socketCodeOf`. */
+  get socketCode(): string | null {
+    return this.#socketCode
+  }
+}
+
+/** A system error name such as `ECONNREFUSED`, `EOF` if the peer closed the connection, or null. */
+export function socketCodeOf(error: unknown): string | null {
+  return error instanceof ConnectionError ? error.socketCode : null
+}
+
+export function isEndedByPeer(socketCode: string | null): boolean {
+  return socketCode === 'EOF' || socketCode === 'ECONNRESET'
 }
 
 /** A TLS handshake failed in a way that a retry cannot fix. Code: `SSL_AUTHENTICATION_FAILED`. */

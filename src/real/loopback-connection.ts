@@ -72,7 +72,8 @@ export class LoopbackConnection implements Connection {
     const peer = this.#peer
     this.#end()
     const { host, port } = this.local
-    peer?.fail(new ConnectionError(`ECONNRESET: connection with ${host}:${port} was reset`))
+    const message = `ECONNRESET: connection with ${host}:${port} was reset`
+    peer?.fail(new ConnectionError(message, { socketCode: 'ECONNRESET' }))
   }
 
   /** Opens the server end. */

@@ -138,7 +138,8 @@ export class LoopbackNetwork implements Network {
       if (client.isClosed) return
       const accept = this.#listeners.get(nameOf(remote))
       if (accept === undefined) {
-        client.fail(new ConnectionError(`ECONNREFUSED: nothing is listening on ${nameOf(remote)}`))
+        const message = `ECONNREFUSED: nothing is listening on ${nameOf(remote)}`
+        client.fail(new ConnectionError(message, { socketCode: 'ECONNREFUSED' }))
         return
       }
       const server = this.#createConnection(remote, local)

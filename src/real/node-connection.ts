@@ -234,10 +234,13 @@ export class NodeConnection implements Connection, FileSender, SocketReader {
     this.#socket.once('close', () => clearTimeout(timeout))
   }
 
-  #connectionError(cause: Error | null): ConnectionError {
+  #connectionError(cause: NodeJS.ErrnoException | null): ConnectionError {
     const { host, port } = this.#remote
     const reason = cause === null ? 'lost' : messageOf(cause)
-    return new ConnectionError(`connection with ${host}:${port}: ${reason}`, { cause })
+    // Node reports a close during the TLS handshake as a reset that no system call returned.
+    const isClosed = cause?.code === 'ECONNRESET' && cause.syscall === undefined
+    const socketCode = isClosed ? 'EOF' : cause?.code
+    return new ConnectionError(`connection with ${host}:${port}: ${reason}`, { cause, socketCode })
   }
 }
 

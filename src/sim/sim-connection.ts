@@ -167,10 +167,12 @@ export class SimConnection implements Connection {
     } else if (item.kind === 'accepted') {
       this.#becomeOpen()
     } else if (item.kind === 'refused') {
-      this.#finish(new ConnectionError(`ECONNREFUSED: ${this.remote.host}:${this.remote.port}`))
+      const message = `ECONNREFUSED: ${this.remote.host}:${this.remote.port}`
+      this.#finish(new ConnectionError(message, { socketCode: 'ECONNREFUSED' }))
     } else if (item.kind === 'reset') {
       const { host, port } = this.remote
-      const reset = new ConnectionError(`ECONNRESET: connection with ${host}:${port} was reset`)
+      const message = `ECONNRESET: connection with ${host}:${port} was reset`
+      const reset = new ConnectionError(message, { socketCode: 'ECONNRESET' })
       this.#finish(this.#state === 'closing' ? null : reset)
     }
   }

@@ -1,6 +1,6 @@
 import type { LocalCluster } from '../../launch/process/local-cluster.ts'
 import { HOST } from '../../launch/process/properties.ts'
-import { ConnectionError, TimeoutError, WireError } from '../../src/base/errors.ts'
+import { ConnectionError, TimeoutError, WireError, socketCodeOf } from '../../src/base/errors.ts'
 import { ClientConnection } from '../../src/client/network/connection.ts'
 import { NodeClock } from '../../src/real/node-clock.ts'
 import { NodeNetwork } from '../../src/real/node-network.ts'
@@ -91,7 +91,7 @@ export class Target {
       connection.request(api, version, body, timeoutMs, (error, response) => {
         if (error === null) resolve({ kind: 'answer', body: response })
         else if (error instanceof TimeoutError) resolve({ kind: 'silent' })
-        else if (error.message.includes('ECONNRESET')) resolve({ kind: 'reset' })
+        else if (socketCodeOf(error) === 'ECONNRESET') resolve({ kind: 'reset' })
         else if (error instanceof ConnectionError) resolve({ kind: 'closed' })
         else resolve({ kind: 'unreadable', reason: error.message })
       })

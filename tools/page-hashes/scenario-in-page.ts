@@ -34,6 +34,5 @@ export interface PageRun {
 export async function playScenario(page: Page, name: string, seed: number): Promise<PageRun> {
   const call = `(${PLAY})(${JSON.stringify(name)}, ${seed})`
   const { outcome, notes } = await page.evaluate<ScenarioState>(call)
-  const traceHash = /^Trace: (\w+)$/m.exec(outcome?.details.join('\n') ?? '')?.[1]
-  return { verdict: outcome?.verdict, traceHash, notes }
+  return { verdict: outcome?.verdict, traceHash: outcome?.traceHash, notes }
 }

@@ -25,7 +25,8 @@ export function oauthExchange(validate: TokenValidator): SaslExchange {
     validate(response.token, (verdict) => {
       if ('user' in verdict) return done(accept(verdict, response.authorizationId))
       error = errorJson(verdict.requiredScope)
-      done({ kind: 'rejected', token: Buffer.from(error), reason: verdict.reason })
+      const { reason, isExpired } = verdict
+      done({ kind: 'rejected', token: Buffer.from(error), reason, isExpired })
     })
   }
 }

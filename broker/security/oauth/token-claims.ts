@@ -4,7 +4,11 @@ export type Claims = Readonly<Record<string, unknown>>
 export type TokenVerdict =
   | { readonly user: string; readonly expiresAtMs: number }
   /** `reason` is for the broker's events and never quotes the token. The client gets no reason. */
-  | { readonly reason: string; readonly requiredScope?: readonly string[] }
+  | {
+      readonly reason: string
+      readonly isExpired?: boolean
+      readonly requiredScope?: readonly string[]
+    }
 
 export type TokenValidator = (token: string, done: (verdict: TokenVerdict) => void) => void
 
@@ -39,5 +43,5 @@ export function identify(
   const expiresAtMs = timeClaimMs(claims, 'exp') ?? NaN
   if (Number.isNaN(expiresAtMs)) return { reason: 'The token has no numeric "exp" claim' }
   if (expiresAtMs > earliestNowMs) return { user, expiresAtMs }
-  return { reason: `The token of ${user} has expired` }
+  return { reason: `The token of ${user} has expired`, isExpired: true }
 }

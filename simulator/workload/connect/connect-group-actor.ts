@@ -19,7 +19,7 @@ import {
 declare module '../../../src/ports/events.ts' {
   interface SinkEvents {
     'workload.worker-left': Record<string, never>
-    'workload.worker-refused': { reason: string }
+    'workload.worker-refused': { reason: string; setting: string | null }
   }
 }
 
@@ -197,7 +197,10 @@ class WorkerIncarnation implements Incarnation {
       } catch (error) {
         this.#problem = messageOf(error)
         if (error instanceof ConfigError) {
-          ports.events.emit('workload.worker-refused', { reason: error.message })
+          ports.events.emit('workload.worker-refused', {
+            reason: error.message,
+            setting: error.setting ?? null,
+          })
         }
       }
       await this.#wait(RETRY_MS)

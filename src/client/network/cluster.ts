@@ -1,6 +1,6 @@
 import { present } from '../../base/assert.ts'
 import type { Config } from '../../base/config-def.ts'
-import { ConnectionError } from '../../base/errors.ts'
+import { ConnectionError, socketCodeOf } from '../../base/errors.ts'
 import type { BrokerId } from '../../base/ids.ts'
 import type { ClientEvents } from '../../ports/event-types/client.ts'
 import type { SinkEvents } from '../../ports/events.ts'
@@ -291,7 +291,7 @@ export class Cluster {
         why: peer.authenticationError.message,
       })
     }
-    this.emit('client.disconnected', { ...connection, why })
+    this.emit('client.disconnected', { ...connection, why, code: socketCodeOf(error) })
     this.#isHintRepeated = hint === this.#lastHint
     this.#lastHint = hint
     if (error === null) return

@@ -297,11 +297,13 @@ export class ClientConnection {
     const why = error === null ? 'closed by the peer' : messageOf(error)
     const failure = new ConnectionError(`connection to ${this.#name()} ended: ${why}`, {
       cause: error,
+      socketCode: error === null ? 'EOF' : undefined,
     })
     // A broker rejects a request by closing the connection normally.
     const isClean = error === null && this.#inFlight.length === 0 && !this.#isInTlsHandshake()
-    const wasAccepted =
-      this.#state === 'open' || (this.#isInTlsHandshake() && !/ECONNREFUSED|ENOTFOUND/.test(why))
+    const isUnreachable =
+      failure.socketCode === 'ECONNREFUSED' || failure.socketCode === 'ENOTFOUND'
+    const wasAccepted = this.#state === 'open' || (this.#isInTlsHandshake() && !isUnreachable)
     if (!isClean && wasAccepted) {
       this.#securityHint = mismatchHint(this.#options.network.security, this.#progress)
     }

@@ -6,8 +6,8 @@ type Producer = Client & { producerId: number; epoch: number }
 export interface ClientEvents {
   /** A connection to a broker is ready; `lane` is its purpose. */
   'client.connected': Channel
-  /** A connection closed or could not be opened; `why` is null for a clean close. */
-  'client.disconnected': Channel & { why: string | null }
+  /** A connection closed or could not be opened; `why` is null for a clean close. `code` is a system error name, or `EOF` if the broker closed it. */
+  'client.disconnected': Channel & { why: string | null; code: string | null }
   /** TLS or SASL failed on a connection to a broker. `client.disconnected` follows. */
   'client.authentication-failed': Channel & { why: string }
   /** The client discarded the known brokers and returned to the bootstrap servers. */

@@ -22,8 +22,8 @@ export interface NetworkEvents {
   'connection.reauthenticated': Login & { sessionLifetimeMs: number }
   /** The broker closed a connection that sent a request after its SASL session had expired. */
   'connection.session-expired': Login
-  /** A client failed SASL authentication or re-authentication. */
-  'authentication.failed': Connection & { mechanism: string; reason: string }
+  /** A client failed SASL authentication or re-authentication. `isExpired` marks an expired token. */
+  'authentication.failed': Connection & { mechanism: string; reason: string; isExpired?: boolean }
   /** The key set for OAUTHBEARER could not be loaded. The previous keys, if any, stay in use. */
   'authentication.jwks-failed': { listener: string; reason: string }
   /** At start-up, a listener ignores a security setting or has a token check disabled. */

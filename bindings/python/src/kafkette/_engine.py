@@ -95,8 +95,8 @@ class Engine:
         # The options may contain passwords, and a killed process could not remove them later.
         shutil.rmtree(directory, ignore_errors=True)
         for line in self._read_stderr().splitlines():
-            # The user neither asked for the token nor runs Node.
-            if "The token does not protect" in line or "--trace-warnings" in line:
+            # Node's own hint is of no use to a Python user.
+            if "--trace-warnings" in line:
                 continue
             if warning := _WARNING.match(line):
                 warnings.warn(warning[1], KafketteWarning, stacklevel=4)

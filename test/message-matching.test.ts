@@ -1,0 +1,80 @@
+// Code must decide by a kind, a code or an error class, so that any message can be reworded. This
+// test finds text matching by the names of the variables, so it catches the usual forms, not all.
+import { execFileSync } from 'node:child_process'
+import { existsSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { fileURLToPath } from 'node:url'
+import { expect, it } from 'vitest'
+
+type Exceptions = Readonly<Record<string, readonly [matches: number, reason: string]>>
+
+/** Text that another program or a protocol defines, and that comes without a code. */
+const THIRD_PARTY: Exceptions = {
+}
+
+/** These look for a name or a value in a message, and affect only how it is shown. */
+const FORMATTING: Exceptions = {
+}
+
+const ROOT = fileURLToPath(new URL('..', import.meta.url))
+const SOURCE = /\.(?:tsx?|py|java|go)$/
+const NOT_PRODUCT = /^examples\/|(?:^|\/)tests?\/|_test\.go$/
+
+const NAME = String.raw`\b(?:message|errorMessage|lastError|reason|why|problem|notice|warning|wording|detail|summary|stderr)\b`
+const CALL = String.raw`\b(?:messageOf|String|str)\((?:e|error|cause)\)|\.getMessage\(\)|\.Error\(\)`
+const TEXT = String.raw`(?:${NAME}|${CALL})(?:\??\.(?:trim|toLowerCase)\(\))?`
+/** A variable, or a literal that has a word. White space and punctuation are not wording. */
+const WORDS = String.raw`\s*(?:\w|(?<quote>['"\x60/])(?:(?!\k<quote>).)*?[a-zA-Z]{3})`
+const MATCHING = [
+  String.raw`${TEXT}\s*[?!]?\.(?:includes|contains|equals|(?:starts|ends)[wW]ith|indexOf|search|split|match(?:All|es)?|replace(?:All)?)\(${WORDS}`,
+  String.raw`(?:\.test|\.exec|strings\.(?:Contains|HasPrefix|HasSuffix))\(\s*(?:String\()?[\w.?#[']*${TEXT}[)', ]`,
+  String.raw`${TEXT} [!=]==? ['"\x60][^'"\x60\n]* `,
+  String.raw`(?:\bmessage|${CALL}) [!=]==? [A-Z_]{2}`,
+  String.raw`" (?:not )?in [\w.]*${TEXT}`,
+].map((source) => new RegExp(source, 'g'))
+
+function countMatches(source: string): number {
+  return MATCHING.flatMap((pattern) => source.match(pattern) ?? []).length
+}
+
+it.each([
+  "error.message.includes('Maven')",
+  'messageOf(error)\n  .startsWith(name)',
+  "reason?.toLowerCase().endsWith('either')",
+  "error.message.replace(/^the application/, '')",
+  'NOT_IN_ORIGINAL.test(notice.message)',
+  "POLICY.test(String(event.fields['reason']))",
+  "why === 'closed by the peer'",
+  'error.message !== TOO_LONG',
+  '"timed out" in str(error)',
+  'e.getMessage().contains("timed out")',
+  'strings.Contains(err.Error(), "timed out")',
+])('finds %j', (source) => {
+  expect(countMatches(source)).toBe(1)
+})
+
+it.each([
+  "problem.kind === 'unsupported'",
+  "reason === 'closed' ? first : second",
+  "message.replaceAll(/\\s+/g, ' ').slice(1)",
+  "summary.split('\\n').filter(isShown)",
+])('accepts %j', (source) => {
+  expect(countMatches(source)).toBe(0)
+})
+
+it('finds no matching on messages except in the listed places', () => {
+  const args = ['ls-files', '--cached', '--others', '--exclude-standard']
+  const files = execFileSync('git', args, { cwd: ROOT, encoding: 'utf8' })
+    .split('\n')
+    .filter((file) => SOURCE.test(file) && !NOT_PRODUCT.test(file) && existsSync(join(ROOT, file)))
+
+  const found = files
+    .map((file) => [file, countMatches(readFileSync(join(ROOT, file), 'utf8'))] as const)
+    .filter(([, matches]) => matches > 0)
+  const allowed = Object.entries({ ...THIRD_PARTY, ...FORMATTING }).map(
+    ([file, [matches]]) => [file, matches] as const,
+  )
+
+  const advice = 'Read a kind, a code or an error class instead of the message'
+  expect(Object.fromEntries(found), advice).toEqual(Object.fromEntries(allowed))
+})
