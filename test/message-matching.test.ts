@@ -10,10 +10,44 @@ type Exceptions = Readonly<Record<string, readonly [matches: number, reason: str
 
 /** Text that another program or a protocol defines, and that comes without a code. */
 const THIRD_PARTY: Exceptions = {
+  'bench/cluster/session.ts': [1, 'the output of java -version'],
+  'bench/tests.ts': [1, "Node's report of an uncaught error"],
+  'broker/security/oauth/oauth-exchange.ts': [2, 'a SASL message'],
+  'campaigns/kafkajs/kafkajs-incarnation.ts': [1, 'a log line of kafkajs'],
+  'chaos/external/sql-sink.ts': [2, "SQLite's generic error; also replaces a setting's name"],
+  'cli/bench/cases.ts': [1, "commander's prefix"],
+  'cli/program.ts': [1, "commander's error, which may quote a secret"],
+  'connect/converters/json-text.ts': [1, "the position in V8's JSON error"],
+  'connectors/databases/mysql.ts': [1, "mysql2's connection errors"],
+  'connectors/databases/postgres.ts': [2, "pg's connection errors"],
+  'connectors/datagen/schema-generator.ts': [1, "the position in V8's JSON error"],
+  'connectors/debezium/mysql/binlog/binlog-dump.ts': [1, 'MySQL has one code for many causes'],
+  'connectors/jdbc/dialects/oracle-dialect.ts': [1, "the codes in Oracle's message"],
+  'fixture/connect/connect-workers.ts': [3, "Connect's REST API has one status for all conflicts"],
+  'fixture/connect/java/java-worker.ts': [1, "a Java worker's log"],
+  'fixture/control/msgpack-body.ts': [1, "V8's stack overflow"],
+  'launch/servers/database-servers.ts': [2, "the servers' logs"],
+  'lessons/node/schemas.ts': [1, "Confluent's format of an incompatibility"],
+  'playground/page/lesson-files.ts': [1, "V8's import error"],
+  'src/base/patterns/re2.ts': [1, "re2js's syntax error"],
+  'src/client/kafka-error.ts': [1, 'the error message of any broker'],
+  'src/client/security/scram-mechanism.ts': [2, 'a SASL message'],
+  'src/real/connector-files/json-documents.ts': [1, "the position in V8's JSON error"],
+  'src/real/tls-client.ts': [2, "OpenSSL's reasons"],
+  'src/real/tls-server.ts': [1, "OpenSSL's reasons"],
+  'streams/api/errors.ts': [2, "errors of the user's code"],
 }
 
 /** These look for a name or a value in a message, and affect only how it is shown. */
 const FORMATTING: Exceptions = {
+  'campaigns/campaign/failure-groups.ts': [1, 'groups failures by the node that they name'],
+  'compose/testcontainers/started-container.ts': [1, 'forwards log lines of the level warning'],
+  'connect/check/reported-errors.ts': [1, "does not repeat a setting's name"],
+  'connectors/debezium/mongodb/transforms/mongo-event-router.ts': [1, "replaces a setting's name"],
+  'connectors/search/search-client.ts': [1, 'prefixes the names of settings'],
+  'mirror/settings.ts': [1, "does not repeat a setting's name"],
+  'registry/client/client-settings.ts': [1, 'prefixes the names of settings'],
+  'simulator/replay/sequence-diagram.ts': [2, 'draws the records that a violation names'],
 }
 
 const ROOT = fileURLToPath(new URL('..', import.meta.url))

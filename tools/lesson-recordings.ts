@@ -76,10 +76,13 @@ function stepsOf(
   const steps: RecordedStep[] = []
   let [frame, last] = [EMPTY_FRAME, first]
   let lastMs = Math.round(recording.steps[0]?.patch.atMs ?? 0)
+  // The first note announces the action, which the playground's runner does itself.
+  const announcement = recording.steps
+    .flatMap(({ feed }) => feed)
+    .find(({ kind }) => kind === 'lesson')
   for (const { patch, feed } of recording.steps) {
     frame = applyPatch(frame, patch)
-    // The playground's runner announces the action itself.
-    const notes = feed.filter(({ kind, text }) => kind === 'lesson' && !text.startsWith('Lesson '))
+    const notes = feed.filter((item) => item.kind === 'lesson' && item !== announcement)
     if (notes.length === 0 && JSON.stringify(last) === JSON.stringify(frame.exhibits)) continue
     const atMs = Math.round(frame.atMs)
     steps.push([atMs - lastMs, deltaOf(last, frame.exhibits), ...notes.map(({ text }) => text)])

@@ -125,7 +125,7 @@ class ScenarioActivity implements Activity {
       verdict,
       summary: broken === null ? conclusion : `${failureLabel(broken)}: ${reason}`,
       details: [...checks, `Trace: ${traceHash}`],
-      traceHash,
+      traceHash: traceHash ?? undefined,
       violationMs: broken === null ? null : atMs,
       timeline: [],
     }

@@ -18,7 +18,7 @@ export interface PatternsSetting {
   readonly type: 'string'
   readonly default: null
   readonly documentation: string
-  readonly check: (value: ConfigValue) => string | null
+  readonly check: (value: ConfigValue) => CheckResult
 }
 
 const TOPIC_CHARACTERS = /^[\w.-]*$/

@@ -20,7 +20,7 @@ const SETTINGS = {
   mode: {
     type: 'string',
     importance: 'high',
-    check: (value: ConfigValue) =>
+    check: (value: ConfigValue): CheckResult =>
       value === null || MODES.includes(String(value))
         ? null
         : {

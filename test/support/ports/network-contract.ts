@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest'
+import { socketCodeOf } from '../../../src/base/errors.ts'
 import type { Address, Connection, Listener, Network } from '../../../src/ports/network.ts'
 import { harnesses, type PortHarness } from './port-contracts.ts'
 
@@ -177,6 +178,7 @@ export function describeNetwork(name: string, create: () => NetworkHarness): voi
       expect(client.closes).toEqual([])
       await harness.until(() => client.closes.length === 1)
       expect(client.closes[0]?.message).toContain('ECONNREFUSED')
+      expect(socketCodeOf(client.closes[0])).toBe('ECONNREFUSED')
       expect(client.opens).toBe(0)
     })
 
@@ -247,6 +249,7 @@ export function describeNetwork(name: string, create: () => NetworkHarness): voi
       await harness.until(() => client.closes.length === 1 && server.closes.length === 1)
       expect(client.closes).toEqual([null])
       expect(server.closes[0]?.message).toContain('ECONNRESET')
+      expect(socketCodeOf(server.closes[0])).toBe('ECONNRESET')
       server.connection!.close()
       server.connection!.destroy()
       expect(server.connection!.write([Buffer.from('x')])).toBe(false)
