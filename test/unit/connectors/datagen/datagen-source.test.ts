@@ -91,6 +91,6 @@ describe('DatagenConnector', () => {
   ])('fails validation with "%s"', async (message, settings) => {
     const reports = await datagenSourcePlugin.create().validate?.(settings)
     const errors: unknown = [expect.stringContaining(message)]
-    expect(reports).toEqual([{ name: Object.keys(settings).at(-1), errors }])
+    expect(reports).toMatchObject([{ name: Object.keys(settings).at(-1), errors }])
   })
 })

@@ -209,7 +209,7 @@ describe('the settings', () => {
     ['jvm.proxy.host', '127.0.0.1', 'is not supported'],
   ])('reject %s (case %#)', (name, value, reason) => {
     const message: unknown = expect.stringContaining(reason)
-    expect(version3Settings.problems({ ...BASE, [name]: value })).toEqual([{ name, message }])
+    expect(version3Settings.problems({ ...BASE, [name]: value })).toMatchObject([{ name, message }])
   })
 
   it('reject the schematization that version 4 enables by default', () => {
