@@ -128,7 +128,7 @@ describe('a session', () => {
     expect(broker.events('connection.reauthenticated')).toMatchObject([login])
     expect(broker.events('connection.session-expired')).toMatchObject([login])
     expect(broker.events('authentication.failed')).toMatchObject([
-      { reason: 'The token of alice has expired' },
+      { reason: 'The token of alice has expired', isExpired: true },
     ])
     expect(broker.allEvents()).not.toContain(token.split('.')[1])
   })
