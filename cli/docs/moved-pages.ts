@@ -6,6 +6,7 @@ export const MOVED_PAGES: ReadonlyMap<string, string> = new Map([
   ['guides/benchmarking#compare', 'reference/bench#commands'],
   ['guides/built-in-scenarios', 'reference/scenarios#built-in-scenarios'],
   ['guides/chaos', 'reference/chaos#examples'],
+  ['guides/chaos#the-examples', 'reference/chaos#applications-with-classic-bugs'],
   ['guides/chaos-connectors', 'reference/chaos#connectors'],
   ['guides/chaos-connectors#bundled-connectors', 'guides/connect#the-pipeline'],
   ['guides/checks', 'reference/fault-injection#checks'],
@@ -79,6 +80,10 @@ export const MOVED_PAGES: ReadonlyMap<string, string> = new Map([
   ['reference/json-schema', 'reference/schema-registry#json-schema'],
   ['reference/mirror', 'reference/mirror-maker#connectors'],
   ['reference/patterns', 'reference/broker#patterns'],
+  [
+    'reference/platforms#self-contained-builds',
+    'reference/platforms#requirements-of-self-contained-builds',
+  ],
   ['reference/protobuf', 'reference/schema-registry#protobuf'],
   ['reference/quotas', 'reference/broker#quotas'],
   ['reference/registry-converters', 'reference/schema-registry#converters'],
