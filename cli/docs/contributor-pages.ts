@@ -1,14 +1,17 @@
-/** The files and folders that only a clone has. `files` in package.json leaves them out. */
+import { posix } from 'node:path'
+
+/** What only a clone has, relative to `docs/`. `files` in package.json leaves these out. */
 const CONTRIBUTOR_PAGES = [
-  { name: /^contributing$/, path: 'CONTRIBUTING.md' },
-  { name: /^architecture$/, path: 'docs/architecture.md' },
-  { name: /^extending$/, path: 'docs/extending.md' },
-  { name: /^simulator$/, path: 'docs/simulator.md' },
-  { name: /^(reference\/)?mutants$/, path: 'docs/reference/mutants.md' },
-  { name: /^decisions(\/|$)|^\d{4}-/, path: 'docs/decisions' },
+  { name: /^contributing$/, path: '../CONTRIBUTING.md' },
+  { name: /^architecture$/, path: 'architecture.md' },
+  { name: /^extending$/, path: 'extending.md' },
+  { name: /^simulator$/, path: 'simulator.md' },
+  { name: /^(reference\/)?mutants$/, path: 'reference/mutants.md' },
+  { name: /^decisions(\/|$)|^\d{4}-/, path: 'decisions' },
 ]
 
 /** Returns where a clone has the page with this name, or null if it is not for contributors. */
 export function findContributorPage(name: string): string | null {
-  return CONTRIBUTOR_PAGES.find((page) => page.name.test(name))?.path ?? null
+  const page = CONTRIBUTOR_PAGES.find((each) => each.name.test(name))
+  return page === undefined ? null : posix.join('docs', page.path)
 }
