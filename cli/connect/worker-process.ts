@@ -113,7 +113,7 @@ export async function runUntilStopped(
 
 /**
  * Logs uncaught errors and keeps running, as a JVM does when a plugin's thread dies. A failed
- * assertion still exits the process (`docs/decisions/0019-plugins-in-threads.md`).
+ * assertion still exits the process (design decision 0019).
  */
 export function logUncaughtErrors(redactor: Redactor): void {
   let outputError: unknown = Symbol('none')

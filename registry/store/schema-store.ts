@@ -50,7 +50,7 @@ class StoreError extends KafketteError {
 /**
  * Reads `_schemas` into memory and appends to it. A record counts only if it is stored at the offset
  * that its writer expected, which proves that the writer had seen all earlier records. Two leaders
- * therefore cannot assign one ID twice (docs/decisions/0033-registry-writes.md).
+ * therefore cannot assign one ID twice (design decision 0033).
  */
 export class SchemaStore {
   readonly state = new RegistryState()

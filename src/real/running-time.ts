@@ -14,7 +14,7 @@ export interface Stall {
 
 /**
  * Monotonic time that excludes stalls of this process, such as a breakpoint, `execSync` or CPU
- * starvation. See `docs/decisions/0025-event-loop-stalls.md`. Its timer is unref'd.
+ * starvation. See design decision 0025. Its timer is unref'd.
  */
 export class RunningTime {
   #sampledAtMs = monotonicMs()

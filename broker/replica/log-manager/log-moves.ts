@@ -51,7 +51,7 @@ const WAIT_MS = 100
 /**
  * Moves replicas between log directories (AlterReplicaLogDirs, KIP-113). A future log replaces the
  * current log in one step once it is equally complete and durable. For crash safety, see
- * docs/decisions/0012-several-log-directories.md.
+ * design decision 0012.
  */
 export class LogMoves {
   readonly #options: LogMovesOptions
