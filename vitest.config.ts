@@ -1,6 +1,7 @@
 import { availableParallelism } from 'node:os'
 import { defineConfig } from 'vitest/config'
 import { speedUpProcesses } from './tools/build/current-main.ts'
+import { LONG_TAG } from './tools/tests/tiers.ts'
 
 speedUpProcesses()
 
@@ -8,13 +9,24 @@ speedUpProcesses()
 const OWN_PROCESS = ['fake-timers', 'leaks', 'platforms', 'start-failure'].map(
   (name) => `test/fixture/${name}.test.ts`,
 )
+const SETUP = ['test/support/tiers/cpu-time.ts', 'test/support/property-seed.ts']
+/** kafkajs 2.2.4 passes a negative delay to setTimeout. */
+const NODE_FLAGS = ['--disable-warning=TimeoutNegativeWarning']
 const CORES = availableParallelism()
 /** Each group of projects has its own number of workers. The groups run one after the other. */
-const COMPUTING = { maxWorkers: CORES + 1, sequence: { groupOrder: 1 } }
-/** Tests in real time mostly wait. Each worker has to load the sources, which limits their number. */
-const WAITING = { maxWorkers: Math.min(3 * CORES, CORES + 8), sequence: { groupOrder: 2 } }
+const COMPUTING = { maxWorkers: CORES, sequence: { groupOrder: 1 } }
+/** These tests also wait, but more workers would starve their processes, which have timeouts. */
+const SYSTEM = {
+  maxWorkers: CORES + 1,
+  sequence: { groupOrder: 2 },
+  globalSetup: ['test/support/tiers/current-build.ts'],
+  setupFiles: [...SETUP, 'test/support/tiers/provoked-warnings.ts'],
+  execArgv: [...NODE_FLAGS, '--disable-warning=KafketteWarning'],
+}
 /** Simulations only compute, so their duration depends on the machine. */
 const SIMULATION = { ...COMPUTING, testTimeout: 240_000 }
+/** CI runs the long simulations at a low priority. */
+const LOW_PRIORITY_TIMEOUT_MS = 900_000
 
 const project = (name: string, include: readonly string[], more = {}) => ({
   test: {
@@ -23,6 +35,9 @@ const project = (name: string, include: readonly string[], more = {}) => ({
     testTimeout: 60_000,
     hookTimeout: 60_000,
     expect: { poll: { timeout: 30_000 } },
+    setupFiles: SETUP,
+    tags: [{ name: LONG_TAG, timeout: LOW_PRIORITY_TIMEOUT_MS }],
+    execArgv: NODE_FLAGS,
     // No module of ours keeps state, so a worker's files can share their imports.
     isolate: false,
     // The code runs faster when Node loads it itself.
@@ -31,16 +46,19 @@ const project = (name: string, include: readonly string[], more = {}) => ({
   },
 })
 
+/** tools/tests/tiers.ts assigns these to `npm test`, `test:sim` and `test:system`. */
 const DEFAULT_PROJECTS = [
-  project('unit', ['test/*.test.ts', 'test/unit/**/*.test.ts'], {
-    ...COMPUTING,
-    setupFiles: ['test/support/property-seed.ts'],
+  project('deterministic', ['test/unit/**/*.test.ts', 'test/sim/*.test.ts'], {
+    ...SIMULATION,
+    setupFiles: [...SETUP, 'test/support/tiers/unit-guard.ts'],
   }),
-  project('sim', ['test/sim/*.test.ts'], SIMULATION),
-  // A group's projects start in alphabetical order, so the long command-line tests are not last.
-  project('cli', ['test/{cli,compatibility,scenarios}/**/*.test.ts'], WAITING),
-  project('own-process', OWN_PROCESS, { ...WAITING, isolate: true }),
-  project('wire', ['test/{fixture,wire}/**/*.test.ts'], { ...WAITING, exclude: OWN_PROCESS }),
+  // The checks of the repository are here because they run git.
+  project('smoke', ['test/*.test.ts', 'test/smoke/*.test.ts'], COMPUTING),
+  project('system', ['test/{cli,compatibility,fixture,scenarios,system,wire}/**/*.test.ts'], {
+    ...SYSTEM,
+    exclude: OWN_PROCESS,
+  }),
+  project('own-process', OWN_PROCESS, { ...SYSTEM, isolate: true }),
 ]
 
 // Running every scenario takes minutes, so `npm run test:catalogue` does it instead of `npm test`.
@@ -50,15 +68,14 @@ const CATALOGUE = [
     ...COMPUTING,
     exclude: PROGRAMS,
     maxConcurrency: 2,
-    // CI runs these at a low priority.
-    testTimeout: 900_000,
+    testTimeout: LOW_PRIORITY_TIMEOUT_MS,
   }),
   project('programs', PROGRAMS, { ...SIMULATION, maxConcurrency: 2 }),
 ]
 
 export default defineConfig(({ mode }) => ({
   test: {
-    reporters: ['default', './tools/count-reporter.ts'],
+    reporters: ['./tools/tests/reporter.ts'],
     // For `npm run test:coverage`. Code that runs only in child processes is not counted.
     coverage: {
       include: [

@@ -6,7 +6,7 @@ speedUpProcesses()
 
 export default defineConfig({
   test: {
-    reporters: ['default', './tools/count-reporter.ts'],
+    reporters: ['./tools/tests/reporter.ts'],
     include: ['test/comparison/**/*.test.ts'],
     testTimeout: 120_000,
     // A hook that records Apache Kafka's responses runs all of its cases.

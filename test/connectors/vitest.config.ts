@@ -6,7 +6,7 @@ speedUpProcesses()
 
 export default defineConfig({
   test: {
-    reporters: ['default', './tools/count-reporter.ts'],
+    reporters: ['./tools/tests/reporter.ts'],
     include: ['test/connectors/**/*.test.ts'],
     globalSetup: ['test/connectors/support/global-setup.ts'],
     setupFiles: ['test/support/connect/no-cloud.ts'],

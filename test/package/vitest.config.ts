@@ -11,7 +11,7 @@ const SUITES: Readonly<Record<string, string[]>> = {
 
 export default defineConfig(({ mode }) => ({
   test: {
-    reporters: ['verbose', './tools/count-reporter.ts'],
+    reporters: ['./tools/tests/reporter.ts'],
     include: SUITES[mode] ?? ['test/package/*.test.ts'],
     exclude: mode === 'languages' ? [] : LANGUAGES,
     globalSetup: ['test/package/support/global-setup.ts'],

@@ -5,49 +5,53 @@ import { FAULT_KINDS, type Fault, type FaultKind } from '../../simulator/plan/fa
 import type { Plan } from '../../simulator/plan/plan.ts'
 import { runPlan, runPlanAsync } from '../../simulator/run/run-plan.ts'
 import { chaosPlan } from '../support/simulator/chaos-plan.ts'
+import { itSampled, LONG } from '../support/tiers/long-tests.ts'
 
 describe('a run', () => {
-  it.each<[string, Plan]>([
+  itSampled<[string, Plan]>(
     [
-      'a leader that crashes and comes back',
-      chaosPlan({ faults: [{ atMs: 500, kind: 'crash', target: 'leader(t-0)', untilMs: 3000 }] }),
+      [
+        'a leader that crashes and comes back',
+        chaosPlan({ faults: [{ atMs: 500, kind: 'crash', target: 'leader(t-0)', untilMs: 3000 }] }),
+      ],
+      [
+        'a leader that is paused and deposed',
+        chaosPlan({ faults: [{ atMs: 500, kind: 'pause', target: 'leader(t-0)', untilMs: 4000 }] }),
+      ],
+      [
+        'a leader that only clients can reach',
+        chaosPlan({
+          faults: [
+            {
+              atMs: 500,
+              kind: 'cut',
+              target: 'leader(t-0)',
+              untilMs: 4000,
+              params: { peers: 'nodes' },
+            },
+          ],
+        }),
+      ],
+      [
+        'the active controller crashing',
+        chaosPlan({ faults: [{ atMs: 500, kind: 'crash', target: 'controller', untilMs: 3000 }] }),
+      ],
+      [
+        'a follower without power',
+        chaosPlan({
+          faults: [{ atMs: 500, kind: 'power-cut', target: 'follower(t-0,0)', untilMs: 3000 }],
+        }),
+      ],
+      [
+        'combined nodes, all without power at once',
+        chaosPlan({
+          layout: 'combined',
+          faults: [{ atMs: 500, kind: 'power-cut-all', target: 'all', untilMs: 3000 }],
+        }),
+      ],
     ],
-    [
-      'a leader that is paused and deposed',
-      chaosPlan({ faults: [{ atMs: 500, kind: 'pause', target: 'leader(t-0)', untilMs: 4000 }] }),
-    ],
-    [
-      'a leader that only clients can reach',
-      chaosPlan({
-        faults: [
-          {
-            atMs: 500,
-            kind: 'cut',
-            target: 'leader(t-0)',
-            untilMs: 4000,
-            params: { peers: 'nodes' },
-          },
-        ],
-      }),
-    ],
-    [
-      'the active controller crashing',
-      chaosPlan({ faults: [{ atMs: 500, kind: 'crash', target: 'controller', untilMs: 3000 }] }),
-    ],
-    [
-      'a follower without power',
-      chaosPlan({
-        faults: [{ atMs: 500, kind: 'power-cut', target: 'follower(t-0,0)', untilMs: 3000 }],
-      }),
-    ],
-    [
-      'combined nodes, all without power at once',
-      chaosPlan({
-        layout: 'combined',
-        faults: [{ atMs: 500, kind: 'power-cut-all', target: 'all', untilMs: 3000 }],
-      }),
-    ],
-  ])('passes with %s', (_, plan) => {
+    2,
+  )('passes with %s', (_, plan) => {
     const { verdict, reason, fired, evaluated } = runPlan(plan)
     expect({ verdict, reason }).toEqual({ verdict: 'pass', reason: null })
     expect(fired.every(({ isIdle }) => !isIdle)).toBe(true)
@@ -66,7 +70,7 @@ describe('a run', () => {
     expect(looked.filter((invariant) => (evaluated[invariant] ?? 0) === 0)).toEqual([])
   })
 
-  it('has the same trace for the same plan, whatever ran before', () => {
+  it('has the same trace for the same plan, whatever ran before', LONG, () => {
     const faults: Fault[] = [{ atMs: 500, kind: 'crash', target: 'leader(t-0)', untilMs: 2500 }]
     const one = chaosPlan({ seed: 5, faults })
     const first = runPlan(one)
@@ -128,23 +132,23 @@ const ENDLESS: ReadonlySet<FaultKind> = new Set<FaultKind>([
 ])
 
 describe('a fault of kind', () => {
-  it.each(FAULT_KINDS.map((kind) => ({ kind })))(
-    '$kind fires, and the cluster recovers',
-    ({ kind }) => {
-      const fault = {
-        atMs: 800,
-        kind,
-        target: 'leader(t-0)',
-        ...(ENDLESS.has(kind) ? {} : { untilMs: 2800 }),
-        ...ROWS[kind],
-      } as Fault
-      const properties = { 'log.dirs': '/data-1,/data-2' }
-      const several = kind === 'log-dir-failure' ? { properties } : {}
-      const plan = chaosPlan({ faults: [fault], chaosMs: 4000, ...several })
-      const { verdict, reason, fired } = runPlan(plan)
-      expect(fired.length).toBeGreaterThan(0)
-      expect(fired.filter(({ isIdle }) => isIdle)).toEqual([])
-      expect({ verdict, reason }).toEqual({ verdict: 'pass', reason: null })
-    },
-  )
+  itSampled(
+    FAULT_KINDS.map((kind) => ({ kind })),
+    3,
+  )('$kind fires, and the cluster recovers', ({ kind }) => {
+    const fault = {
+      atMs: 800,
+      kind,
+      target: 'leader(t-0)',
+      ...(ENDLESS.has(kind) ? {} : { untilMs: 2800 }),
+      ...ROWS[kind],
+    } as Fault
+    const properties = { 'log.dirs': '/data-1,/data-2' }
+    const several = kind === 'log-dir-failure' ? { properties } : {}
+    const plan = chaosPlan({ faults: [fault], chaosMs: 4000, ...several })
+    const { verdict, reason, fired } = runPlan(plan)
+    expect(fired.length).toBeGreaterThan(0)
+    expect(fired.filter(({ isIdle }) => isIdle)).toEqual([])
+    expect({ verdict, reason }).toEqual({ verdict: 'pass', reason: null })
+  })
 })

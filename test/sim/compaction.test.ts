@@ -1,10 +1,11 @@
 // Chaos runs with tiny segments and an aggressive log cleaner. Compacted topics, including
 // __consumer_offsets, must keep their guarantees through crashes and power failures.
-import { describe, expect, it } from 'vitest'
+import { describe, expect } from 'vitest'
 import type { Fault } from '../../simulator/plan/fault.ts'
 import type { Plan } from '../../simulator/plan/plan.ts'
 import { runPlan } from '../../simulator/run/run-plan.ts'
 import { chaosPlan } from '../support/simulator/chaos-plan.ts'
+import { itSampled } from '../support/tiers/long-tests.ts'
 
 const EAGER = {
   'log.cleaner.backoff.ms': '150',
@@ -43,8 +44,7 @@ function compactedPlan(seed: number, faults: readonly Fault[]): Plan {
 }
 
 describe('a run with compaction', () => {
-  it.each<[string, readonly Fault[]]>([
-    ['nothing else', []],
+  itSampled<[string, readonly Fault[]]>([
     [
       'a leader that crashes and comes back',
       [{ atMs: 1500, kind: 'crash', target: 'leader(t-0)', untilMs: 3000 }],
@@ -57,6 +57,7 @@ describe('a run with compaction', () => {
       'all without power at once',
       [{ atMs: 3000, kind: 'power-cut-all', target: 'all', untilMs: 4000 }],
     ],
+    ['nothing else', []],
   ])('passes with %s', (_, faults) => {
     for (const seed of [1, 2]) {
       const { verdict, reason, probes, evaluated } = runPlan(compactedPlan(seed, faults))

@@ -1,9 +1,10 @@
 // Under worker and broker faults, a sink commits a record's offset only after it has processed the
 // record or written it to the dead letter queue.
-import { expect, it } from 'vitest'
+import { expect } from 'vitest'
 import type { SinkConnectorPlugin } from '../../connect/api/plugin-types.ts'
 import { ConnectFaults } from '../support/connect/connect-faults.ts'
 import { scriptedSink } from '../support/connect/connect-scripts.ts'
+import { itSampled } from '../support/tiers/long-tests.ts'
 
 const TOTAL = 600
 const SINK = {
@@ -20,7 +21,7 @@ const SINK = {
 const isUnreadable = (at: number): boolean => at % 10 === 3
 const isUnwanted = (at: number): boolean => at % 10 === 7
 
-it.each([1, 2, 3])(
+itSampled([1, 2, 3])(
   'delivers each record or writes it to the dead letter queue (seed %i)',
   async (seed) => {
     const used = new Set<number>()

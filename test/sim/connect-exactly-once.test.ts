@@ -1,9 +1,10 @@
 // Under worker and broker faults, an exactly-once source neither loses nor duplicates records
 // (KIP-618). The source counts, so read_committed consumers must see 1, 2, 3, ...
-import { expect, it } from 'vitest'
+import { expect } from 'vitest'
 import type { SourceConnectorPlugin, SourceRecord } from '../../connect/api/plugin-types.ts'
 import { ConnectFaults } from '../support/connect/connect-faults.ts'
 import { scriptedSource, sourceRecord } from '../support/connect/connect-scripts.ts'
+import { itSampled } from '../support/tiers/long-tests.ts'
 
 const TOTAL = 800
 
@@ -19,7 +20,7 @@ function countingSource(): SourceConnectorPlugin {
   })
 }
 
-it.each([1, 2, 3, 4])(
+itSampled([1, 2, 3, 4])(
   'writes each record of an exactly-once source once (seed %i)',
   async (seed) => {
     const faults = new ConnectFaults({

@@ -8,6 +8,7 @@ import {
   type TestWorker,
 } from '../support/connect/connect-workers.ts'
 import { SimCluster } from '../support/sim/sim-cluster.ts'
+import { itSampled, LONG } from '../support/tiers/long-tests.ts'
 
 const PUT = { replaces: true, target: null }
 const NAMES = ['w1', 'w2', 'w3']
@@ -102,7 +103,7 @@ class World {
 }
 
 describe('a simulated group of Connect workers', () => {
-  it.each([1, 2, 3])(
+  itSampled([1, 2, 3])(
     'keeps one owner per task when one worker is killed and another is paused (seed %i)',
     async (seed) => {
       const world = new World(seed)
@@ -226,7 +227,7 @@ describe('a simulated group of Connect workers', () => {
     await world.until('all tasks run again', () => world.runsAll(9, NAMES))
   })
 
-  it('has the same trace for the same seed', async () => {
+  it('has the same trace for the same seed', LONG, async () => {
     const traces: string[] = []
     for (let run = 0; run < 2; run += 1) {
       const world = new World(5)

@@ -7,6 +7,7 @@ import { runPlan } from '../../simulator/run/run-plan.ts'
 import { chaosPlan } from '../support/simulator/chaos-plan.ts'
 import { SimClient } from '../support/sim/sim-client.ts'
 import { SimCluster } from '../support/sim/sim-cluster.ts'
+import { itSampled, LONG } from '../support/tiers/long-tests.ts'
 
 function planOf(seed: number, faults: readonly Fault[]): Plan {
   const properties = { 'log.dirs': '/data-1,/data-2,/data-3' }
@@ -31,8 +32,7 @@ const failure = (target: string, atMs: number, index: number, untilMs?: number):
 })
 
 describe('a run with several log directories', () => {
-  it.each<[string, readonly Fault[]]>([
-    ['nothing else', []],
+  itSampled<[string, readonly Fault[]]>([
     ['one that fails for good', [failure('leader(t-1)', 1500, 2)]],
     ['two of one broker that fail', [failure('n1', 1500, 2), failure('n1', 1900, 3)]],
     [
@@ -50,6 +50,7 @@ describe('a run with several log directories', () => {
         { atMs: 3000, kind: 'power-cut', target: 'n1', untilMs: 4000 },
       ],
     ],
+    ['nothing else', []],
   ])('and %s violates no invariant', (_name, faults) => {
     const traces: (string | null)[] = []
     for (const seed of [1, 2, 2]) {
@@ -65,7 +66,7 @@ describe('a run with several log directories', () => {
 })
 
 describe('a broker', () => {
-  it('stops when its last log directory fails, and not before', () => {
+  it('stops when its last log directory fails, and not before', LONG, () => {
     const properties = { 'log.dirs': '/logs/1,/logs/2', 'metadata.log.dir': '/meta' }
     const cluster = new SimCluster({ seed: 5, brokers: 3, properties })
     expect(cluster.waitReady()).toBe(true)

@@ -1,6 +1,6 @@
 // Replicas move between log directories under load, leader changes, crashes and power failures. No
 // acknowledged record is lost, and the metadata ends up with each replica's directory.
-import { describe, expect, it } from 'vitest'
+import { describe, expect } from 'vitest'
 import { assert } from '../../src/base/assert.ts'
 import { ClientConnection } from '../../src/client/network/connection.ts'
 import { SimRandom } from '../../src/sim/sim-random.ts'
@@ -12,6 +12,7 @@ import {
 import type { Api, Input } from '../../src/wire/schema.ts'
 import { SimClient } from '../support/sim/sim-client.ts'
 import { SimCluster } from '../support/sim/sim-cluster.ts'
+import { itSampled } from '../support/tiers/long-tests.ts'
 
 const TOPIC = 'orders'
 const RECORDS = 250
@@ -100,7 +101,7 @@ class Moves {
 }
 
 describe('replicas that move between log directories', () => {
-  it.each([1, 2, 3, 4, 5, 6])('under load lose nothing, seed %i', (seed) => {
+  itSampled([1, 2, 3, 4, 5, 6])('under load lose nothing, seed %i', (seed) => {
     const moves = new Moves(seed)
     const { cluster } = moves
     const random = new SimRandom(seed, 7)

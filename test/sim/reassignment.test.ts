@@ -8,6 +8,7 @@ import { listPartitionReassignmentsApi } from '../../src/wire/messages/46-list-p
 import type { Api, Input } from '../../src/wire/schema.ts'
 import { SimClient } from '../support/sim/sim-client.ts'
 import { SimCluster } from '../support/sim/sim-cluster.ts'
+import { itSampled } from '../support/tiers/long-tests.ts'
 
 const TOPIC = 'orders'
 const RECORDS = 80
@@ -96,7 +97,7 @@ function roles(move: Move): { readonly spare: number; readonly holders: readonly
 }
 
 describe('a reassignment in simulation', () => {
-  it.each([1, 2, 3])('moves a partition away from its leader under load, seed %i', (seed) => {
+  itSampled([1, 2, 3])('moves a partition away from its leader under load, seed %i', (seed) => {
     const move = new Move(seed)
     const { spare, holders } = roles(move)
     const target = [spare, ...holders.slice(1, 2)]
@@ -110,7 +111,7 @@ describe('a reassignment in simulation', () => {
     move.until('the old logs to go', () => move.hosts().join() === sorted.join())
   })
 
-  it.each([4, 5, 6])(
+  itSampled([4, 5, 6])(
     'waits for a new replica that crashes while it catches up, seed %i',
     (seed) => {
       const move = new Move(seed)

@@ -13,6 +13,7 @@ import { describeClusterApi } from '../../src/wire/messages/60-describe-cluster.
 import type { Api, Input } from '../../src/wire/schema.ts'
 import { SimClient } from '../support/sim/sim-client.ts'
 import { SimCluster } from '../support/sim/sim-cluster.ts'
+import { LONG } from '../support/tiers/long-tests.ts'
 
 const TOPIC = 'orders'
 const CONTROLLER_PORT = 9093
@@ -146,7 +147,7 @@ describe('dedicated brokers and controllers', () => {
     world.until(() => cluster.allIds.every((id) => cluster.view(id).image.lastOffset + 1 >= offset))
   })
 
-  it('recover from a power cut of all nodes', () => {
+  it('recover from a power cut of all nodes', LONG, () => {
     const world = new SeparateWorld(3).createTopic()
     world.produce('a', 'b')
     const { cluster } = world
@@ -158,7 +159,7 @@ describe('dedicated brokers and controllers', () => {
     expect(world.readAll()).toEqual(['a', 'b', 'c'])
   })
 
-  it('shut down in order, the controllers last', () => {
+  it('shut down in order, the controllers last', LONG, () => {
     const world = new SeparateWorld(4).createTopic()
     const { cluster } = world
     for (const id of [...cluster.ids, ...cluster.controllerIds]) {

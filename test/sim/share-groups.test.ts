@@ -16,6 +16,7 @@ import { ErrorCode } from '../../src/wire/error-codes.ts'
 import { settle, settleFor } from '../support/sim/sim-promise.ts'
 import { SimClient } from '../support/sim/sim-client.ts'
 import { SimCluster } from '../support/sim/sim-cluster.ts'
+import { itSampled, LONG } from '../support/tiers/long-tests.ts'
 
 const PARTITIONS = 2
 const DELIVERY_LIMIT = 5
@@ -220,7 +221,7 @@ function keyOf({ topic, partition, offset }: ShareRecord): string {
 }
 
 describe('share groups in simulation', () => {
-  it('deliver every record once without faults', async () => {
+  it('deliver every record once without faults', LONG, async () => {
     const shares = new ShareWorld(1)
     await shares.prepare()
     await shares.produce(0, 20)
@@ -232,7 +233,7 @@ describe('share groups in simulation', () => {
     expect(shares.checkDumps()).toBe(2)
   })
 
-  it.each([1, 2])(
+  itSampled([1, 2])(
     'redeliver the records of killed members to other members (seed %i)',
     async (seed) => {
       const shares = new ShareWorld(seed)
@@ -251,7 +252,7 @@ describe('share groups in simulation', () => {
     },
   )
 
-  it.each([1, 2, 3, 4])(
+  itSampled([1, 2, 3, 4])(
     'lose no record and no state when leaders and coordinators crash (seed %i)',
     async (seed) => {
       const shares = new ShareWorld(seed)

@@ -1,10 +1,11 @@
 // A consume-transform-produce loop copies every record exactly once, although brokers crash,
 // transactions abort and the producer is replaced by another with the same transactional ID.
-import { describe, expect, it } from 'vitest'
+import { describe, expect } from 'vitest'
 import { createClient, type Client, type Consumer, type Producer } from '../../src/client/index.ts'
 import type { Random } from '../../src/ports/random.ts'
 import { settle, settleFor } from '../support/sim/sim-promise.ts'
 import { SimCluster } from '../support/sim/sim-cluster.ts'
+import { itSampled } from '../support/tiers/long-tests.ts'
 
 const INPUTS = 120
 const PARTITIONS = 2
@@ -209,7 +210,7 @@ function partitionsOf(topic: string) {
 }
 
 describe('exactly-once copying in simulation', () => {
-  it.each([1, 2, 3, 4])('loses and duplicates no record, seed %i', async (seed) => {
+  itSampled([1, 2, 3, 4])('loses and duplicates no record, seed %i', async (seed) => {
     const run = new Run(seed)
     const copied = await run.copyAll()
     for (const partition of [0, 1]) {

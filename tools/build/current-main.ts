@@ -45,8 +45,12 @@ export function currentMain(): string {
 export function speedUpProcesses(): void {
   env['NODE_COMPILE_CACHE'] ??= join(ROOT, 'node_modules/.cache/node-compile')
   // In watch mode, the build would become stale during the run.
-  if (argv.includes('run') && isBuildCurrent())
-    env['KAFKETTE_BUILT_BROKER'] = join(DIST, 'fixture/brokers/broker-process.js')
+  if (argv.includes('run') && isBuildCurrent()) useBuiltBroker()
+}
+
+/** Makes the fixture start its broker processes from `dist`. */
+export function useBuiltBroker(): void {
+  env['KAFKETTE_BUILT_BROKER'] = join(DIST, 'fixture/brokers/broker-process.js')
 }
 
 /** Whether `dist` is complete and newer than every source. */

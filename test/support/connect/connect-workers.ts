@@ -56,6 +56,7 @@ export class ConnectWorkers {
   /** The workers that the others cannot reach. */
   readonly unreachable = new Set<string>()
   readonly #settings: Properties
+  readonly #stores: GroupStores[] = []
 
   constructor(settings: Properties) {
     this.#settings = settings
@@ -90,7 +91,14 @@ export class ConnectWorkers {
     })
     const made = { name, herder, stores, events }
     this.workers.set(urlOf(name), made)
+    this.#stores.push(stores)
     return made
+  }
+
+  /** Stops the remaining workers, and closes the stores of every worker that was created. */
+  async stop(): Promise<void> {
+    await Promise.all([...this.workers.values()].map(({ herder }) => herder.stop()))
+    await Promise.all(this.#stores.map((stores) => stores.close()))
   }
 
   /** Workers that run each task now, by task name. */

@@ -2,6 +2,7 @@ import { expect, it } from 'vitest'
 import { Player } from '../../../dashboard/playground/player.ts'
 import type { Setup } from '../../../observer/model/playground.ts'
 import { Playground } from '../../../playground/playground.ts'
+import { LONG } from '../../support/tiers/long-tests.ts'
 
 const SANDBOX: Setup = { kind: 'sandbox' }
 
@@ -105,7 +106,7 @@ it('resumes for a prediction that replaces a later one', async () => {
   expect(player.state.mode).toBe('playing')
 })
 
-it('keeps playing after an action in a scenario that has ended', async () => {
+it('keeps playing after an action in a scenario that has ended', LONG, async () => {
   const player = await start({ kind: 'scenario', name: 'failover-clean' })
   await player.act({ kind: 'add-broker' })
   player.setMode('skipping')

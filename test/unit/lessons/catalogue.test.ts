@@ -8,6 +8,7 @@ import { ConnectWorkers } from '../../../playground/connect-workers.ts'
 import { Admin } from '../../../src/client/index.ts'
 import { DEFAULTS, EXPECTED_ANSWERS } from '../../support/lessons/expected-answers.ts'
 import { playLesson } from '../../support/lessons/play-lesson.ts'
+import { itSampled, LONG } from '../../support/tiers/long-tests.ts'
 
 const PORTABLE = LESSONS.filter(isPortable)
 
@@ -45,7 +46,7 @@ describe.each(PORTABLE)('lesson $name', (lesson) => {
     expect(covered.toSorted()).toEqual(variants.map(([name]) => name).toSorted())
   })
 
-  it.each(variants)('uses its settings and gives the answers of %s', async (variant, changes) => {
+  itSampled(variants)('uses its settings and gives the answers of %s', async (variant, changes) => {
     const usedConfigs = watchConfigs()
     const { rounds } = await playLesson(lesson, { changes })
     expect(rounds.map(({ answer }) => answer)).toEqual(EXPECTED_ANSWERS[lesson.name]?.[variant])
@@ -60,7 +61,7 @@ it('has unique lesson names, and suggests one for a misspelled name', () => {
   expect(() => findLesson('failovr', LESSONS)).toThrow('(did you mean "failover"?)')
 })
 
-it.each(['acks', 'failover', 'groups'])(
+itSampled(['acks', 'failover', 'groups'])(
   'gives the same answers in %s if time passes between the rounds',
   async (name) => {
     const { rounds } = await playLesson(findLesson(name, PORTABLE), { readingMs: 15_000 })
@@ -68,7 +69,7 @@ it.each(['acks', 'failover', 'groups'])(
   },
 )
 
-it('has the same trace whether or not frames are read', async () => {
+it('has the same trace whether or not frames are read', LONG, async () => {
   const lesson = findLesson('failover', PORTABLE)
   const unobserved = await playLesson(lesson, { seed: 7 })
   const observed = await playLesson(lesson, {

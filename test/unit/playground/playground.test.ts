@@ -5,6 +5,7 @@ import { decodeLink, encodeLink, MAX_ACTIONS, MAX_LINK_LENGTH } from '../../../p
 import { Playground } from '../../../playground/playground.ts'
 import { kafkajsInTheBox, powerCutAll } from '../../../scenarios/plans.ts'
 import { runPlan } from '../../../simulator/run/run-plan.ts'
+import { LONG } from '../../support/tiers/long-tests.ts'
 
 const SANDBOX: Setup = { kind: 'sandbox' }
 const KILL: Action = { kind: 'kill', target: 'b1' }
@@ -46,7 +47,7 @@ function open(link: string, atMs?: number): Promise<Viewer> {
 const linkOf = (json: unknown) => Buffer.from(JSON.stringify(json)).toString('base64url')
 
 describe('a link', () => {
-  it('repeats a run that was played, stepped and changed', async () => {
+  it('repeats a run that was played, stepped and changed', LONG, async () => {
     const first = await start(SANDBOX, 5)
     await first.play(700, 16.7)
     await first.show(first.api.step(true))
@@ -149,7 +150,7 @@ describe('the playhead', () => {
     expect(new Set(seen.map(({ message }) => message)).size).toBe(12)
   })
 
-  it('keeps later actions while it moves, and drops them for a new action', async () => {
+  it('keeps later actions while it moves, and drops them for a new action', LONG, async () => {
     const viewer = await start(SANDBOX)
     const processes = () => viewer.frame.nodes.map(({ process }) => process).slice(0, 2)
     await viewer.play(500, 20)
@@ -214,7 +215,7 @@ describe('the playhead', () => {
 })
 
 describe('a scenario', () => {
-  it("has the command's trace and verdict", async () => {
+  it("has the command's trace and verdict", LONG, async () => {
     const viewer = await start({ kind: 'scenario', name: powerCutAll.name }, 3)
     await viewer.play(Infinity, 777.7)
     const { traceHash } = runPlan(powerCutAll.plan(3))
@@ -223,7 +224,7 @@ describe('a scenario', () => {
     expect(viewer.activity.scenario).toMatchObject({ notes: [], outcome })
   })
 
-  it('has no verdict once the viewer has changed it', async () => {
+  it('has no verdict once the viewer has changed it', LONG, async () => {
     const viewer = await start({ kind: 'scenario', name: kafkajsInTheBox.name })
     await viewer.show(viewer.api.act({ kind: 'add-broker' }))
     await viewer.show(viewer.api.act({ kind: 'add-producer', topic: 't' }))

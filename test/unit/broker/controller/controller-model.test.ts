@@ -6,6 +6,7 @@ import type { PartitionState } from '../../../../broker/metadata/image.ts'
 import { assert } from '../../../../src/base/assert.ts'
 import { ErrorCode } from '../../../../src/wire/error-codes.ts'
 import { contentOf, ControlWorld, uuidOf } from '../../../support/broker/control-world.ts'
+import { itSampled } from '../../../support/tiers/long-tests.ts'
 
 // Runs random operations, delayed commits and failovers on a controller with an in-memory log. Each
 // step must preserve `leader-epoch-monotonic`, `isr-completeness`, `valid-isr-changes` and
@@ -327,24 +328,27 @@ class Model {
 }
 
 describe('the controller under random operations', () => {
-  it('keeps its invariants after every step, and its log determines its state', () => {
-    fc.assert(
-      fc.property(
-        fc.nat(),
-        fc.array(operation, { minLength: 20, maxLength: 80 }),
-        (seed, steps) => {
-          const model = new Model(seed)
-          for (const id of [1, 2, 3]) model.run({ kind: 'register', broker: id, isRestart: true })
-          for (const step of steps) {
-            model.run(step)
-            model.check()
-          }
-          model.finish()
-        },
-      ),
-      { numRuns: 150 },
-    )
-  })
+  itSampled([15, 150])(
+    'keeps its invariants after every step, and its log determines its state (%i runs)',
+    (numRuns) => {
+      fc.assert(
+        fc.property(
+          fc.nat(),
+          fc.array(operation, { minLength: 20, maxLength: 80 }),
+          (seed, steps) => {
+            const model = new Model(seed)
+            for (const id of [1, 2, 3]) model.run({ kind: 'register', broker: id, isRestart: true })
+            for (const step of steps) {
+              model.run(step)
+              model.check()
+            }
+            model.finish()
+          },
+        ),
+        { numRuns },
+      )
+    },
+  )
 
   it('does the same in every run of one seed', () => {
     const steps = fc.sample(operation, { numRuns: 200, seed: 42 })

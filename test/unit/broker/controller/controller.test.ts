@@ -9,6 +9,7 @@ import { createPartitionsApi } from '../../../../src/wire/messages/37-create-par
 import { incrementalAlterConfigsApi } from '../../../../src/wire/messages/44-incremental-alter-configs.ts'
 import { MetadataImage } from '../../../../broker/metadata/image.ts'
 import { contentOf, ControlWorld, fullRequest } from '../../../support/broker/control-world.ts'
+import { LONG } from '../../../support/tiers/long-tests.ts'
 
 const topicRequest = fullRequest(createTopicsApi, 7, {
   topics: [{ name: 't', numPartitions: 1, replicationFactor: 1 }],
@@ -285,7 +286,7 @@ describe('an inactive controller', () => {
 })
 
 describe('fencing of very many partitions', () => {
-  it('is written in batches of legal size', () => {
+  it('is written in batches of legal size', LONG, () => {
     const world = new ControlWorld()
     world.start(1, 2)
     for (const name of ['a', 'b']) {

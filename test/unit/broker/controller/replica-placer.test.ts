@@ -6,6 +6,7 @@ import {
   type UsableBroker,
 } from '../../../../broker/controller/replica-placer.ts'
 import { SimRandom } from '../../../../src/sim/sim-random.ts'
+import { itSampled } from '../../../support/tiers/long-tests.ts'
 
 function broker(id: number, rack: string | null = null, isFenced = false): UsableBroker {
   return { id, rack, isFenced }
@@ -88,32 +89,35 @@ describe('placeReplicas', () => {
     })
   })
 
-  it('gives distinct replicas led by an unfenced broker, spread over leaders', () => {
-    const brokers = fc.uniqueArray(
-      fc.record({
-        id: fc.nat(50),
-        rack: fc.constantFrom(null, 'a', 'b', 'c'),
-        isFenced: fc.boolean(),
-      }),
-      { minLength: 1, maxLength: 12, selector: ({ id }) => id },
-    )
-    fc.assert(
-      fc.property(
-        brokers,
-        fc.nat(11),
-        fc.integer({ min: 1, max: 40 }),
-        fc.nat(),
-        (all, extra, partitions, seed) => {
-          fc.pre(all.some(({ isFenced }) => !isFenced))
-          const factor = 1 + (extra % all.length)
-          const unfenced = all.filter(({ isFenced }) => !isFenced).map(({ id }) => id)
-          for (const replicas of place(all, partitions, factor, seed)) {
-            expect(new Set(replicas).size).toBe(factor)
-            expect(unfenced).toContain(replicas[0])
-          }
-        },
-      ),
-      { numRuns: 500 },
-    )
-  })
+  itSampled([50, 500])(
+    'gives distinct replicas led by an unfenced broker, spread over leaders (%i runs)',
+    (numRuns) => {
+      const brokers = fc.uniqueArray(
+        fc.record({
+          id: fc.nat(50),
+          rack: fc.constantFrom(null, 'a', 'b', 'c'),
+          isFenced: fc.boolean(),
+        }),
+        { minLength: 1, maxLength: 12, selector: ({ id }) => id },
+      )
+      fc.assert(
+        fc.property(
+          brokers,
+          fc.nat(11),
+          fc.integer({ min: 1, max: 40 }),
+          fc.nat(),
+          (all, extra, partitions, seed) => {
+            fc.pre(all.some(({ isFenced }) => !isFenced))
+            const factor = 1 + (extra % all.length)
+            const unfenced = all.filter(({ isFenced }) => !isFenced).map(({ id }) => id)
+            for (const replicas of place(all, partitions, factor, seed)) {
+              expect(new Set(replicas).size).toBe(factor)
+              expect(unfenced).toContain(replicas[0])
+            }
+          },
+        ),
+        { numRuns },
+      )
+    },
+  )
 })

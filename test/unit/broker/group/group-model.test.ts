@@ -6,6 +6,7 @@ import { describe, expect, it } from 'vitest'
 import { ErrorCode } from '../../../../src/wire/error-codes.ts'
 import { GroupModel } from '../../../support/broker/group-model.ts'
 import { GroupWorld } from '../../../support/broker/group-world.ts'
+import { itSampled } from '../../../support/tiers/long-tests.ts'
 
 const ACTIONS = {
   step: 12,
@@ -92,12 +93,12 @@ function play(list: readonly (readonly [ActionName, number])[], seed: number): G
 }
 
 describe('a group under random events', () => {
-  it('keeps its invariants and stabilizes', { timeout: 60_000 }, () => {
+  itSampled([6, 60])('keeps its invariants and stabilizes (%i runs)', (numRuns) => {
     fc.assert(
       fc.property(actions, fc.nat({ max: 1000 }), (list, seed) => {
         play(list, seed)
       }),
-      { numRuns: 60 },
+      { numRuns },
     )
   })
 

@@ -15,6 +15,7 @@ import type { LogConfig } from '../../../../broker/log/log-config.ts'
 import type { AppendResult } from '../../../../broker/log/append-result.ts'
 import type { PartitionLog } from '../../../../broker/log/partition-log.ts'
 import { append, batch, NOW_MS, openLog, readAll } from '../../../support/broker/log-world.ts'
+import { LONG } from '../../../support/tiers/long-tests.ts'
 
 const HOUR_MS = 3_600_000
 
@@ -80,7 +81,7 @@ describe('a batch from a client', () => {
   it.each([
     ['gzip', 1, gzipSync],
     ['zstd', 4, zstdCompressSync],
-  ] as const)('may not grow without bound: %s', (_, codec, pack) => {
+  ] as const)('may not grow without bound: %s', LONG, (_, codec, pack) => {
     const body = pack(Buffer.alloc(DECOMPRESSED_BYTES_MAX + 1))
     const packed = Buffer.concat([batch().subarray(0, 61), body])
     packed.writeInt32BE(packed.length - 12, 8)

@@ -16,6 +16,7 @@ import {
   openLog,
   readAll,
 } from '../../../support/broker/log-world.ts'
+import { LONG } from '../../../support/tiers/long-tests.ts'
 
 const CONFIG: Partial<LogConfig> = {
   cleanupPolicy: ['compact'],
@@ -142,7 +143,7 @@ describe('a compaction', () => {
   it.each([
     ['a kill', false],
     ['a power cut', true],
-  ])('survives %s after each of its changes', (_name, isPowerCut) => {
+  ])('survives %s after each of its changes', LONG, (_name, isPowerCut) => {
     let stops = 0
     for (const seed of [1, 2]) {
       for (let stopAt = 1; stopInCompaction(seed, stopAt, isPowerCut); stopAt += 1) stops += 1

@@ -16,6 +16,7 @@ import {
   openLog,
   readAll,
 } from '../../../support/broker/log-world.ts'
+import { itSampled } from '../../../support/tiers/long-tests.ts'
 
 const CONFIG = { segmentBytes: 600, indexIntervalBytes: 130, cleanupPolicy: [] }
 
@@ -227,15 +228,18 @@ function compare(log: PartitionLog, model: Model): void {
 }
 
 describe('a log and an array of batches', () => {
-  it('are indistinguishable by any commands, with a kill or a clean stop in between', () => {
-    fc.assert(
-      fc.property(fc.array(command, { minLength: 5, maxLength: 60 }), (commands) => {
-        const pair = new Pair(new MemoryDisk())
-        for (const next of commands) pair.run(next)
-      }),
-      { numRuns: 150 },
-    )
-  })
+  itSampled([15, 150])(
+    'are indistinguishable by any commands, with a kill or a clean stop in between (%i runs)',
+    (numRuns) => {
+      fc.assert(
+        fc.property(fc.array(command, { minLength: 5, maxLength: 60 }), (commands) => {
+          const pair = new Pair(new MemoryDisk())
+          for (const next of commands) pair.run(next)
+        }),
+        { numRuns },
+      )
+    },
+  )
 
   it('know the same ends of epochs', () => {
     const steps = fc.array(
@@ -270,43 +274,46 @@ describe('a log and an array of batches', () => {
 })
 
 describe('a power loss', () => {
-  it('leaves a prefix of the appended records that includes everything below the recovery point', () => {
-    for (let seed = 1; seed <= 150; seed += 1) {
-      const world = new SimWorld({ seed })
-      const node = world.node('n')
-      const random = SimRandom.ofSeed(seed).fork('workload')
-      let log = openLog(node.ports.disk, { config: CONFIG })
-      let written: string[] = []
-      // A truncation that was not synced may be lost, which restores an earlier version of the log.
-      const versions: string[][] = []
-      for (let life = 0; life < 4; life += 1) {
-        const deeds = 5 + random.below(25)
-        for (let index = 0; index < deeds; index += 1) {
-          const text = `${life}.${index}-`
-          const records = batch({ text, valueBytes: 10 + random.below(200) })
-          const result = append(log, records, { leaderEpoch: life })
-          expect([result.error, result.message]).toEqual([ErrorCode.NONE, null])
-          written.push(`${text}0`)
-          if (random.below(4) === 0) log.flush(() => undefined)
-          if (random.below(3) === 0) world.runFor(random.below(5))
-          if (random.below(12) === 0) {
-            versions.push(written)
-            log.truncateTo(Math.max(0, log.logEndOffset - 3))
-            written = written.slice(0, log.logEndOffset)
+  itSampled([10, 150])(
+    'leaves a prefix of the appended records that includes everything below the recovery point (%i seeds)',
+    (seeds) => {
+      for (let seed = 1; seed <= seeds; seed += 1) {
+        const world = new SimWorld({ seed })
+        const node = world.node('n')
+        const random = SimRandom.ofSeed(seed).fork('workload')
+        let log = openLog(node.ports.disk, { config: CONFIG })
+        let written: string[] = []
+        // A truncation that was not synced may be lost, which restores an earlier version of the log.
+        const versions: string[][] = []
+        for (let life = 0; life < 4; life += 1) {
+          const deeds = 5 + random.below(25)
+          for (let index = 0; index < deeds; index += 1) {
+            const text = `${life}.${index}-`
+            const records = batch({ text, valueBytes: 10 + random.below(200) })
+            const result = append(log, records, { leaderEpoch: life })
+            expect([result.error, result.message]).toEqual([ErrorCode.NONE, null])
+            written.push(`${text}0`)
+            if (random.below(4) === 0) log.flush(() => undefined)
+            if (random.below(3) === 0) world.runFor(random.below(5))
+            if (random.below(12) === 0) {
+              versions.push(written)
+              log.truncateTo(Math.max(0, log.logEndOffset - 3))
+              written = written.slice(0, log.logEndOffset)
+            }
           }
+          const { recoveryPoint } = log
+          node.crash({ losesUnsynced: true })
+          log = openLog(node.restart().disk, { config: CONFIG, recoveryPoint })
+          const found = readAll(log).map((record) => record.value?.toString().replace(/\.+$/, ''))
+          expect(found.slice(0, recoveryPoint)).toEqual(written.slice(0, recoveryPoint))
+          expect(found.length).toBe(log.logEndOffset)
+          const isPrefix = (version: readonly string[]): boolean =>
+            found.every((value, index) => version[index] === value)
+          expect([written, ...versions].some(isPrefix)).toBe(true)
+          expect(log.latestEpoch).toBeLessThanOrEqual(life)
+          written = found.map(String)
         }
-        const { recoveryPoint } = log
-        node.crash({ losesUnsynced: true })
-        log = openLog(node.restart().disk, { config: CONFIG, recoveryPoint })
-        const found = readAll(log).map((record) => record.value?.toString().replace(/\.+$/, ''))
-        expect(found.slice(0, recoveryPoint)).toEqual(written.slice(0, recoveryPoint))
-        expect(found.length).toBe(log.logEndOffset)
-        const isPrefix = (version: readonly string[]): boolean =>
-          found.every((value, index) => version[index] === value)
-        expect([written, ...versions].some(isPrefix)).toBe(true)
-        expect(log.latestEpoch).toBeLessThanOrEqual(life)
-        written = found.map(String)
       }
-    }
-  })
+    },
+  )
 })

@@ -20,6 +20,7 @@ import {
   readAll,
   TOPIC_ID,
 } from '../../../support/broker/log-world.ts'
+import { LONG } from '../../../support/tiers/long-tests.ts'
 
 const SMALL = { segmentBytes: 1000, indexIntervalBytes: 100 }
 const WHOLE = { maxBytes: 1_000_000, minOneBatch: true, endOffset: Infinity }
@@ -452,7 +453,7 @@ describe('a full disk', () => {
     expect(readAll(log).length).toBe(6)
   })
 
-  it('leaves a log that can be reopened, whichever write failed', () => {
+  it('leaves a log that can be reopened, whichever write failed', LONG, () => {
     for (let room = 0; room < 2500; room += 37) {
       const disk = new MemoryDisk()
       const log = openLog(disk, { config: SMALL })

@@ -3,6 +3,7 @@ import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { scanRecords } from '../../../../broker/log/record-scan.ts'
 import { BATCH_HEADER_BYTES, readRecords, writeBatch } from '../../../../src/wire/record-batch.ts'
+import { itSampled } from '../../../support/tiers/long-tests.ts'
 
 const BASE_MS = 1_700_000_000_000
 
@@ -38,30 +39,36 @@ function decoded(batch: Buffer) {
 }
 
 describe('the record scan', () => {
-  it('accepts ordinary batches, with lengths of one to four varint bytes', () => {
-    const lengths = fc.oneof(fc.nat(200), fc.constantFrom(63, 64, 8191, 8192, 1_048_576))
-    const property = fc.property(batches(lengths), ({ batch, count }) => {
-      expect(scanRecords(batch, BATCH_HEADER_BYTES, count)).toMatchObject(decoded(batch))
-    })
-    fc.assert(property, { numRuns: 100 })
-  })
+  itSampled([10, 100])(
+    'accepts ordinary batches, with lengths of one to four varint bytes (%i runs)',
+    (numRuns) => {
+      const lengths = fc.oneof(fc.nat(200), fc.constantFrom(63, 64, 8191, 8192, 1_048_576))
+      const property = fc.property(batches(lengths), ({ batch, count }) => {
+        expect(scanRecords(batch, BATCH_HEADER_BYTES, count)).toMatchObject(decoded(batch))
+      })
+      fc.assert(property, { numRuns })
+    },
+  )
 
-  it('accepts a corrupted batch only if the decoder reads the same records', () => {
-    const value = fc.oneof(fc.nat(255), fc.constantFrom(0, 1, 2, 3, 0x7f, 0x80, 0xff))
-    const changes = fc.array(fc.tuple(fc.nat(), value), { minLength: 1, maxLength: 3 })
-    let accepted = 0
-    const property = fc.property(batches(fc.nat(3)), changes, ({ batch, count }, edits) => {
-      for (const [at, byte] of edits) {
-        batch[BATCH_HEADER_BYTES + (at % (batch.length - BATCH_HEADER_BYTES))] = byte
-      }
-      const scan = scanRecords(batch, BATCH_HEADER_BYTES, count)
-      if (scan === null) return
-      accepted += 1
-      expect(scan).toMatchObject(decoded(batch))
-    })
-    fc.assert(property, { numRuns: 5000 })
-    expect(accepted).toBeGreaterThan(100)
-  })
+  itSampled([500, 5000])(
+    'accepts a corrupted batch only if the decoder reads the same records (%i runs)',
+    (numRuns) => {
+      const value = fc.oneof(fc.nat(255), fc.constantFrom(0, 1, 2, 3, 0x7f, 0x80, 0xff))
+      const changes = fc.array(fc.tuple(fc.nat(), value), { minLength: 1, maxLength: 3 })
+      let accepted = 0
+      const property = fc.property(batches(fc.nat(3)), changes, ({ batch, count }, edits) => {
+        for (const [at, byte] of edits) {
+          batch[BATCH_HEADER_BYTES + (at % (batch.length - BATCH_HEADER_BYTES))] = byte
+        }
+        const scan = scanRecords(batch, BATCH_HEADER_BYTES, count)
+        if (scan === null) return
+        accepted += 1
+        expect(scan).toMatchObject(decoded(batch))
+      })
+      fc.assert(property, { numRuns })
+      expect(accepted).toBeGreaterThan(100)
+    },
+  )
 
   it('accepts no truncated batch, trailing byte or wrong record count', () => {
     const record = { key: Buffer.from('k'), value: null, headers: [{ key: 'h', value: null }] }

@@ -20,6 +20,7 @@ import {
   openLog,
   readAll,
 } from '../../../support/broker/log-world.ts'
+import { LONG } from '../../../support/tiers/long-tests.ts'
 
 const CONFIG: Partial<LogConfig> = { segmentBytes: 1000, indexIntervalBytes: 150 }
 const WHOLE = { maxBytes: 1_000_000, minOneBatch: true, endOffset: Infinity }
@@ -125,25 +126,29 @@ describe('after a kill', () => {
     }
   })
 
-  it('a flipped bit anywhere truncates the log before its batch, or is outside of the checksum', () => {
-    const { disk } = filledDisk(6)
-    const files = filesOf(disk)
-    const name = segmentNames(files).at(-1)!
-    const bytes = files.get(name)!
-    const headers = headersOf(bytes)
-    for (let bit = 0; bit < bytes.length * 8; bit += 3) {
-      const corrupted = Buffer.from(bytes)
-      corrupted[bit >> 3]! ^= 1 << (bit & 7)
-      const opened = openLog(diskWith(new Map(files).set(name, corrupted)), { config: CONFIG })
-      const hit = headers.findLast((header) => header.position <= bit >> 3)!
-      const field = (bit >> 3) - hit.position
-      // The CRC does not cover the base offset or the leader epoch.
-      const isCovered = field >= 16 || (field >= 8 && field < 12)
-      expect(opened.logEndOffset === hit.baseOffset || !isCovered).toBe(true)
-      expect(() => readAll(opened)).not.toThrow()
-      expect(opened.logEndOffset).toBeGreaterThanOrEqual(hit.baseOffset)
-    }
-  })
+  it(
+    'a flipped bit anywhere truncates the log before its batch, or is outside of the checksum',
+    LONG,
+    () => {
+      const { disk } = filledDisk(6)
+      const files = filesOf(disk)
+      const name = segmentNames(files).at(-1)!
+      const bytes = files.get(name)!
+      const headers = headersOf(bytes)
+      for (let bit = 0; bit < bytes.length * 8; bit += 3) {
+        const corrupted = Buffer.from(bytes)
+        corrupted[bit >> 3]! ^= 1 << (bit & 7)
+        const opened = openLog(diskWith(new Map(files).set(name, corrupted)), { config: CONFIG })
+        const hit = headers.findLast((header) => header.position <= bit >> 3)!
+        const field = (bit >> 3) - hit.position
+        // The CRC does not cover the base offset or the leader epoch.
+        const isCovered = field >= 16 || (field >= 8 && field < 12)
+        expect(opened.logEndOffset === hit.baseOffset || !isCovered).toBe(true)
+        expect(() => readAll(opened)).not.toThrow()
+        expect(opened.logEndOffset).toBeGreaterThanOrEqual(hit.baseOffset)
+      }
+    },
+  )
 
   it('zeros and garbage after the last batch are truncated', () => {
     const { disk, log } = filledDisk(10)
@@ -350,7 +355,7 @@ describe('below the recovery point', () => {
     expect(opened.logEndOffset).toBe(log.logEndOffset)
   })
 
-  it('only the newest 64 MiB are read again after an unclean shutdown', async () => {
+  it('only the newest 64 MiB are read again after an unclean shutdown', LONG, async () => {
     const disk = new MemoryDisk()
     const config = { segmentBytes: 2 ** 21, maxMessageBytes: 2 ** 21 }
     const log = openLog(disk, { config })
@@ -402,29 +407,34 @@ describe('indexes', () => {
     }
   })
 
-  it('that have any bit flipped never change the result of a read', async () => {
-    const { files, before, end } = await closed()
-    const options = { config: CONFIG, recoveryPoint: end, isCleanShutdown: true }
-    const lookups = (log: PartitionLog): unknown =>
-      Array.from({ length: 16 }, (_, index) => log.findOffsetByTimestamp(NOW_MS + index - 2, end))
-    const expected = lookups(openLog(diskWith(files), options))
-    for (const [name, bytes] of files) {
-      if (!/\.(index|timeindex)$/.test(name)) continue
-      for (let bit = 0; bit < bytes.length * 8; bit += 5) {
-        const corrupted = Buffer.from(bytes)
-        corrupted[bit >> 3]! ^= 1 << (bit & 7)
-        const log = openLog(diskWith(new Map(files).set(name, corrupted)), options)
-        for (let offset = 0; offset < end; offset += 3) {
-          const { firstOffset, error } = log.read({ offset, ...WHOLE })
-          expect(error).toBe(0)
-          expect(firstOffset).toBeLessThanOrEqual(offset)
-          expect(firstOffset).toBeGreaterThan(offset - 3)
+  it(
+    'that have any bit flipped never change the result of a read',
+    LONG,
+    async () => {
+      const { files, before, end } = await closed()
+      const options = { config: CONFIG, recoveryPoint: end, isCleanShutdown: true }
+      const lookups = (log: PartitionLog): unknown =>
+        Array.from({ length: 16 }, (_, index) => log.findOffsetByTimestamp(NOW_MS + index - 2, end))
+      const expected = lookups(openLog(diskWith(files), options))
+      for (const [name, bytes] of files) {
+        if (!/\.(index|timeindex)$/.test(name)) continue
+        for (let bit = 0; bit < bytes.length * 8; bit += 5) {
+          const corrupted = Buffer.from(bytes)
+          corrupted[bit >> 3]! ^= 1 << (bit & 7)
+          const log = openLog(diskWith(new Map(files).set(name, corrupted)), options)
+          for (let offset = 0; offset < end; offset += 3) {
+            const { firstOffset, error } = log.read({ offset, ...WHOLE })
+            expect(error).toBe(0)
+            expect(firstOffset).toBeLessThanOrEqual(offset)
+            expect(firstOffset).toBeGreaterThan(offset - 3)
+          }
+          expect(derived(log)).toEqual(before)
+          expect(lookups(log)).toEqual(expected)
         }
-        expect(derived(log)).toEqual(before)
-        expect(lookups(log)).toEqual(expected)
       }
-    }
-  }, 60_000)
+    },
+    60_000,
+  )
 
   it('that are truncated or hold garbage are rebuilt', async () => {
     const { files, before, end } = await closed()

@@ -5,6 +5,7 @@ import { describe, expect, it } from 'vitest'
 import { ReplicaChecks, type Evaluations } from '../../../support/broker/replica-checks.ts'
 import { ReplicaCluster, type Send } from '../../../support/broker/replica-cluster.ts'
 import type { Random } from '../../../../src/ports/random.ts'
+import { LONG } from '../../../support/tiers/long-tests.ts'
 
 const SEEDS = 120
 const STEPS = 60
@@ -119,28 +120,28 @@ function heal(cluster: ReplicaCluster): void {
 }
 
 describe('replication under faults', () => {
-  it(
-    `keeps its invariants over ${SEEDS} seeds, none of them vacuously`,
-    { timeout: 180_000 },
-    () => {
-      const runs = Array.from({ length: SEEDS }, (_, index) => ({
-        seed: index + 1,
-        ...run(index + 1),
-      }))
-      const broken = runs.filter(({ violations }) => violations.length > 0)
-      expect(broken.map(({ seed, violations }) => ({ seed, violations }))).toEqual([])
-      const totals = new Map<string, number>()
-      for (const { evaluations } of runs) {
-        for (const [name, count] of Object.entries(evaluations)) {
-          totals.set(name, (totals.get(name) ?? 0) + count)
-        }
+  it(`keeps its invariants over ${SEEDS} seeds, none of them vacuously`, LONG, () => {
+    const runs = Array.from({ length: SEEDS }, (_, index) => ({
+      seed: index + 1,
+      ...run(index + 1),
+    }))
+    const broken = runs.filter(({ violations }) => violations.length > 0)
+    expect(broken.map(({ seed, violations }) => ({ seed, violations }))).toEqual([])
+    const totals = new Map<string, number>()
+    for (const { evaluations } of runs) {
+      for (const [name, count] of Object.entries(evaluations)) {
+        totals.set(name, (totals.get(name) ?? 0) + count)
       }
-      const rare = [...totals].filter(([, count]) => count < SEEDS / 10)
-      expect(rare).toEqual([])
-      expect(runs.reduce((sum, { acked }) => sum + acked, 0)).toBeGreaterThan(SEEDS * 5)
-      expect(runs.reduce((sum, { truncations }) => sum + truncations, 0)).toBeGreaterThan(SEEDS / 2)
-    },
-  )
+    }
+    const rare = [...totals].filter(([, count]) => count < SEEDS / 10)
+    expect(rare).toEqual([])
+    expect(runs.reduce((sum, { acked }) => sum + acked, 0)).toBeGreaterThan(SEEDS * 5)
+    expect(runs.reduce((sum, { truncations }) => sum + truncations, 0)).toBeGreaterThan(SEEDS / 2)
+  })
+
+  it('keeps its invariants over a few seeds', () => {
+    for (const seed of [121, 122, 123, 124]) expect(run(seed).violations).toEqual([])
+  })
 
   it('is deterministic for a seed', () => {
     expect(run(77).traceHash).toBe(run(77).traceHash)

@@ -1,8 +1,9 @@
 // Runs random requests, lost commits, pruning and coordinator changes over an in-memory log. Memory
 // must always match a replay of the remaining log.
 import fc from 'fast-check'
-import { expect, it } from 'vitest'
+import { expect } from 'vitest'
 import { ShareCoordinatorWorld } from '../../../support/broker/share-coordinator-world.ts'
+import { itSampled } from '../../../support/tiers/long-tests.ts'
 
 const ACTIONS: Readonly<Record<string, (world: ShareCoordinatorWorld, choice: number) => void>> = {
   initialize: (world, n) => void world.initialize((n % 5) + 1, (n % 4) - 1, n % 3),
@@ -26,7 +27,7 @@ const ACTIONS: Readonly<Record<string, (world: ShareCoordinatorWorld, choice: nu
   failOverWithLoss: (world) => world.failOver(true),
 }
 
-it('matches a replay of its log', () => {
+itSampled([20, 200])('matches a replay of its log (%i runs)', (numRuns) => {
   const action = fc.tuple(fc.constantFrom(...Object.keys(ACTIONS)), fc.nat({ max: 40 }))
   fc.assert(
     fc.property(fc.array(action, { minLength: 20, maxLength: 80 }), (steps) => {
@@ -40,6 +41,6 @@ it('matches a replay of its log', () => {
         expect(world.replayedDump()).toBe(world.dump())
       }
     }),
-    { numRuns: 200 },
+    { numRuns },
   )
 })

@@ -3,9 +3,10 @@
 // may have two outcomes, an acknowledged commit must reach every partition, and every request must
 // get exactly one response.
 import fc from 'fast-check'
-import { describe, expect, it } from 'vitest'
+import { describe, expect } from 'vitest'
 import { ErrorCode } from '../../../../src/wire/error-codes.ts'
 import { TransactionWorld, type Outcome } from '../../../support/broker/transaction-world.ts'
+import { itSampled } from '../../../support/tiers/long-tests.ts'
 
 /** The responses of transaction versions 0 and 1 to an EndTxn that has taken effect. */
 const NO_IDENTITY = '-1/-1'
@@ -223,14 +224,17 @@ function check(list: readonly (readonly [ActionName, number])[], seed: number): 
 }
 
 describe('the transaction coordinator', () => {
-  it('keeps its guarantees under any order of events', () => {
+  itSampled([
+    [20, 0],
+    [120, 50],
+  ])('keeps its guarantees under any order of events (%i runs)', (numRuns, markers) => {
     let promised = 0
     fc.assert(
       fc.property(actions, fc.nat({ max: 1000 }), (list, seed) => {
         promised += check(list, seed)
       }),
-      { numRuns: 120, seed: 7 },
+      { numRuns, seed: 7 },
     )
-    expect(promised).toBeGreaterThan(50)
+    expect(promised).toBeGreaterThan(markers)
   })
 })

@@ -5,10 +5,8 @@ import {
   runCampaign,
   type CampaignOptions,
 } from '../../../../campaigns/campaign/campaign.ts'
-import { WorkerProcess, type SeedWorker } from '../../../../campaigns/campaign/worker-process.ts'
+import { type SeedWorker } from '../../../../campaigns/campaign/worker-process.ts'
 import { outcome, runSeed } from '../../../support/simulator/fake-seed-runner.ts'
-
-const RUNNER = new URL('../../../support/simulator/fake-seed-runner.ts', import.meta.url).href
 
 function options(given: Partial<CampaignOptions>): CampaignOptions {
   return {
@@ -100,26 +98,5 @@ describe('runCampaign', () => {
     )
     expect(result.ending).toBe('interrupted')
     expect(result.outcomes.map(({ seed }) => seed)).toEqual([1])
-  })
-
-  it('reports a worker that exits, hangs or throws as a harness error of that seed only', async () => {
-    const { outcomes } = await runCampaign(
-      options({
-        seeds: [1, 902, 903, 904, 2, 901],
-        createWorker: () => new WorkerProcess({ wallLimitMs: 4000, runner: RUNNER }),
-      }),
-    )
-    expect(outcomes.map(({ verdict }) => verdict)).toEqual([
-      'pass',
-      'harness-error',
-      'harness-error',
-      'harness-error',
-      'pass',
-      'fail',
-    ])
-    const [, died, hung, threw] = outcomes
-    expect(died?.reason).toMatch(/^the worker process exited with code 9/)
-    expect(hung?.reason).toBe('the worker process did not respond within 4000 ms and was killed')
-    expect(threw?.reason).toMatch(/exited with code 1: [^]*no such seed/)
   })
 })

@@ -10,6 +10,7 @@ import type { KafkajsPlan } from '../../../../simulator/plan/workload-plan.ts'
 import { SimClient } from '../../../support/sim/sim-client.ts'
 import { SimCluster } from '../../../support/sim/sim-cluster.ts'
 import { settleFor } from '../../../support/sim/sim-promise.ts'
+import { LONG } from '../../../support/tiers/long-tests.ts'
 
 const PLAN: KafkajsPlan = {
   kind: 'kafkajs',
@@ -70,7 +71,7 @@ describe('kafkajs in the simulated world', () => {
     expect(pending).toBeNull()
   })
 
-  it('has the same trace for the same seed, with other seeds in between', async () => {
+  it('has the same trace for the same seed, with other seeds in between', LONG, async () => {
     const factory = createKafkajsFactory()
     const first = await run(factory, 3)
     const other = await run(factory, 4)

@@ -19,6 +19,7 @@ import { createProtobufFormat } from '../../../../connectors/converters/protobuf
 import { PROTOBUF_SETTINGS } from '../../../../connectors/converters/protobuf/protobuf-settings.ts'
 import { parseSchema } from '../../../../registry/formats/load-format.ts'
 import { SCHEMA_TYPES, type SchemaType } from '../../../../registry/formats/schema-format.ts'
+import { itSampled } from '../../../support/tiers/long-tests.ts'
 
 const NO_PREFIX = Buffer.alloc(0)
 const GENERALIZED = { 'generalized.sum.type.support': 'true' }
@@ -141,7 +142,7 @@ describe('generated Connect data', () => {
   )
   const pairs = SCHEMA_TYPES.flatMap((first) => SCHEMA_TYPES.map((next) => [first, next] as const))
 
-  it.each(pairs)('keeps its values through %s and then %s', async (first, second) => {
+  itSampled(pairs)('keeps its values through %s and then %s', async (first, second) => {
     const properties = { 'scrub.invalid.names': 'true', 'optional.for.nullables': 'true' }
     const property = fc.asyncProperty(data, async (given) => {
       const result = await through(second, await through(first, given, properties), properties)

@@ -5,6 +5,7 @@ import { RetriableConnectError } from '../../../../connect/api/errors.ts'
 import { MemoryHdfs, MemoryS3 } from '../../../support/connectors/memory-stores.ts'
 import type { Gate, MemoryStore } from '../../../support/connectors/memory-stores.ts'
 import { sinkRecords, START_MS, StorageRun } from '../../../support/connectors/storage-run.ts'
+import { itSampled } from '../../../support/tiers/long-tests.ts'
 
 const SCHEMA = structSchema({ id: INT32_SCHEMA, group: INT32_SCHEMA })
 const GROUPS = [0, 1, 0, 2, 1, 1, 0, 2, 2]
@@ -94,7 +95,7 @@ describe.each(SCENARIOS)('%s stores each record once', (_, Store, own) => {
     expect(step).toBeGreaterThan(5)
   }
 
-  it.each([
+  itSampled([
     [FAST, SLOW],
     [SLOW, FAST],
   ])(

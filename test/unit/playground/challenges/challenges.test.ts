@@ -14,6 +14,7 @@ import {
   type TimedActions,
 } from '../../../support/playground/challenge-solutions.ts'
 import { SandboxDriver } from '../../../support/playground/sandbox-driver.ts'
+import { itSampled, LONG } from '../../../support/tiers/long-tests.ts'
 
 type Name = keyof typeof SOLUTIONS
 
@@ -101,7 +102,7 @@ const start = (name: string, seed: number) => SandboxDriver.start(challengeFacto
 const hasVerdict = ({ challenge }: SandboxState): boolean =>
   challenge?.verdict === 'solved' || challenge?.verdict === 'failed'
 
-describe('a challenge', { timeout: 120_000 }, () => {
+describe('a challenge', () => {
   it('has a solution', () => {
     expect(listChallenges().map(({ name }) => name)).toEqual(Object.keys(SOLUTIONS))
   })
@@ -113,7 +114,7 @@ describe('a challenge', { timeout: 120_000 }, () => {
   })
 
   describe.each(Object.keys(SOLUTIONS) as Name[])('%s', (name) => {
-    it.each(SEEDS)('is solved by its solution and not before, seed %i', async (seed) => {
+    itSampled(SEEDS)('is solved by its solution and not before, seed %i', async (seed) => {
       const driver = await start(name, seed)
       await driver.run(seed * 1100)
       expect(driver.state.challenge).toMatchObject({ verdict: 'open', explanation: null })
@@ -127,7 +128,7 @@ describe('a challenge', { timeout: 120_000 }, () => {
     })
   })
 
-  it.for(WRONG)('%s is not solved by %s', async ([name, , actions, moved = () => 1]) => {
+  it.for(WRONG)('%s is not solved by %s', LONG, async ([name, , actions, moved = () => 1]) => {
     const driver = await start(name, 1)
     await driver.play(actions)
     await driver.run(15_000)
@@ -143,7 +144,7 @@ describe('a challenge', { timeout: 120_000 }, () => {
   })
 })
 
-describe('the fault test', { timeout: 120_000 }, () => {
+describe('the fault test', () => {
   const solution: TimedActions = SOLUTIONS['survive-the-faults']
   const MISTAKES = [
     ['acks=1', set('producer-1', 'acks', '1'), /^Missing/],
@@ -154,7 +155,7 @@ describe('the fault test', { timeout: 120_000 }, () => {
   ] as const
 
   describe.each(SEEDS.slice(2))('with seed %i', (seed) => {
-    it.each(MISTAKES)('fails with %s', async (_name, mistake, evidence) => {
+    itSampled(MISTAKES)('fails with %s', async (_name, mistake, evidence) => {
       const driver = await start('survive-the-faults', seed)
       await driver.play([...solution.slice(0, -1), [0, mistake], [0, { kind: 'run-test' }]])
       await driver.until(hasVerdict, VERDICT_LIMIT_MS)
@@ -165,15 +166,19 @@ describe('the fault test', { timeout: 120_000 }, () => {
     })
   })
 
-  it('sends records of its own, takes no actions meanwhile, and can be run again', async () => {
-    const driver = await start('survive-the-faults', 1)
-    expect(() => driver.act(kill('producer-1'))).toThrow('does not allow the action "kill"')
-    driver.act(set('producer-1', 'rate', '0'), { kind: 'run-test' })
-    expect(() => driver.act(set('producer-1', 'acks', 'all'))).toThrow('Wait until the test has')
-    await driver.until(hasVerdict, VERDICT_LIMIT_MS)
-    expect(driver.state.challenge!.verdict).toBe('failed')
-    await driver.play(solution)
-    await driver.until(hasVerdict, VERDICT_LIMIT_MS)
-    expect(driver.state.challenge!.verdict).toBe('solved')
-  })
+  it(
+    'sends records of its own, takes no actions meanwhile, and can be run again',
+    LONG,
+    async () => {
+      const driver = await start('survive-the-faults', 1)
+      expect(() => driver.act(kill('producer-1'))).toThrow('does not allow the action "kill"')
+      driver.act(set('producer-1', 'rate', '0'), { kind: 'run-test' })
+      expect(() => driver.act(set('producer-1', 'acks', 'all'))).toThrow('Wait until the test has')
+      await driver.until(hasVerdict, VERDICT_LIMIT_MS)
+      expect(driver.state.challenge!.verdict).toBe('failed')
+      await driver.play(solution)
+      await driver.until(hasVerdict, VERDICT_LIMIT_MS)
+      expect(driver.state.challenge!.verdict).toBe('solved')
+    },
+  )
 })

@@ -26,6 +26,7 @@ import { Consumer } from '../../../../src/client/consumer/consumer.ts'
 import { set, setTopic } from '../../../support/playground/challenge-solutions.ts'
 import { randomAction } from '../../../support/playground/random-actions.ts'
 import { SandboxDriver } from '../../../support/playground/sandbox-driver.ts'
+import { itSampled, LONG } from '../../../support/tiers/long-tests.ts'
 
 type Driver = SandboxDriver<SandboxActivity>
 
@@ -46,8 +47,8 @@ function logOf({ activity }: Driver, broker: number) {
   return activity.stage.backend.cluster.views.get(broker)!.partition('orders-0')!.log
 }
 
-describe('the record counter', { timeout: 120_000 }, () => {
-  it('counts nothing as lost while a partition has no leader', async () => {
+describe('the record counter', () => {
+  it('counts nothing as lost while a partition has no leader', LONG, async () => {
     const driver = await startSingle()
     driver.act(...['b1', 'b2', 'b3'].map((target) => ({ kind: 'kill', target }) as const))
     await driver.run(10_000)
@@ -58,7 +59,7 @@ describe('the record counter', { timeout: 120_000 }, () => {
     expect(driver.state.counts).toMatchObject(CLEAN)
   })
 
-  it.each([
+  itSampled([
     ['retention', { 'retention.ms': '3000' }, 'logStartOffset'],
     ['compaction', { 'cleanup.policy': 'compact' }, 'compactedTo'],
   ] as const)('never counts %s as a loss or a skip', async (_name, configs, removedTo) => {
@@ -79,24 +80,28 @@ describe('the record counter', { timeout: 120_000 }, () => {
     expect(groups[0]!.processed).toBeLessThan(counts.acknowledged - 5)
   })
 
-  it('keeps a loss after retention, and counts no duplicate when old records return', async () => {
-    const configs = { 'retention.ms': '3000', 'segment.ms': '2000' }
-    const driver = await startSingle({ ...configs, 'unclean.leader.election.enable': 'true' })
-    driver.act({ kind: 'kill', target: 'b3' })
-    await driver.until(() => logOf(driver, 1).logStartOffset > 30, 60_000)
-    driver.act(set('producer-1', 'rate', '0'))
-    await driver.run(1000)
-    const { logStartOffset, logEndOffset } = logOf(driver, 1)
-    driver.act({ kind: 'kill', target: 'b1' }, { kind: 'kill', target: 'b2' })
-    driver.act({ kind: 'start', target: 'b3' })
-    await driver.until(({ counts }) => counts.lost > 0)
-    const expected = { lost: logEndOffset - logStartOffset, duplicated: 0 }
-    expect(driver.state.counts).toMatchObject(expected)
-    driver.act({ kind: 'repair' }, set('producer-1', 'rate', '5'))
-    await driver.until(() => logOf(driver, 3).logStartOffset > logEndOffset, 60_000)
-    expect(driver.state.counts).toMatchObject(expected)
-    expect(driver.state.groups[0]).toMatchObject({ skipped: 0 })
-  })
+  it(
+    'keeps a loss after retention, and counts no duplicate when old records return',
+    LONG,
+    async () => {
+      const configs = { 'retention.ms': '3000', 'segment.ms': '2000' }
+      const driver = await startSingle({ ...configs, 'unclean.leader.election.enable': 'true' })
+      driver.act({ kind: 'kill', target: 'b3' })
+      await driver.until(() => logOf(driver, 1).logStartOffset > 30, 60_000)
+      driver.act(set('producer-1', 'rate', '0'))
+      await driver.run(1000)
+      const { logStartOffset, logEndOffset } = logOf(driver, 1)
+      driver.act({ kind: 'kill', target: 'b1' }, { kind: 'kill', target: 'b2' })
+      driver.act({ kind: 'start', target: 'b3' })
+      await driver.until(({ counts }) => counts.lost > 0)
+      const expected = { lost: logEndOffset - logStartOffset, duplicated: 0 }
+      expect(driver.state.counts).toMatchObject(expected)
+      driver.act({ kind: 'repair' }, set('producer-1', 'rate', '5'))
+      await driver.until(() => logOf(driver, 3).logStartOffset > logEndOffset, 60_000)
+      expect(driver.state.counts).toMatchObject(expected)
+      expect(driver.state.groups[0]).toMatchObject({ skipped: 0 })
+    },
+  )
 
   it('counts a record with acks=0 as lost only once it can no longer arrive', async () => {
     const driver = await startSingle({}, { producer: { acks: '0', 'enable.idempotence': 'false' } })
@@ -140,7 +145,7 @@ describe('the record counter', { timeout: 120_000 }, () => {
     expect(driver.state.counts).toMatchObject(CLEAN)
   })
 
-  it("counts a scenario's records as its own history and final read do", () => {
+  it("counts a scenario's records as its own history and final read do", LONG, () => {
     const options = { probes: [], keepGoing: false, onEvent: null, createKafkajs: null }
     const run = new SimRun(uncleanElection.plan(1), options)
     const { ledger } = new RecordCounter(run.backend, {})
@@ -171,7 +176,7 @@ describe('the record counter', { timeout: 120_000 }, () => {
     })
   })
 
-  it.each(SEEDS)('agrees with a full read after random actions, seed %i', async (seed) => {
+  itSampled(SEEDS)('agrees with a full read after random actions, seed %i', async (seed) => {
     const isHarsh = seed % 2 === 0
     const records = new AllRecords()
     const driver = await SandboxDriver.start(

@@ -10,6 +10,7 @@ import { Sandbox } from '../../../../playground/sandbox/sandbox.ts'
 import { startStage } from '../../../../playground/stage.ts'
 import { set, setTopic } from '../../../support/playground/challenge-solutions.ts'
 import { SandboxDriver } from '../../../support/playground/sandbox-driver.ts'
+import { LONG } from '../../../support/tiers/long-tests.ts'
 
 const start = (seed = 1) => SandboxDriver.start(new SandboxActivity(seed))
 const named = ({ clients, nodes }: SandboxState, name: string) =>
@@ -21,7 +22,7 @@ const consumer = (group: string, protocol: 'classic' | 'consumer' | 'share'): Sa
   protocol,
 })
 
-describe('the sandbox', { timeout: 60_000 }, () => {
+describe('the sandbox', () => {
   it('does not affect the trace of a stage until its first action', () => {
     const [plain, attached] = [startStage(1), startStage(1)]
     const sandbox = new Sandbox(attached)
@@ -185,7 +186,7 @@ describe('the sandbox', { timeout: 60_000 }, () => {
     )
   })
 
-  it('keeps the size of every log level', async () => {
+  it('keeps the size of every log level', LONG, async () => {
     const driver = await start()
     const { tree } = driver.world.node('b1').disk
     const peakBytes = async (minutes: number): Promise<Map<string, number>> => {

@@ -3,6 +3,7 @@ import { checkHistory, HISTORY_RULES } from '../../../../simulator/checks/index.
 import type { HistoryEntry } from '../../../../simulator/history/history.ts'
 import { INVARIANTS } from '../../../../simulator/invariants.ts'
 import { evidenceOf, HistoryScript, outcome } from '../../../support/simulator/history-script.ts'
+import { LONG } from '../../../support/tiers/long-tests.ts'
 
 const script = (): HistoryScript => new HistoryScript()
 
@@ -56,7 +57,7 @@ describe('performance', () => {
     return process.threadCpuUsage(began).user / 1000
   }
 
-  it('is about linear in the length of the history', () => {
+  it('is about linear in the length of the history', LONG, () => {
     const small = entriesOf(10_000)
     const large = entriesOf(40_000)
     costMs(small)

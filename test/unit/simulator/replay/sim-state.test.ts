@@ -7,6 +7,7 @@ import type { Plan } from '../../../../simulator/plan/plan.ts'
 import { SimObserver } from '../../../../simulator/replay/sim-observer.ts'
 import { runPlanAsync } from '../../../../simulator/run/run-plan.ts'
 import { planOfSeed } from '../../../../simulator/swarm/plan-of-seed.ts'
+import { LONG } from '../../../support/tiers/long-tests.ts'
 
 /** Takes a frame after every `interval` events, and at the end. */
 async function observe(plan: Plan, interval = 50) {
@@ -34,7 +35,7 @@ const withFaults = (...faults: Fault[]): Plan => ({
 const replicasOf = (frame: Frame) => frame.partitions.find(({ id }) => id === 't-0')?.replicas ?? []
 
 describe('the state of a simulated cluster', () => {
-  it('is read without changing a run with disk faults', async () => {
+  it('is read without changing a run with disk faults', LONG, async () => {
     const plan = withFaults(
       { kind: 'read-error', target: 'b1', atMs: 100 },
       { kind: 'read-error', target: 'b2', atMs: 200 },
@@ -46,7 +47,7 @@ describe('the state of a simulated cluster', () => {
     expect(result.traceHash).toBe((await runPlanAsync(plan)).traceHash)
   })
 
-  it('has the truncated records without an earlier frame, and no padding', async () => {
+  it('has the truncated records without an earlier frame, and no padding', LONG, async () => {
     const { frames } = await observe(zombieLeader.plan(1), Infinity)
     const { truncation, log } = replicasOf(frames[0]!).find((each) => each.truncation)!
     expect(truncation?.records?.at(-1)?.offset).toBe(truncation!.from - 1)
@@ -84,7 +85,7 @@ describe('the state of a simulated cluster', () => {
     expect(second?.topics).toBe(first?.topics)
   })
 
-  it('describes faults in words, and faults with one label as one', async () => {
+  it('describes faults in words, and faults with one label as one', LONG, async () => {
     const common = { atMs: 100, untilMs: 200 }
     const label = 'The followers stall'
     const { feed, frames } = await observe(
@@ -105,7 +106,7 @@ describe('the state of a simulated cluster', () => {
     expect(feed.filter((text) => text.includes(label))).toEqual([label, `Ended: ${label}`])
   })
 
-  it('lists the Connect workers of a plan with their tasks', async () => {
+  it('lists the Connect workers of a plan with their tasks', LONG, async () => {
     const plan = { ...planOfSeed(1, { profile: 'connect', size: 'small' }), faults: [] }
     const { frames, result } = await observe(plan, 200)
     const tasks = frames.flatMap(({ workers }) => workers.flatMap((each) => each.tasks))
@@ -119,6 +120,7 @@ describe('the state of a simulated cluster', () => {
     ['shares', 1, 'share'],
   ] as const)(
     'has assignments and offsets with %s, seed %i and type %s',
+    LONG,
     async ([profile, seed, type]) => {
       const drawn = planOfSeed(seed, { profile, size: 'small' })
       const workload = drawn.workload.map((each) =>

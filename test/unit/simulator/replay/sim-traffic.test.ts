@@ -6,6 +6,7 @@ import { zombieLeader } from '../../../../scenarios/replication/zombie-leader.ts
 import { SimObserver } from '../../../../simulator/replay/sim-observer.ts'
 import { runPlanAsync } from '../../../../simulator/run/run-plan.ts'
 import { createClient } from '../../../../src/client/index.ts'
+import { LONG } from '../../../support/tiers/long-tests.ts'
 
 async function start() {
   const { backend, observer } = startStage(1)
@@ -207,44 +208,52 @@ describe('the messages of a simulated cluster', () => {
     expect(arrived.filter(({ from }) => from === 'curl')).toEqual([])
   })
 
-  it('are the same with and without frames, change no trace, and are kept for a while', async () => {
-    const base = zombieLeader.plan(1)
-    const network = { ...base.cluster.network, cutPermille: 500 }
-    const plan = { ...base, chaosMs: 6000, cluster: { ...base.cluster, network } }
-    const run = async (interval: number) => {
-      const arrived: MessageState[] = []
-      let observer: SimObserver
-      const { traceHash, history } = await runPlanAsync(plan, {
-        observer: {
-          onStart: ({ backend, world }) => {
-            observer = new SimObserver(backend, new RunFeed())
-            observer.onArrival = (message) => arrived.push(message)
-            world.afterStep(() => {
-              if (world.scheduler.eventsRun % interval === 0) observer.frame()
-            })
+  it(
+    'are the same with and without frames, change no trace, and are kept for a while',
+    LONG,
+    async () => {
+      const base = zombieLeader.plan(1)
+      const network = { ...base.cluster.network, cutPermille: 500 }
+      const plan = { ...base, chaosMs: 6000, cluster: { ...base.cluster, network } }
+      const run = async (interval: number) => {
+        const arrived: MessageState[] = []
+        let observer: SimObserver
+        const { traceHash, history } = await runPlanAsync(plan, {
+          observer: {
+            onStart: ({ backend, world }) => {
+              observer = new SimObserver(backend, new RunFeed())
+              observer.onArrival = (message) => arrived.push(message)
+              world.afterStep(() => {
+                if (world.scheduler.eventsRun % interval === 0) observer.frame()
+              })
+            },
+            onEnd: () => undefined,
           },
-          onEnd: () => undefined,
-        },
-      })
-      return { traceHash, history, arrived, observer: observer! }
-    }
-    const [watched, unwatched] = [await run(500), await run(Infinity)]
-    expect(watched.traceHash).toBe((await runPlanAsync(plan)).traceHash)
-    expect(JSON.stringify(watched.arrived)).toBe(JSON.stringify(unwatched.arrived))
+        })
+        return { traceHash, history, arrived, observer: observer! }
+      }
+      const [watched, unwatched] = [await run(500), await run(Infinity)]
+      expect(watched.traceHash).toBe((await runPlanAsync(plan)).traceHash)
+      expect(JSON.stringify(watched.arrived)).toBe(JSON.stringify(unwatched.arrived))
 
-    const { arrived, observer, history } = unwatched
-    const details = arrived.slice(-3000).map(({ id }) => observer.inspect(id))
-    expect(details.filter((detail) => detail?.decoded.includes('malformed') !== false)).toEqual([])
-    expect(observer.inspect(arrived[0]!.id)).toBeNull()
-    // Although writes were split, the responses agree with what the producers were told.
-    const acknowledged = arrived
-      .filter(({ api, isResponse, error }) => api === 'Produce' && isResponse && !error)
-      .flatMap(({ partitions }) => partitions)
-      .flatMap(({ id, records }) => records.map(({ offset, value }) => `${id} ${offset} ${value}`))
-    const told = history.flatMap(({ kind, operation: o }) =>
-      kind === 'ok' && o.op === 'send' ? `${o.topic}-${o.partition} ${o.offset} ${o.value}` : [],
-    )
-    expect(told.length).toBeGreaterThan(100)
-    expect(acknowledged.toSorted()).toEqual(told.toSorted())
-  })
+      const { arrived, observer, history } = unwatched
+      const details = arrived.slice(-3000).map(({ id }) => observer.inspect(id))
+      expect(details.filter((detail) => detail?.decoded.includes('malformed') !== false)).toEqual(
+        [],
+      )
+      expect(observer.inspect(arrived[0]!.id)).toBeNull()
+      // Although writes were split, the responses agree with what the producers were told.
+      const acknowledged = arrived
+        .filter(({ api, isResponse, error }) => api === 'Produce' && isResponse && !error)
+        .flatMap(({ partitions }) => partitions)
+        .flatMap(({ id, records }) =>
+          records.map(({ offset, value }) => `${id} ${offset} ${value}`),
+        )
+      const told = history.flatMap(({ kind, operation: o }) =>
+        kind === 'ok' && o.op === 'send' ? `${o.topic}-${o.partition} ${o.offset} ${o.value}` : [],
+      )
+      expect(told.length).toBeGreaterThan(100)
+      expect(acknowledged.toSorted()).toEqual(told.toSorted())
+    },
+  )
 })

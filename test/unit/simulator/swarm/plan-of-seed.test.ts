@@ -15,6 +15,7 @@ import { planOfSeed } from '../../../../simulator/swarm/plan-of-seed.ts'
 import { standardPlan } from '../../../../simulator/swarm/standard-plan.ts'
 import { SWARM_PROFILES, type Swarm } from '../../../../simulator/swarm/swarm-profile.ts'
 import { SWARM_SIZES } from '../../../../simulator/swarm/swarm-size.ts'
+import { LONG } from '../../../support/tiers/long-tests.ts'
 
 const SEEDS = Array.from({ length: 2000 }, (_, index) => index + 1)
 const ALL: Swarm = { profile: 'all', size: 'full' }
@@ -23,7 +24,12 @@ const plans = SEEDS.map((seed) => planOfSeed(seed, ALL))
 
 describe('planOfSeed', () => {
   const swarms = SWARM_SIZES.flatMap((size) => SWARM_PROFILES.map((profile) => ({ profile, size })))
-  it.each(swarms)('generates valid plans of profile $profile, size $size', (swarm) => {
+  it.each(swarms)('generates valid plans for a few seeds of $profile, size $size', (swarm) => {
+    for (const seed of SEEDS.slice(0, 20))
+      expect(() => validatePlan(planOfSeed(seed, swarm))).not.toThrow()
+  })
+
+  it.each(swarms)('generates valid plans of profile $profile, size $size', LONG, (swarm) => {
     for (const seed of SEEDS) expect(() => validatePlan(planOfSeed(seed, swarm))).not.toThrow()
   })
 
@@ -113,7 +119,7 @@ describe('planOfSeed', () => {
     for (const kind of DATA_LOSS_KINDS) expect(kinds).toContain(kind)
   })
 
-  it('triggers faults at known probes', () => {
+  it('triggers faults at known probes', LONG, () => {
     const transactional = SEEDS.map((seed) =>
       planOfSeed(seed, { profile: 'transactions', size: 'full' }),
     )
@@ -144,7 +150,7 @@ describe('planOfSeed', () => {
     )
   })
 
-  it('uses transaction protocol 1 only if no request can be delayed', () => {
+  it('uses transaction protocol 1 only if no request can be delayed', LONG, () => {
     const swarm: Swarm = { profile: 'transactions', size: 'small' }
     const sampled = SEEDS.map((seed) => planOfSeed(seed, swarm))
     const old = sampled.filter(({ workload }) =>

@@ -17,6 +17,7 @@ import { readBatchHeader } from '../../../../src/wire/record-batch.ts'
 import { historyProblems } from '../../../support/simulator/chaos-world.ts'
 import type { Handler } from '../../../support/client/scripted-broker.ts'
 import { ScriptedCluster } from '../../../support/client/scripted-cluster.ts'
+import { LONG } from '../../../support/tiers/long-tests.ts'
 
 const PLAN: ProducerPlan = {
   kind: 'producer',
@@ -170,7 +171,7 @@ describe('an idempotent producer', () => {
     expect(script.ends.get('p:1')).toEqual(['ok', null, 0])
   })
 
-  it('retries the batches behind a failed batch in order', () => {
+  it('retries the batches behind a failed batch in order', LONG, () => {
     const script = new Script()
     script.cluster.dropDuplicates()
     const outOfOrder = respondWith(ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER)

@@ -1,4 +1,4 @@
-// Runs the shared contract suites on the simulated ports. test/unit/src/real runs the real ones.
+// Runs the shared contract suites on the simulated ports. test/system/src/real runs the real ones.
 import { FolderDisk } from '../../../../src/sim/folder-disk.ts'
 import { SimRandom } from '../../../../src/sim/sim-random.ts'
 import { SimWorld } from '../../../../src/sim/sim-world.ts'

@@ -18,6 +18,7 @@ import {
   type Input,
 } from '../../../../src/wire/schema.ts'
 import { arbitraryMessage, versionsOf } from '../../../support/client/wire-arbitraries.ts'
+import { itSampled } from '../../../support/tiers/long-tests.ts'
 
 /** The error response that a client decodes for this request. */
 function rejected<Req, Res>(
@@ -40,7 +41,7 @@ function rejected<Req, Res>(
 }
 
 describe('errorResponse', () => {
-  it('can be sent for every request of every version', () => {
+  itSampled([2, 20])('can be sent for every request of every version (%i runs)', (numRuns) => {
     for (const api of apis) {
       for (const version of versionsOf(api.request)) {
         fc.assert(
@@ -49,7 +50,7 @@ describe('errorResponse', () => {
             const response = rejected(api, version, request as Input<unknown>, code)
             expect([[], [code]]).toContainEqual(errorCodesIn(api.response, response))
           }),
-          { numRuns: 20 },
+          { numRuns },
         )
       }
     }

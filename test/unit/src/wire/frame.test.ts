@@ -4,6 +4,7 @@ import { describe, expect, it } from 'vitest'
 import { BufferPool } from '../../../../src/base/buffer-pool.ts'
 import { WireError } from '../../../../src/base/errors.ts'
 import { FrameDecoder } from '../../../../src/wire/frame.ts'
+import { itSampled } from '../../../support/tiers/long-tests.ts'
 
 function framed(bodies: readonly Uint8Array[]): Buffer {
   return Buffer.concat(
@@ -37,35 +38,38 @@ describe('a frame decoder', () => {
     fc.assert(property, { numRuns: 300 })
   })
 
-  it('returns the same frames when reads go to its target and buffers are reused', () => {
-    const sizes = fc.array(fc.constantFrom(0, 9, 5000, 140_000, 266_236, 2_500_000), {
-      maxLength: 5,
-    })
-    const reads = fc.array(fc.constantFrom(1, 3, 70_000, 600_000), { maxLength: 6 })
-    let directReads = 0
-    const property = fc.property(sizes, reads, (list, readSizes) => {
-      const bodies = list.map((size) => randomBytes(size))
-      const stream = framed(bodies)
-      const pool = new BufferPool()
-      const matches: boolean[] = []
-      const decoder = new FrameDecoder(3_000_000, (frame) => {
-        matches.push(frame.equals(bodies[matches.length]!))
-        if (pool.isLeased(frame)) Buffer.from(frame.buffer).fill(0xee)
-        pool.release(frame)
+  itSampled([6, 60])(
+    'returns the same frames when reads go to its target and buffers are reused (%i runs)',
+    (numRuns) => {
+      const sizes = fc.array(fc.constantFrom(0, 9, 5000, 140_000, 266_236, 2_500_000), {
+        maxLength: 5,
       })
-      const shared = Buffer.alloc(600_000)
-      for (let at = 0, read = 0; at < stream.length; read += 1) {
-        const target = decoder.readTarget() ?? shared
-        if (target !== shared) directReads += 1
-        const count = stream.copy(target, 0, at, at + (readSizes[read] ?? 300_000))
-        decoder.push(target.subarray(0, count), pool)
-        at += count
-      }
-      expect(matches).toEqual(bodies.map(() => true))
-    })
-    fc.assert(property, { numRuns: 60 })
-    expect(directReads).toBeGreaterThan(0)
-  })
+      const reads = fc.array(fc.constantFrom(1, 3, 70_000, 600_000), { maxLength: 6 })
+      let directReads = 0
+      const property = fc.property(sizes, reads, (list, readSizes) => {
+        const bodies = list.map((size) => randomBytes(size))
+        const stream = framed(bodies)
+        const pool = new BufferPool()
+        const matches: boolean[] = []
+        const decoder = new FrameDecoder(3_000_000, (frame) => {
+          matches.push(frame.equals(bodies[matches.length]!))
+          if (pool.isLeased(frame)) Buffer.from(frame.buffer).fill(0xee)
+          pool.release(frame)
+        })
+        const shared = Buffer.alloc(600_000)
+        for (let at = 0, read = 0; at < stream.length; read += 1) {
+          const target = decoder.readTarget() ?? shared
+          if (target !== shared) directReads += 1
+          const count = stream.copy(target, 0, at, at + (readSizes[read] ?? 300_000))
+          decoder.push(target.subarray(0, count), pool)
+          at += count
+        }
+        expect(matches).toEqual(bodies.map(() => true))
+      })
+      fc.assert(property, { numRuns })
+      expect(directReads).toBeGreaterThan(0)
+    },
+  )
 
   it('reassembles a frame that arrives byte by byte', () => {
     const stream = framed([Buffer.from('hello'), Buffer.alloc(0), Buffer.from('x')])

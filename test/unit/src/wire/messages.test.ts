@@ -15,11 +15,9 @@ import {
   valueOrWireError,
   versionsOf,
 } from '../../../support/client/wire-arbitraries.ts'
+import { itSampled } from '../../../support/tiers/long-tests.ts'
 
-const RUNS = 12
-const FUZZ_RUNS = 6
-
-function checkRoundTrip(schema: AnySchema, version: number): void {
+function checkRoundTrip(schema: AnySchema, version: number, numRuns: number): void {
   const property = fc.property(arbitraryMessage(schema, version), (message) => {
     const encoded = encodeToBuffer(schema, version, message)
     const reader = new Reader(encoded)
@@ -28,11 +26,11 @@ function checkRoundTrip(schema: AnySchema, version: number): void {
     expect(reader.remaining).toBe(0)
     expect(encodeToBuffer(schema, version, decoded as object).equals(encoded)).toBe(true)
   })
-  fc.assert(property, { numRuns: RUNS })
+  fc.assert(property, { numRuns })
 }
 
 /** Decodes random bytes, truncated messages, and valid messages with one byte changed. */
-function checkHostile(schema: AnySchema, version: number): void {
+function checkHostile(schema: AnySchema, version: number, numRuns: number): void {
   const encoded = arbitraryMessage(schema, version).map((message) =>
     encodeToBuffer(schema, version, message),
   )
@@ -47,18 +45,21 @@ function checkHostile(schema: AnySchema, version: number): void {
   const property = fc.property(fc.oneof(cut, changed, random), (bytes) => {
     valueOrWireError(() => decodeFromBuffer(schema, version, bytes))
   })
-  fc.assert(property, { numRuns: FUZZ_RUNS * 3 })
+  fc.assert(property, { numRuns })
 }
 
 describe.each([
   ['message', allMessages],
   ['record', allRecords],
 ])('every %s', (_, schemas) => {
-  it('is the same after encoding and decoding, in every valid version', () => {
-    for (const schema of schemas) {
-      for (const version of versionsOf(schema)) checkRoundTrip(schema, version)
-    }
-  })
+  itSampled([2, 12])(
+    'is the same after encoding and decoding, in every valid version (%i runs)',
+    (numRuns) => {
+      for (const schema of schemas) {
+        for (const version of versionsOf(schema)) checkRoundTrip(schema, version, numRuns)
+      }
+    },
+  )
 
   it('takes a message of defaults in every version', () => {
     for (const schema of schemas) {
@@ -71,11 +72,14 @@ describe.each([
     }
   })
 
-  it('decodes truncated, corrupt and random bytes to a value or a WireError', () => {
-    for (const schema of schemas) {
-      for (const version of versionsOf(schema)) checkHostile(schema, version)
-    }
-  })
+  itSampled([2, 18])(
+    'decodes truncated, corrupt and random bytes to a value or a WireError (%i runs)',
+    (numRuns) => {
+      for (const schema of schemas) {
+        for (const version of versionsOf(schema)) checkHostile(schema, version, numRuns)
+      }
+    },
+  )
 
   it('throws only WireError when every length and count is huge', () => {
     const hostile = Buffer.alloc(64, 0x7f)

@@ -2,7 +2,7 @@
 // a write-back cache over a changelog over segmented retention.
 import { join } from 'node:path'
 import fc from 'fast-check'
-import { describe, expect, it } from 'vitest'
+import { describe, expect } from 'vitest'
 import type { KeyValue, Windowed } from '../../../../streams/api/record.ts'
 import type { OpenStore, StoreBuilder } from '../../../../streams/api/store-builder.ts'
 import type { KeyValueStore, SessionStore, WindowStore } from '../../../../streams/api/stores.ts'
@@ -11,6 +11,7 @@ import { openTaskStorage } from '../../../../streams/state/lmdb-storage.ts'
 import { RecordCache } from '../../../../streams/state/record-cache.ts'
 import { Stores, type StoreType } from '../../../../streams/state/stores.ts'
 import { stateDirectory, StoreHarness } from '../../../support/streams/store-harness.ts'
+import { itSampled } from '../../../support/tiers/long-tests.ts'
 
 type Kind =
   | 'keyValue'
@@ -311,7 +312,7 @@ const CASES: (readonly [Kind, Caching])[] = [
 const RUNS = Number(process.env['PROPERTY_RUNS'] ?? 3)
 
 describe.each(['inMemory', 'lmdb'] as const)('%s', (storeType) => {
-  it.each(CASES)('a %s store with %s cache behaves like the model', (kind, caching) => {
+  itSampled(CASES, 3)('a %s store with %s cache behaves like the model', (kind, caching) => {
     const directory = join(stateDirectory(), 'task')
     const keys = fc.array(anyKey, { minLength: 6, maxLength: 6 })
     const operations = fc.array(operation, { maxLength: 150, size: 'max' })

@@ -5,6 +5,7 @@ import { messageOf } from '../../../../../src/base/errors.ts'
 import type { Latency } from '../../../../../src/sim/sim-random.ts'
 import { RaftCluster } from '../../../../support/broker/raft-cluster.ts'
 import { harass } from '../../../../support/broker/raft-nemesis.ts'
+import { itSampled, LONG } from '../../../../support/tiers/long-tests.ts'
 
 const SEEDS_PER_TEST = 20
 const VOTER_COUNTS = [3, 5, 3, 1, 3, 2, 5, 3]
@@ -27,9 +28,8 @@ function run(seed: number): RaftCluster {
 }
 
 describe('a quorum under faults', () => {
-  it.each(Array.from({ length: 10 }, (_, index) => 1 + index * SEEDS_PER_TEST))(
+  itSampled(Array.from({ length: 10 }, (_, index) => 1 + index * SEEDS_PER_TEST))(
     `keeps its promises and comes back, seeds from %i`,
-    { timeout: 120_000 },
     (firstSeed) => {
       const total = { elections: 0, votes: 0, commits: 0, truncations: 0, comparisons: 0 }
       for (let seed = firstSeed; seed < firstSeed + SEEDS_PER_TEST; seed += 1) {
@@ -49,7 +49,7 @@ describe('a quorum under faults', () => {
     },
   )
 
-  it('is deterministic for a seed and differs between seeds', () => {
+  it('is deterministic for a seed and differs between seeds', LONG, () => {
     const hash = (seed: number): string => run(seed).world.trace.hash()
     const first = hash(11)
     expect(hash(12)).not.toBe(first)

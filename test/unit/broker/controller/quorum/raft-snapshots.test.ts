@@ -3,6 +3,7 @@
 import { describe, expect, it } from 'vitest'
 import { RaftCluster } from '../../../../support/broker/raft-cluster.ts'
 import type { RaftNode } from '../../../../support/broker/raft-node.ts'
+import { LONG } from '../../../../support/tiers/long-tests.ts'
 
 function started(seed: number, options: { readonly observers?: number } = {}) {
   const cluster = new RaftCluster({ seed, voters: 3, ...options })
@@ -69,7 +70,7 @@ describe('snapshots of the metadata log', () => {
     cluster.checkLogs(true)
   })
 
-  it('survive a power loss at any point of the transfer', () => {
+  it('survive a power loss at any point of the transfer', LONG, () => {
     let installed = 0
     for (let seed = 1; seed <= 20; seed += 1) {
       const { cluster, leader } = started(seed)

@@ -2,7 +2,7 @@
 // match a replay of the log and no partition may have two owners. At the end, every partition must
 // be assigned.
 import fc from 'fast-check'
-import { describe, expect, it } from 'vitest'
+import { describe, expect } from 'vitest'
 import { ConsumerGroup } from '../../../../../broker/group/consumer/consumer-group.ts'
 import { dumpOfGroups } from '../../../../../broker/group/group-dump.ts'
 import { ErrorCode } from '../../../../../src/wire/error-codes.ts'
@@ -15,6 +15,7 @@ import {
   GroupWorld,
   knownTopic,
 } from '../../../../support/broker/group-world.ts'
+import { itSampled } from '../../../../support/tiers/long-tests.ts'
 
 type Client = ConsumerClient | ClassicConsumer
 
@@ -137,21 +138,24 @@ class Play {
 }
 
 describe('members of both protocols', () => {
-  it('never share a partition, and memory always matches the log', () => {
-    const actions = fc.array(fc.tuple(fc.constantFrom(...names), fc.nat({ max: 11 })), {
-      minLength: 20,
-      maxLength: 80,
-    })
-    const property = fc.property(actions, fc.nat({ max: 1000 }), (list, seed) => {
-      const play = new Play(seed)
-      for (const [name, index] of list) {
-        play.perform(name, index)
-        play.check()
-      }
-      settleAll(play)
-    })
-    fc.assert(property, { numRuns: 30, seed: 848 })
-  })
+  itSampled([3, 30])(
+    'never share a partition, and memory always matches the log (%i runs)',
+    (numRuns) => {
+      const actions = fc.array(fc.tuple(fc.constantFrom(...names), fc.nat({ max: 11 })), {
+        minLength: 20,
+        maxLength: 80,
+      })
+      const property = fc.property(actions, fc.nat({ max: 1000 }), (list, seed) => {
+        const play = new Play(seed)
+        for (const [name, index] of list) {
+          play.perform(name, index)
+          play.check()
+        }
+        settleAll(play)
+      })
+      fc.assert(property, { numRuns, seed: 848 })
+    },
+  )
 })
 
 /** Without further faults or membership changes, every partition of `foo` gets an owner. */

@@ -8,6 +8,7 @@ import { txnOffsetCommitApi } from '../../../../../src/wire/messages/28-txn-offs
 import { FOO_ID, knownTopic } from '../../../../support/broker/group-world.ts'
 import { topologyOf } from '../../../../support/broker/streams-thread.ts'
 import { StreamsWorld, thread } from '../../../../support/broker/streams-world.ts'
+import { itSampled } from '../../../../support/tiers/long-tests.ts'
 
 const ALL_TASKS = ['0_0', '0_1', '0_2', '0_3']
 const SESSION_TIMEOUT_MS = 45_000
@@ -242,33 +243,36 @@ describe('offsets', () => {
   })
 })
 
-it('never runs a task twice, and matches its log, through random events', () => {
-  const kinds = ['beat', 'beat', 'beat', 'beat', 'lost', 'leave', 'failover', 'standbys'] as const
-  const events = fc.array(fc.tuple(fc.constantFrom(...kinds), fc.nat(4)), { minLength: 40 })
-  fc.assert(
-    fc.property(events, (steps) => {
-      const world = new StreamsWorld()
-      const threads = [0, 1, 2, 3, 4].map((n) => thread(`m${n}`, { processId: `p${n % 3}` }))
-      for (const [kind, index] of steps) {
-        const member = threads[index]!
-        if (kind === 'beat') world.beat(member)
-        else if (kind === 'lost') world.send(member.nextRequest())
-        else if (kind === 'leave') world.beat(member, { memberEpoch: -1 })
-        else if (kind === 'failover') world.failOver()
-        else world.overrides.set('g', new Map([['streams.num.standby.replicas', `${index}`]]))
-        const active = threads.flatMap((each) => each.active)
-        const held = threads.flatMap((each, n) =>
-          [...each.active, ...each.standby].map((task) => `p${n % 3} ${task}`),
-        )
-        for (const list of [active, held]) expect(new Set(list).size).toBe(list.length)
-      }
-      expect(dumpOfGroups(world.shard)).toBe(world.replayedDump())
-      world.settle(...threads)
-      expect([threads.flatMap((each) => each.active).sort(), world.state]).toEqual([
-        ALL_TASKS,
-        'Stable',
-      ])
-    }),
-    { numRuns: 15 },
-  )
-})
+itSampled([2, 15])(
+  'never runs a task twice, and matches its log, through random events (%i runs)',
+  (numRuns) => {
+    const kinds = ['beat', 'beat', 'beat', 'beat', 'lost', 'leave', 'failover', 'standbys'] as const
+    const events = fc.array(fc.tuple(fc.constantFrom(...kinds), fc.nat(4)), { minLength: 40 })
+    fc.assert(
+      fc.property(events, (steps) => {
+        const world = new StreamsWorld()
+        const threads = [0, 1, 2, 3, 4].map((n) => thread(`m${n}`, { processId: `p${n % 3}` }))
+        for (const [kind, index] of steps) {
+          const member = threads[index]!
+          if (kind === 'beat') world.beat(member)
+          else if (kind === 'lost') world.send(member.nextRequest())
+          else if (kind === 'leave') world.beat(member, { memberEpoch: -1 })
+          else if (kind === 'failover') world.failOver()
+          else world.overrides.set('g', new Map([['streams.num.standby.replicas', `${index}`]]))
+          const active = threads.flatMap((each) => each.active)
+          const held = threads.flatMap((each, n) =>
+            [...each.active, ...each.standby].map((task) => `p${n % 3} ${task}`),
+          )
+          for (const list of [active, held]) expect(new Set(list).size).toBe(list.length)
+        }
+        expect(dumpOfGroups(world.shard)).toBe(world.replayedDump())
+        world.settle(...threads)
+        expect([threads.flatMap((each) => each.active).sort(), world.state]).toEqual([
+          ALL_TASKS,
+          'Stable',
+        ])
+      }),
+      { numRuns },
+    )
+  },
+)

@@ -8,6 +8,7 @@ import { mysqlSettings } from '../../../../../connectors/debezium/mysql/mysql-se
 import { isInSnapshot } from '../../../../../connectors/debezium/mysql/offsets.ts'
 import { parseOffset } from '../../../../../connectors/debezium/postgres/offsets.ts'
 import { BASE_SETTINGS, ModelDatabase, ModelTask } from './model-task.ts'
+import { itSampled } from '../../../../support/tiers/long-tests.ts'
 
 const ROWS = 12
 const LOAD = { 'data-collections': ['db.t'] }
@@ -44,7 +45,7 @@ describe('an incremental snapshot', () => {
     fc.array(fc.option(write), { size: 'large' }),
   )
 
-  it.for(Object.keys(MODES))('with %s loses no row and sends no stale row', async (mode) => {
+  itSampled(Object.keys(MODES))('with %s loses no row and sends no stale row', async (mode) => {
     const settings = MODES[mode]
     const property = fc.asyncProperty(plans, async ([steps, concurrent]) => {
       const database = new ModelDatabase(ROWS)

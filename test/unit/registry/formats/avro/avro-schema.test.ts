@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest'
 import { parseAvroSchema } from '../../../../../registry/formats/avro/avro-schema.ts'
 import { InvalidSchemaError } from '../../../../../registry/formats/schema-format.ts'
 import { avro, doubling, LINKED_LIST, record } from './avro-samples.ts'
+import { LONG } from '../../../../support/tiers/long-tests.ts'
 
 const color = (symbols: string[], more = {}): object => ({
   type: 'enum',
@@ -181,7 +182,7 @@ describe('Avro compatibility', () => {
     expect(compare('int', 'long')[0]?.description).toMatch(/in the old schema .* the new schema$/)
   })
 
-  it('handles a union of 1,000 records', () => {
+  it('handles a union of 1,000 records', LONG, () => {
     const events = Array.from({ length: 1000 }, (_, n) => record(`E${n}`, ['id', 'long']))
     expect(compare(events, events)).toEqual([])
   })

@@ -1,7 +1,4 @@
-import { once } from 'node:events'
-import { createServer } from 'node:http'
-import type { AddressInfo } from 'node:net'
-import { describe, expect, it, onTestFinished } from 'vitest'
+import { describe, expect, it } from 'vitest'
 import { parseJsonSchema } from '../../../../../registry/formats/json/json-schema.ts'
 import {
   InvalidDataError,
@@ -66,18 +63,6 @@ describe('parsing a JSON Schema', () => {
   ])('rejects %s', (_name, schema, message) => {
     expect(() => parse(schema)).toThrow(InvalidSchemaError)
     expect(() => parse(schema)).toThrow(message)
-  })
-
-  it('resolves a URL only through a reference with that name', async () => {
-    let requests = 0
-    const server = createServer((_request, response) => response.end(`${(requests += 1)}`))
-    onTestFinished(() => void server.close())
-    await once(server.listen(0, '127.0.0.1'), 'listening')
-    const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}/name.json`
-    expect(() => parse({ $ref: url })).toThrow(/never fetched/)
-    expect(() => parse({ $schema: url, $ref: url }, { [url]: STRING }).encode(1)).toThrow(/string/)
-    // This request is the first that the server receives.
-    expect(await (await fetch(url)).text()).toBe('1')
   })
 
   it('resolves imports by name, relative to $id, and in their own draft', () => {

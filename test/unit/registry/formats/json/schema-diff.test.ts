@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { parseJsonSchema } from '../../../../../registry/formats/json/json-schema.ts'
 import { InvalidSchemaError } from '../../../../../registry/formats/schema-format.ts'
+import { LONG } from '../../../../support/tiers/long-tests.ts'
 
 const [S, I, N] = [{ type: 'string' }, { type: 'integer' }, { type: 'number' }]
 const MODERN = { $schema: 'https://json-schema.org/draft/2020-12/schema' }
@@ -127,7 +128,7 @@ describe('JSON Schema compatibility', () => {
     expect(diff(writer, reader)).toBe('TYPE_NARROWED #/properties/y/properties/a/properties/n')
   })
 
-  it('compares shared definitions once, and stops at the work limits', () => {
+  it('compares shared definitions once, and stops at the work limits', LONG, () => {
     const doubling = (count: number, leaf: object): object => {
       const levels = Array.from({ length: count }, (_, at) => {
         const next = { $ref: `#/$defs/${at + 1}` }

@@ -4,6 +4,7 @@ import { describe, expect, it } from 'vitest'
 import { BUILTIN_SOURCES } from '../../../../../registry/formats/protobuf/builtin-sources.ts'
 import { parseProtobufSchema as parse } from '../../../../../registry/formats/protobuf/protobuf-schema.ts'
 import { InvalidSchemaError } from '../../../../../registry/formats/schema-format.ts'
+import { LONG } from '../../../../support/tiers/long-tests.ts'
 
 const P3 = 'syntax = "proto3";'
 const toBase64 = (file: object): string =>
@@ -210,7 +211,7 @@ describe('the size of a Protobuf schema', () => {
   const wide = (name: string, count: number): string =>
     `${P3} message ${name} { ${Array.from({ length: count }, (_, i) => `bool f${i} = ${i + 1};`).join('')} }`
 
-  it('allows a message with many fields', () => {
+  it('allows a message with many fields', LONG, () => {
     expect(parse(wide('A', 5000)).name).toBe('A')
     expect(() => parse(wide('A', 20_000).slice(0, -1))).toThrow('the end of the file')
   })

@@ -8,6 +8,7 @@ import { decodeLine } from '../../../../../simulator/workload/line.ts'
 import type { WorkloadActor } from '../../../../../simulator/workload/workload-actor.ts'
 import { ChaosWorld } from '../../../../support/simulator/chaos-world.ts'
 import { settleFor } from '../../../../support/sim/sim-promise.ts'
+import { LONG } from '../../../../support/tiers/long-tests.ts'
 
 const PLAN: ConnectPlan = { kind: 'connect', name: 'c', topic: 'lines', tasks: 2, everyMs: 100 }
 
@@ -59,7 +60,7 @@ async function check(world: ChaosWorld, actor: WorkloadActor): Promise<void> {
 }
 
 describe('connect actor', () => {
-  it('commits and sinks its lines in a quiet run', async () => {
+  it('commits and sinks its lines in a quiet run', LONG, async () => {
     const world = createWorld()
     const actor = createConnectActor(PLAN, world.context) as WorkloadActor
     world.start(actor)
@@ -67,7 +68,7 @@ describe('connect actor', () => {
     await check(world, actor)
   })
 
-  it('resumes from its stored offsets after its node crashes', async () => {
+  it('resumes from its stored offsets after its node crashes', LONG, async () => {
     const world = createWorld()
     const actor = createConnectActor(PLAN, world.context) as WorkloadActor
     world.start(actor)

@@ -8,6 +8,7 @@ import { createProducerActor } from '../../../../../simulator/workload/producer/
 import { createReaderActor } from '../../../../../simulator/workload/consumer/reader-actor.ts'
 import { VerificationProduce } from '../../../../../simulator/workload/producer/verification-produce.ts'
 import { ChaosWorld, historyProblems } from '../../../../support/simulator/chaos-world.ts'
+import { itSampled, LONG } from '../../../../support/tiers/long-tests.ts'
 
 const PRODUCER: ProducerPlan = {
   kind: 'producer',
@@ -57,7 +58,7 @@ function gaps(world: ChaosWorld, process: string): readonly string[] {
 }
 
 describe('reader actor', () => {
-  it.each(['read_uncommitted', 'read_committed'] as const)(
+  itSampled(['read_uncommitted', 'read_committed'] as const)(
     'reads everything in order through a crash of a leader, %s',
     (isolation) => {
       const world = createWorld()
@@ -111,7 +112,7 @@ describe('reader actor', () => {
     }
   })
 
-  it('records OFFSET_OUT_OF_RANGE and resets to the earliest offset', () => {
+  it('records OFFSET_OUT_OF_RANGE and resets to the earliest offset', LONG, () => {
     const world = createWorld(1, {
       'log.retention.bytes': '1048576',
       'log.segment.bytes': '1048576',

@@ -8,6 +8,7 @@ import { FinalReader } from '../../../../../simulator/workload/consumer/final-re
 import { createGroupActors } from '../../../../../simulator/workload/group/group-actor.ts'
 import { createProducerActor } from '../../../../../simulator/workload/producer/producer-actor.ts'
 import { ChaosWorld, historyProblems } from '../../../../support/simulator/chaos-world.ts'
+import { itSampled, LONG } from '../../../../support/tiers/long-tests.ts'
 
 const PRODUCER: ProducerPlan = {
   kind: 'producer',
@@ -99,7 +100,7 @@ function checkCommits(world: ChaosWorld): void {
 }
 
 describe('group actors', () => {
-  it.each([
+  itSampled([
     ['range', false, 0],
     ['roundrobin', true, 2500],
     ['cooperative-sticky', false, 2500],
@@ -120,7 +121,7 @@ describe('group actors', () => {
     },
   )
 
-  it('processes nothing twice when it commits before processing', () => {
+  it('processes nothing twice when it commits before processing', LONG, () => {
     const run = begin({ commit: 'before-processing', churnEveryMs: 2500 })
     const { world } = run
     const [, , second] = run.actors
@@ -135,7 +136,7 @@ describe('group actors', () => {
     checkCommits(world)
   })
 
-  it.each(['range', 'cooperative-sticky'] as const)(
+  itSampled(['range', 'cooperative-sticky'] as const)(
     'continues after crashes of the coordinator and of members, %s',
     (assignor) => {
       const run = begin({ assignor }, 3)

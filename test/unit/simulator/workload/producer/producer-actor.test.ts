@@ -5,6 +5,7 @@ import type { ProducerPlan } from '../../../../../simulator/plan/workload-plan.t
 import { FinalReader } from '../../../../../simulator/workload/consumer/final-reader.ts'
 import { createProducerActor } from '../../../../../simulator/workload/producer/producer-actor.ts'
 import { ChaosWorld, historyProblems } from '../../../../support/simulator/chaos-world.ts'
+import { itSampled, LONG } from '../../../../support/tiers/long-tests.ts'
 
 const PLAN: ProducerPlan = {
   kind: 'producer',
@@ -30,7 +31,7 @@ function readAll(world: ChaosWorld): readonly (readonly string[])[] {
 }
 
 describe('producer actor', () => {
-  it.each(['none', 'gzip', 'snappy', 'lz4', 'zstd'] as const)(
+  itSampled(['none', 'gzip', 'snappy', 'lz4', 'zstd'] as const)(
     'has every record acknowledged at its offset in a quiet run, compression %s',
     (compression) => {
       const world = new ChaosWorld()
@@ -51,7 +52,7 @@ describe('producer actor', () => {
     },
   )
 
-  it.each([1, 2, 3])(
+  itSampled([1, 2, 3])(
     'keeps order and writes no duplicates through crashes of leaders, seed %i',
     (seed) => {
       const world = new ChaosWorld({ seed })
@@ -161,7 +162,7 @@ describe('producer actor', () => {
     expect(historyProblems(world.history.entries)).toEqual([])
   })
 
-  it('sends probes: duplicates are detected, and gaps and stale epochs are rejected', () => {
+  it('sends probes: duplicates are detected, and gaps and stale epochs are rejected', LONG, () => {
     const world = new ChaosWorld()
     world.createTopic('t', 2)
     const producer = createProducerActor({ ...PLAN, probes: true }, world.context)

@@ -10,6 +10,7 @@ import { readBatchHeader, readRecords } from '../../../../../src/wire/record-bat
 import { partitionOfKey } from '../../../../../src/wire/murmur2.ts'
 import { ScriptedCluster } from '../../../../support/client/scripted-cluster.ts'
 import { settle } from '../../../../support/sim/sim-promise.ts'
+import { LONG } from '../../../../support/tiers/long-tests.ts'
 
 function setUp(
   properties: Properties = {},
@@ -453,6 +454,7 @@ describe('Producer', () => {
 
   it.each([3, 400, 5000])(
     'splits batches that the broker rejects as too large: %i records',
+    LONG,
     (count) => {
       const { scripted, world, ended, send, answer } = setUp({ 'batch.size': '2000' })
       scripted.dropDuplicates()

@@ -29,8 +29,7 @@ beforeAll(async () => {
   await first.herder.start()
 })
 afterAll(async () => {
-  const workers = groups.flatMap((each) => [...each.workers.values()])
-  await Promise.all(workers.map(({ herder }) => herder.stop()))
+  await Promise.all(groups.map((each) => each.stop()))
   await cluster.stop()
 })
 

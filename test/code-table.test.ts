@@ -2,13 +2,13 @@ import { execFileSync } from 'node:child_process'
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, expectTypeOf, test } from 'vitest'
-import { ERROR_CODES, WARNING_CODES } from '../../../../src/base/code-table.ts'
-import type { KafketteErrorCode, KafketteWarningCode } from '../../../../fixture/index.ts'
-import { KafketteError } from '../../../../src/base/errors.ts'
-import { ErrorCode } from '../../../../src/wire/error-codes.ts'
-import { errorReference } from '../../../../tools/error-reference.ts'
+import { ERROR_CODES, WARNING_CODES } from '../src/base/code-table.ts'
+import type { KafketteErrorCode, KafketteWarningCode } from '../fixture/index.ts'
+import { KafketteError } from '../src/base/errors.ts'
+import { ErrorCode } from '../src/wire/error-codes.ts'
+import { errorReference } from '../tools/error-reference.ts'
 
-const ROOT = join(import.meta.dirname, '../../../..')
+const ROOT = join(import.meta.dirname, '..')
 /** The ways in which source code gives an error or a warning its code. */
 const USES = [
   /\b(?:new (?:\w+Error|HelpRequested)|super)\(\s*'([A-Z][A-Z_]+)',/g,

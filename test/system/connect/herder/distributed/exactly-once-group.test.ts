@@ -26,7 +26,7 @@ beforeAll(async () => {
   for (const name of ['w1', 'w2']) await group.create(name, ports).herder.start()
 })
 afterAll(async () => {
-  await Promise.all([...group.workers.values()].map(({ herder }) => herder.stop()))
+  await group.stop()
   await client.close()
   await cluster.stop()
 })

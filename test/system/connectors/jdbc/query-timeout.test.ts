@@ -6,7 +6,8 @@ import type { WriteStatement } from '../../../../connectors/jdbc/dialect.ts'
 import { parseJdbcUrl } from '../../../../connectors/jdbc/jdbc-url.ts'
 import { sourceSettings } from '../../../../connectors/jdbc/source/source-settings.ts'
 import { startCluster } from '../../../../fixture/index.ts'
-import { sqliteFile } from './sqlite-file.ts'
+import { recordWarnings } from '../../../support/process/process-warnings.ts'
+import { sqliteFile } from '../../../unit/connectors/jdbc/sqlite-file.ts'
 
 const TABLE = 'CREATE TABLE t (id BIGINT PRIMARY KEY, price NUMERIC(5,1), photo BLOB)'
 const ENDLESS = 'WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i FROM n) SELECT max(i) FROM n'
@@ -64,6 +65,7 @@ it('ends a SQLite query and a write at the timeout, and rolls the write back', a
 })
 
 it('copies a SQLite table with a source and a sink that have a timeout', async () => {
+  const warnings = recordWarnings()
   const from = sqliteFile(`${TABLE}; INSERT INTO t VALUES (1, 1.5, x'00ff')`)
   const to = sqliteFile('PRAGMA busy_timeout = 30000')
   const login = (path: string) => ({
@@ -87,4 +89,5 @@ it('copies a SQLite table with a source and a sink that have a timeout', async (
   })
   await k.until.offsetsCommitted('connect-out', [{ topic: 't', partition: 0, offset: 1 }])
   expect(to.rows('SELECT * FROM t')).toEqual(from.rows('SELECT * FROM t'))
+  expect(warnings).toContainEqual(expect.stringContaining('query.timeout.ms applies here'))
 })
