@@ -21,7 +21,8 @@ export type {
 /**
  * Runs a connector and its tasks on a real worker, with an in-memory Kafka and a virtual clock.
  * Methods that wait advance the clock. They reject with `ConnectError` if the connector or a task
- * fails, or after 60 seconds of virtual time.
+ * fails, or after 60 seconds of virtual time. While a call into a plugin is pending, that time
+ * passes at the real rate, unless the task is in `context.sleep`.
  */
 export class TestConnector extends BareConnector {
   /** Prefer `startConnector`. Throws `ConfigError` if the settings are invalid. */

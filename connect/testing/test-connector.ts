@@ -29,7 +29,8 @@ import {
   type TestSettings,
 } from './plain-data.ts'
 import { andThen, isPromise } from '../api/maybe-promise.ts'
-import { paceConverter, VirtualTime, type VirtualClock } from './virtual-time.ts'
+import { PluginCalls } from './plugin-calls.ts'
+import { VirtualTime, type VirtualClock } from './virtual-time.ts'
 import type { ConnectorOffset } from '../store/offset-records.ts'
 import { Redactor } from '../../src/base/redaction.ts'
 
@@ -99,7 +100,8 @@ interface WorkerRun {
 /**
  * Runs a connector and its tasks on a real worker, with an in-memory Kafka and a virtual clock.
  * Methods that wait advance the clock. They reject with `ConnectError` if the connector or a task
- * fails, or after 60 seconds of virtual time.
+ * fails, or after 60 seconds of virtual time. While a call into a plugin is pending, that time
+ * passes at the real rate, unless the task is in `context.sleep`.
  */
 export class TestConnector implements AsyncDisposable {
   /** The events that the worker has logged, including warnings and failures. */
@@ -109,6 +111,7 @@ export class TestConnector implements AsyncDisposable {
   readonly #worker: WorkerConfig
   readonly #plugins: Plugins
   readonly #taskPlugins: TaskPlugins
+  readonly #calls = new PluginCalls()
   readonly #time: VirtualTime
   readonly #kafka: MemoryKafka
   readonly #offsets = new MemoryOffsets()
@@ -125,9 +128,9 @@ export class TestConnector implements AsyncDisposable {
   constructor(options: TestConnectorOptions) {
     this.#properties = { name: 'test', ...toProperties(options.config) }
     this.#name = this.#properties.name ?? 'test'
-    this.#time = new VirtualTime(options.startTimeMs ?? Date.UTC(2024, 0))
-    const own = (options.plugins ?? []).map((plugin) => paceConverter(plugin, this.#time))
-    this.#plugins = new Plugins([...builtinPlugins, ...own])
+    this.#time = new VirtualTime(options.startTimeMs ?? Date.UTC(2024, 0), this.#calls)
+    const plugins = [...builtinPlugins, ...(options.plugins ?? [])]
+    this.#plugins = new Plugins(plugins.map((plugin) => this.#calls.track(plugin)))
     const log = createWorkerLogger((event) => this.events.push(event), null)
     const worker = toProperties({ 'kafkette.strict': options.strict ?? false, ...options.worker })
     this.#worker = parseStandaloneConfig({ ...WORKER, ...worker }, log)
@@ -161,6 +164,7 @@ export class TestConnector implements AsyncDisposable {
     if (run === null) return
     await this.#runUntilSettled(run.herder.stop())
     run.hasEnded = true
+    this.#calls.abandon()
   }
 
   /**
@@ -176,6 +180,7 @@ export class TestConnector implements AsyncDisposable {
     this.#kafka.killClients()
     this.#plugins.instances.kill()
     void run.herder.stop().catch(() => undefined)
+    this.#calls.abandon()
   }
 
   async pause(): Promise<void> {

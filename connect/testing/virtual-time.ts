@@ -1,10 +1,7 @@
 import type { Clock, Timer } from '../../src/ports/clock.ts'
 import { monotonicMs, nextTurn, sleep } from '../../src/real/system-timers.ts'
 import { Scheduler, type ScheduledEvent } from '../../src/sim/scheduler.ts'
-import { isPromise } from '../api/maybe-promise.ts'
-import type { AnyPlugin, AsyncConverterPlugin } from '../api/plugin-types.ts'
-import { convertsHeaders } from '../config/plugin-settings.ts'
-import { unlessAborted } from '../runtime/waiting.ts'
+import type { PluginCalls } from './plugin-calls.ts'
 
 /** The maximum ratio of virtual time to real time while a test waits. */
 const PACE = 2000
@@ -18,10 +15,11 @@ const UNPACED_MS = 100
 export class VirtualTime {
   readonly #scheduler = new Scheduler()
   readonly #epochMs: number
-  #held = 0
+  readonly #calls: PluginCalls
 
-  constructor(epochMs: number) {
+  constructor(epochMs: number, calls: PluginCalls) {
     this.#epochMs = epochMs
+    this.#calls = calls
   }
 
   get nowMs(): number {
@@ -30,13 +28,6 @@ export class VirtualTime {
 
   clock(): VirtualClock {
     return new VirtualClock(this.#scheduler, this.#epochMs)
-  }
-
-  /** Makes `until` run in real time while the promise is pending. */
-  hold(promise: Promise<unknown>): void {
-    const release = (): void => void (this.#held -= 1)
-    this.#held += 1
-    promise.then(release, release)
   }
 
   /** Advances time without pacing. */
@@ -48,20 +39,31 @@ export class VirtualTime {
     await nextTurn()
   }
 
-  /** Advances time until `isDone` returns true. Returns false if `limitMs` elapses first. */
+  /**
+   * Advances time until `isDone` returns true. Returns false if `limitMs` elapses first. While a
+   * plugin call is pending, time passes as in reality, so a call that hangs still times out.
+   */
   async until(isDone: () => boolean, limitMs: number): Promise<boolean> {
     const startMs = this.nowMs
     let lastRealMs = monotonicMs()
     let allowedMs = UNPACED_MS
+    let allowedIfHeldMs = 0
     let wasHeld = false
     for (;;) {
       await nextTurn()
       if (isDone()) return true
+
       const realMs = monotonicMs()
-      const pace = isBusy() ? BUSY_PACE : PACE
-      allowedMs += (realMs - lastRealMs) * (wasHeld || this.#held > 0 ? 1 : pace)
-      wasHeld = this.#held > 0
+      const elapsedMs = realMs - lastRealMs
       lastRealMs = realMs
+
+      // A call also cancels the unused allowance, which a short stall raises to a whole timeout.
+      const isHeld = this.#calls.needsRealTime
+      allowedIfHeldMs = Math.max(allowedIfHeldMs, this.nowMs - startMs) + elapsedMs
+      if (isHeld || wasHeld) allowedMs = allowedIfHeldMs
+      else allowedMs += elapsedMs * (isBusy() ? BUSY_PACE : PACE)
+      wasHeld = isHeld
+
       const limitUs = (startMs + Math.min(allowedMs, limitMs)) * 1000
       if (this.#scheduler.step(limitUs)) continue
       if (allowedMs >= limitMs) {
@@ -122,33 +124,4 @@ export class VirtualClock implements Clock {
   stop(): void {
     this.#isStopped = true
   }
-}
-
-/** Keeps virtual time from reaching a test's timeout while a converter waits for real I/O. */
-export function paceConverter(plugin: AnyPlugin, time: VirtualTime): AnyPlugin {
-  if (convertsHeaders(plugin)) return plugin
-  const { kind, className, version, config } = plugin
-  const paced: AsyncConverterPlugin = {
-    ...{ kind, className, version, config },
-    convertsHeaders: false,
-    validate: (properties) => plugin.validate?.(properties) ?? [],
-    create: (properties, use, context) => {
-      const converter = plugin.create(properties, use, context)
-      const closed = new AbortController()
-      const hold = <T>(result: T | Promise<T>): T | Promise<T> => {
-        if (isPromise(result)) time.hold(unlessAborted(result, closed.signal))
-        return result
-      }
-      return {
-        fromConnectData: (topic, schema, value) =>
-          hold(converter.fromConnectData(topic, schema, value)),
-        toConnectData: (topic, bytes) => hold(converter.toConnectData(topic, bytes)),
-        close: () => {
-          closed.abort()
-          converter.close?.()
-        },
-      }
-    },
-  }
-  return paced
 }

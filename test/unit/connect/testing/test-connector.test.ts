@@ -1,13 +1,16 @@
 // The test harness for connector authors behaves like a worker, including when it crashes.
+import { setTimeout as realDelay } from 'node:timers/promises'
 import { describe, expect, it } from 'vitest'
 import { ConfigDef } from '../../../../src/base/config-def.ts'
 import type {
   SinkConnectorPlugin,
   SinkRecord,
+  SinkTask,
+  SinkTaskContext,
   SourceConnectorPlugin,
   SourceRecord,
 } from '../../../../connect/api/plugin-types.ts'
-import { startConnector } from '../../../../connect/testing/index.ts'
+import { startConnector, type TestConnector } from '../../../../connect/testing/index.ts'
 
 /** Emits the next number every second. */
 const counter: SourceConnectorPlugin = {
@@ -167,5 +170,74 @@ describe('a sink under test', () => {
     await expect(sink.processed()).rejects.toThrow('it said crash')
     expect(sink.status().tasks[0]).toMatchObject({ state: 'FAILED' })
     await sink.stop()
+  })
+})
+
+describe('a plugin that waits in real time', () => {
+  const never = (): Promise<void> => new Promise(() => undefined)
+
+  function startSink(methods: Partial<SinkTask>): Promise<TestConnector> {
+    const plugin = keeper([])
+    const createTask = (): SinkTask => Object.freeze({ ...plugin.createTask(), ...methods })
+    return startConnector({ plugins: [{ ...plugin, createTask }], config: SINK })
+  }
+
+  it.each(['start', 'open', 'put', 'flush', 'stop'])('can finish a slow %s', async (method) => {
+    let pending = 0
+    const sink = await startSink({
+      [method]: async () => {
+        pending += 1
+        await realDelay(100)
+        pending -= 1
+      },
+    })
+
+    sink.send({ value: 'a' })
+    await sink.processed()
+    expect(await sink.offsets()).toMatchObject([{ offset: { kafka_offset: 1 } }])
+
+    await sink.stop()
+    expect(pending).toBe(0)
+  })
+
+  it('can plan its tasks slowly', async () => {
+    const plugin = { ...counter, create: () => ({ taskConfigs: () => realDelay(100, [{}]) }) }
+    await using source = await startConnector({ ...SOURCE, plugins: [plugin] })
+    expect(source.status().tasks).toMatchObject([{ state: 'RUNNING' }])
+  })
+
+  it('can finish a call that follows a stall of the process', async () => {
+    let context: SinkTaskContext
+    await using sink = await startSink({
+      start: (_, given) => void (context = given),
+      put: async (records) => {
+        if (records.length === 0) return
+        await context.sleep(10)
+        Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 50)
+        await context.sleep(10)
+        await realDelay(100)
+      },
+    })
+
+    sink.send({ value: 'a' })
+    await expect(sink.processed()).resolves.toBeUndefined()
+  })
+
+  it('times out if a call never settles, and runs fast again after a kill', async () => {
+    let isStuck = false
+    const sink = await startSink({
+      put: (records) => {
+        if (records.length === 0 || isStuck) return undefined
+        isStuck = true
+        return never()
+      },
+    })
+    sink.send({ value: 'a' })
+    await sink.waitUntil('put is called', () => isStuck)
+
+    await expect(sink.waitUntil('never', () => false, 200)).rejects.toThrow('after 200 ms')
+
+    sink.kill()
+    await expect(sink.waitUntil('never', () => false, 120_000)).rejects.toThrow('after 120000 ms')
   })
 })
