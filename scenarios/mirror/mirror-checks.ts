@@ -126,11 +126,21 @@ export const ACTIVE_ACTIVE_CHECKS: EvidenceChecks<readonly ActiveSite[]> = {
     ),
   [CHECKS.equalCounts]: (sites) => {
     const all = sites.flatMap(({ remote }) => valuesOf(remote.originals))
-    const hasAllOnce = ({ consumed }: ActiveSite): boolean =>
-      consumed.length === all.length && compareRecords(all, consumed).missing.length === 0
-    const counts = sites.map(
-      ({ alias, consumed }) => `${consumed.length} of ${all.length} on ${alias}`,
-    )
+    // The flows are at-least-once, so a consumer also receives the repeats in the remote topic.
+    const repeatsOf = ({ remote }: ActiveSite): readonly string[] =>
+      valuesOf(compare(remote).duplicated)
+
+    const hasAllOnce = (site: ActiveSite): boolean => {
+      const expected = [...all, ...repeatsOf(site)]
+      const { missing } = compareRecords(expected, site.consumed)
+      return site.consumed.length === expected.length && missing.length === 0
+    }
+
+    const counts = sites.map((site) => {
+      const { length } = repeatsOf(site)
+      const repeats = length === 0 ? '' : ` (MirrorMaker repeated ${length})`
+      return `${site.consumed.length} of ${all.length} on ${site.alias}${repeats}`
+    })
     return verify(sites.every(hasAllOnce), counts.join(', '))
   },
 }

@@ -78,6 +78,15 @@ describe('active/active', () => {
     expect(failures(ACTIVE_ACTIVE_CHECKS, [east, west])).toEqual([])
   })
 
+  it('allows only the repeats that MirrorMaker wrote', () => {
+    const failuresOf = (consumed: string) => {
+      const site = { ...west, remote: remote('abc', 'abbc'), consumed: consumed.split('') }
+      return failures(ACTIVE_ACTIVE_CHECKS, [east, site])
+    }
+    expect(failuresOf('abbcxyz')).toEqual([])
+    expect(failuresOf('abccxyz')).toEqual([CHECKS.equalCounts])
+  })
+
   it.each<[string, Partial<ActiveSite>]>([
     [CHECKS.bothLag, { lag: 0 }],
     [CHECKS.noGap, { remote: remote('abc', 'ab') }],
