@@ -12,7 +12,7 @@ import {
   type InjectorOptions,
 } from './firing.ts'
 import { diskOptionsOf, isMachineFault, MACHINE_EFFECTS } from './machine-faults.ts'
-import { demote, restoreLeaderships } from './replica-sizes.ts'
+import { demote } from './replica-sizes.ts'
 import { formatMs, type RunClock } from '../run-clock.ts'
 import type {
   CustomFault,
@@ -259,12 +259,8 @@ export class FaultInjector {
     log: BrokerLog,
   ): Promise<void> {
     if (fault.unreplicated === true) {
-      // A broker that leads nothing would have no records to lose.
-      // Another fault may prevent the move, which must not end the run.
-      if (held === null && this.#busy.size === 1) {
-        await restoreLeaderships(this.#cluster, broker.id).catch(() => undefined)
-      }
-      const blocks = await leaveUnreplicated(this.#options, broker.id, held, log)
+      const isOnlyFault = this.#busy.size === 1
+      const blocks = await leaveUnreplicated(this.#options, broker.id, { held, isOnlyFault, log })
       log('injected', 'is killed')
       await broker.kill()
       for (const block of blocks) block.remove()

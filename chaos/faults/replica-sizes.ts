@@ -22,6 +22,14 @@ export function restoreLeaderships(cluster: Cluster, id: number): Promise<void> 
   return moveLeaders(cluster, ({ replicas }) => (replicas[0] === id ? id : undefined))
 }
 
+/** Whether a broker is the first replica of a non-internal partition with a responsive follower. */
+export async function isPreferredLeader(cluster: Cluster, id: number): Promise<boolean> {
+  return (await listPartitions(cluster)).some(
+    ({ replicas: [first, ...followers] }) =>
+      first === id && followers.some((each) => cluster.broker(each).isResponsive),
+  )
+}
+
 /** Notes the leaders of the non-internal partitions, and returns a function that restores them. */
 export async function saveLeaders(cluster: Cluster): Promise<() => Promise<void>> {
   const keyOf = ({ topic, partition }: Partition): string => topicPartitionKey(topic, partition)
@@ -91,12 +99,16 @@ export async function readReplicaSizes(
   return sizes
 }
 
+export function hasLag({ leader, followers }: ReplicaSizes): boolean {
+  return Math.min(...followers) < leader
+}
+
 /**
  * Whether the leader alone has some records. A partition whose last records reached only one of its
  * followers spoils that: acks=all producers wait for the other, and write nothing that could be lost.
  */
 export function hasUnreplicatedTail(partitions: readonly ReplicaSizes[]): boolean {
-  const behind = partitions.filter(({ leader, followers }) => Math.min(...followers) < leader)
+  const behind = partitions.filter(hasLag)
   return (
     behind.length > 0 && behind.every(({ leader, followers }) => Math.max(...followers) < leader)
   )
