@@ -29,6 +29,7 @@ function toJson({ checks, figures }: RunReport): ProgramJson {
       unknownOutcome: figures['outcome unknown'],
       consumedByGroup: figures['consumed by group'],
       redelivered: figures['redelivered'],
+      repeatedSinkLines: figures['repeated sink lines'],
     },
     rounds: (figures['Failovers'] as readonly FigureRow[]).map((row, index) => ({
       title: ['plain broker', 'active controller'][index],

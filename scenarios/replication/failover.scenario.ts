@@ -10,6 +10,9 @@ import type { AppContext, Cleanup, Cluster, FaultReport } from '../../chaos/inde
 import type { FigureRow, Figures, RunContext } from '../../chaos/index.ts'
 
 const PRODUCERS = 9
+const TOPICS = { orders: { partitions: 3 }, lines: { partitions: 1 } }
+/** Long enough for a busy machine. */
+const WAIT = { timeoutMs: 90_000 }
 
 /** What the clients and the brokers reported in one run. */
 interface Observed {
@@ -18,33 +21,41 @@ interface Observed {
   readonly consumed: string[]
   /** The first election in `orders` after each kill, by the number of the fault. */
   readonly elections: Map<number, { partition: number; leader: number; atMs: number }>
-  /** The records of `orders` that each killed broker truncated, by the number of the fault. */
+  /** The records that each killed broker truncated, by the number of the fault. */
   readonly truncated: Map<number, number>
 }
 
 type Run = RunContext<Observed>
 
-function setup(_: Cluster, { faults, onEvent, log, nowMs }: RunContext): Observed {
-  const [elections, truncated]: [Observed['elections'], Observed['truncated']] = [
-    new Map(),
-    new Map(),
-  ]
+function setup(cluster: Cluster, { faults, onEvent, log, nowMs }: RunContext): Observed {
+  const elections: Observed['elections'] = new Map()
+  const truncated: Observed['truncated'] = new Map()
+
   onEvent((event) => {
-    const { number, broker } = faults.findLast(({ firedMs }) => firedMs !== null) ?? {}
-    if (number === undefined) return
-    if (event.kind === 'controller.leader-elected' && event.fields.topic === 'orders') {
-      const { partition, leader } = event.fields
+    const fault = faults.findLast(({ firedMs }) => firedMs !== null)
+    if (fault === undefined || fault.broker === null) return
+    const { number, broker } = fault
+
+    // A controller that resigns during an election does not report it, but the new leader does.
+    if (
+      event.kind === 'controller.leader-elected' ||
+      (event.kind === 'partition.leader-changed' && event.fields.role === 'leader')
+    ) {
+      const { topic, partition, leader } = event.fields
+      const wasKilled = !cluster.broker(broker).isRunning || fault.undoneMs !== undefined
+      if (topic !== 'orders' || !wasKilled) return
       if (elections.has(number) || leader < 0 || leader === broker) return
       elections.set(number, { partition, leader, atMs: nowMs() })
       log(`Broker ${leader} was elected leader of orders-${partition} from the ISR`)
-    } else if (event.kind === 'replica.truncated' && event.fields.topic === 'orders') {
-      const { partition, from, to } = event.fields
+    } else if (event.kind === 'replica.truncated' && event.fields.topic in TOPICS) {
+      const { topic, partition, from, to } = event.fields
       if (event.node !== `broker-${broker}` || to >= from) return
       truncated.set(number, (truncated.get(number) ?? 0) + from - to)
       const records = `${from - to} unacknowledged record${from - to === 1 ? '' : 's'}`
-      log(`Broker ${broker} truncated ${records} of orders-${partition}`)
+      log(`Broker ${broker} truncated ${records} of ${topic}-${partition}`)
     }
   })
+
   return { acked: [], failedSends: 0, consumed: [], elections, truncated }
 }
 
@@ -55,6 +66,7 @@ async function app({ cluster, signal }: AppContext, { state, nowMs }: Run): Prom
     ...cluster.clientConfig('kafkajs'),
     logLevel: logLevel.NOTHING,
     retry,
+    connectionTimeout: 10_000,
     // kafkajs adds a listener to a closed socket on each retry, which Node would warn about.
     socketFactory: ({ host, port, onConnect }) => connect(port, host, onConnect).setMaxListeners(0),
   })
@@ -66,18 +78,24 @@ async function app({ cluster, signal }: AppContext, { state, nowMs }: Run): Prom
     consumer.run({
       eachMessage: async ({ message }) => void state.consumed.push(String(message.value)),
     }),
-    cluster.connect.run({
-      name: 'in',
-      'connector.class': 'FileStreamSource',
-      file: source,
-      topic: 'lines',
-    }),
-    cluster.connect.run({
-      name: 'out',
-      'connector.class': 'FileStreamSink',
-      file: sink,
-      topics: 'lines',
-    }),
+    cluster.connect.run(
+      {
+        name: 'in',
+        'connector.class': 'FileStreamSource',
+        file: source,
+        topic: 'lines',
+      },
+      WAIT,
+    ),
+    cluster.connect.run(
+      {
+        name: 'out',
+        'connector.class': 'FileStreamSink',
+        file: sink,
+        topics: 'lines',
+      },
+      WAIT,
+    ),
   ])
   const producers = Array.from({ length: PRODUCERS }, async (_, index) => {
     const [key, partition] = [`key-${index}`, index % 3]
@@ -97,18 +115,44 @@ async function app({ cluster, signal }: AppContext, { state, nowMs }: Run): Prom
   })
   return async () => {
     await Promise.all(producers)
-    await cluster.until.lag('billing', 0, { timeoutMs: 30_000 })
+    await cluster.until.lag('billing', 0, WAIT)
     await consumer.disconnect()
   }
 }
 
+/** Each line keeps its newline, so that an incomplete line does not match. */
+function readLines({ dataDir }: Cluster, file: 'source' | 'sink'): readonly string[] {
+  return readFileSync(`${dataDir}/${file}.txt`, 'utf8').split(/(?<=\n)/)
+}
+
 async function checkPipeline(cluster: Cluster): Promise<string> {
-  const read = (name: string): string => readFileSync(`${cluster.dataDir}/${name}.txt`, 'utf8')
-  const lines = read('source').split('\n').length - 1
-  await cluster.read('lines', { count: lines, timeoutMs: 30_000 })
-  await cluster.until.lag('connect-out', 0, { timeoutMs: 30_000 })
-  assert.equal(read('sink'), read('source'))
-  return `${lines} lines`
+  const source = readLines(cluster, 'source')
+
+  // A count of the records would include the repeated ones.
+  await cluster.read('lines', { until: ({ value }) => `${value}\n` === source.at(-1), ...WAIT })
+  await cluster.until.lag('connect-out', 0, WAIT)
+
+  return checkLines(source, readLines(cluster, 'sink'))
+}
+
+/**
+ * The pipeline is at-least-once: a task that loses its group membership resumes at its last
+ * committed offset. Lines may repeat, but their first copies must be exactly the source file.
+ */
+export function checkLines(source: readonly string[], sink: readonly string[]): string {
+  const { missing, unexpected, reordered, duplicated } = compareRecords(source, sink)
+  const problems = {
+    missing,
+    'not in the source': unexpected,
+    'out of order': reordered.map(({ record }) => record),
+  }
+
+  for (const [problem, lines] of Object.entries(problems)) {
+    assert.ok(lines.length === 0, `${lines.length} ${problem}, first ${JSON.stringify(lines[0])}`)
+  }
+
+  const repeats = duplicated.length === 0 ? '' : `, ${duplicated.length} repeated (at-least-once)`
+  return `${source.length} lines${repeats}`
 }
 
 function checkTruncation(_: Cluster, { faults, state }: Run): string {
@@ -127,9 +171,11 @@ function checkGroup(_: Cluster, { state: { acked, consumed } }: Run): string {
 
 async function figures(cluster: Cluster, { state, faults }: Run): Promise<Figures> {
   const acked = state.acked.map(({ value }) => value)
-  const stored = (await cluster.read('orders')).map(({ value }) => String(value))
+  const stored = (await cluster.read('orders', WAIT)).map(({ value }) => String(value))
   const countRepeated = (values: readonly string[]): number =>
     compareRecords(acked, values).groups.filter(({ found }) => found.length > 1).length
+  const pipeline = compareRecords(readLines(cluster, 'source'), readLines(cluster, 'sink'))
+
   return {
     acknowledged: acked.length,
     'outcome unknown': state.failedSends,
@@ -138,6 +184,7 @@ async function figures(cluster: Cluster, { state, faults }: Run): Promise<Figure
     duplicated: countRepeated(stored),
     'consumed by group': new Set(state.consumed).size,
     redelivered: countRepeated(state.consumed),
+    'repeated sink lines': pipeline.duplicated.length,
     Failovers: faults.map((fault) => describeFailover(fault, state)),
   }
 }
@@ -149,7 +196,7 @@ function describeFailover(fault: FaultReport, state: Observed): FigureRow {
   const lastBeforeMs = acks.findLast((atMs) => atMs < electedMs) ?? electedMs
   return {
     'killed broker': broker ?? -1,
-    partition: `orders-${partition}`,
+    partition: partition < 0 ? 'none' : `orders-${partition}`,
     'new leader': leader,
     'unavailable (ms)': (acks.find((atMs) => atMs >= electedMs) ?? electedMs) - lastBeforeMs,
     'truncated records': state.truncated.get(number) ?? 0,
@@ -171,13 +218,16 @@ export default defineScenario({
   name: 'failover',
   cluster: {
     isolation: 'process',
-    properties: { 'broker.session.timeout.ms': 1000 },
+    // With Kafka's default lag time, the ISR stays complete while a kill blocks replication.
+    properties: { 'broker.session.timeout.ms': 1000, 'replica.lag.time.max.ms': 30_000 },
+    startTimeoutMs: WAIT.timeoutMs,
     connect: { properties: worker },
   },
-  topics: { orders: { partitions: 3 }, lines: { partitions: 1 } },
+  topics: TOPICS,
+  timeout: '3m',
   setup,
   app,
-  ready: (k) => k.read('orders', { count: 10 * PRODUCERS, timeoutMs: 30_000 }),
+  ready: (k) => k.read('orders', { count: 10 * PRODUCERS, ...WAIT }),
   faults: [
     { fault: 'kill', target: otherController(0), unreplicated: true },
     { fault: 'kill', target: CONTROLLER, unreplicated: true },
