@@ -109,6 +109,6 @@ it('finds no matching on messages except in the listed places', () => {
     ([file, [matches]]) => [file, matches] as const,
   )
 
-  const advice = 'Read a kind, a code or an error class instead of the message'
-  expect(Object.fromEntries(found), advice).toEqual(Object.fromEntries(allowed))
+  // If this fails, read a kind, a code or an error class instead of the message.
+  expect(Object.fromEntries(found)).toEqual(Object.fromEntries(allowed))
 })
