@@ -7,6 +7,7 @@ import { caseResult, type Report } from '../../bench/report/report.ts'
 import { faults, startCluster, type Cluster } from '../../fixture/index.ts'
 import { PATIENCE_MS } from '../support/eventually.ts'
 import { CliProcess, isAlive, kafketteWith } from '../support/process/cli-process.ts'
+import { runKafkette } from '../support/process/command-run.ts'
 
 const SHORT = '--warm-up 0 --runs 1'
 let directory: string
@@ -230,7 +231,7 @@ it.for([
   ['--bootstrap-server localhost:1 --client-rtt 1ms', 2, 'network limits cannot be combined'],
   ['--max-bytes 1024TiB', 1, 'GiB is free; lower --max-bytes'],
 ] as const)('rejects bench %s before it starts a broker', async ([line, code, message]) => {
-  const result = await bench(line).end()
+  const result = await runKafkette('bench', ...line.split(' '))
   expect(result).toMatchObject({ code, stdout: '', stderr: expect.stringContaining(message) })
   expect(result.stderr).not.toContain('Starting')
 })

@@ -6,6 +6,7 @@ import { afterAll, describe, it } from 'vitest'
 import { usageFromPs } from '../../bench/support/process-figures.ts'
 import { findFreePort } from '../../src/real/free-port.ts'
 import { kafkette, kafketteWith } from '../support/process/cli-process.ts'
+import { runKafkette } from '../support/process/command-run.ts'
 
 const TOPICS = ['--input', 'orders', '--output', 'invoices']
 const FIXED = 'examples/chaos/acks-1/fixed.mjs'
@@ -53,7 +54,7 @@ function write(name: string, text: string) {
   return join(directory, name)
 }
 
-describe.concurrent('kafkette chaos', { timeout: 120_000 }, () => {
+describe('kafkette chaos', { timeout: 120_000 }, () => {
   it.for([
     [['node', 'app.js'], 'put the command after "--"'],
     [['--expect', 'once', '--', 'true'], 'exactly-once'],
@@ -67,10 +68,10 @@ describe.concurrent('kafkette chaos', { timeout: 120_000 }, () => {
       /exited with code 3 before[^]*no database/,
     ],
   ] as const)('exits with 2 for %j', async ([args, message], { expect }) => {
-    const command = chaos(...args)
-    expect((await command.end()).code).toBe(2)
-    expect(command.output).toMatch(message)
-    expect(command.output).not.toMatch(/^\s+at /m)
+    const { code, stdout, stderr } = await runKafkette('chaos', ...TOPICS, ...args)
+    expect(code).toBe(2)
+    expect(stdout + stderr).toMatch(message)
+    expect(stdout + stderr).not.toMatch(/^\s+at /m)
   })
 
   it('reports a crash loop as a violation, with a command that quotes its words', async ({
@@ -142,6 +143,8 @@ describe.concurrent('kafkette chaos', { timeout: 120_000 }, () => {
       const script = `"$0" ${FIXED} & echo "pids $$ $!"; wait`
       const args = [
         '--verbose',
+        '--brokers',
+        '1',
         '--no-baseline',
         '--faults',
         'app-pause',
@@ -166,7 +169,7 @@ describe.concurrent('kafkette chaos', { timeout: 120_000 }, () => {
   )
 })
 
-describe.concurrent('kafkette scenario', { timeout: 120_000 }, () => {
+describe('kafkette scenario', { timeout: 120_000 }, () => {
   it.for([
     [['./absent.ts'], './absent.ts: ENOENT'],
     [[write('none.mjs', 'export const a = 1')], 'expected "export default defineScenario'],
@@ -177,7 +180,7 @@ describe.concurrent('kafkette scenario', { timeout: 120_000 }, () => {
     [['failover', '--runs', '2'], '--runs applies only to a scenario file'],
     [['failover', '--junit', join(directory, 'absent/a.xml')], '--junit: ENOENT'],
   ] as const)('exits with 2 for arguments %#', async ([args, message], { expect }) => {
-    const { code, stderr } = await kafkette('scenario', ...args).end()
+    const { code, stderr } = await runKafkette('scenario', ...args)
     expect(stderr).toMatch(message)
     expect(code).toBe(2)
   })

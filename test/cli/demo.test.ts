@@ -6,6 +6,7 @@ import type { LessonState, LessonSummary } from '../../observer/model/lesson-sta
 import { findFreePort } from '../../src/real/free-port.ts'
 import { eventually } from '../support/eventually.ts'
 import { kafkette } from '../support/process/cli-process.ts'
+import { runKafkette } from '../support/process/command-run.ts'
 
 const LESSON = `export default {
   name: 'mine', title: 'Mine', summary: 'My lesson', prepare: async () => [],
@@ -33,7 +34,7 @@ describe('kafkette demo', () => {
   })
 
   it('suggests the nearest lesson', async () => {
-    const { code, stderr } = await kafkette('demo', 'failovr').end()
+    const { code, stderr } = await runKafkette('demo', 'failovr')
     expect(stderr).toContain('Unknown lesson "failovr" (did you mean "failover"?)')
     expect(code).toBe(2)
   })
@@ -78,7 +79,7 @@ describe('kafkette demo', () => {
     [['--html', 'my-lesson.ts'], 'Expected the name of the page to write'],
     [['--html', 'page.html', '--port', '1'], "cannot be used with option '-p, --port <port>'"],
   ])('rejects %j', async (args, message) => {
-    const { code, stderr } = await kafkette('demo', ...args).end()
+    const { code, stderr } = await runKafkette('demo', ...args)
     expect(stderr).toContain(message)
     expect(code).toBe(2)
   })

@@ -14,6 +14,7 @@ import { NodeClock } from '../../src/real/node-clock.ts'
 import { NodeNetwork } from '../../src/real/node-network.ts'
 import { NodeRandom } from '../../src/real/node-random.ts'
 import { kafkette } from '../support/process/cli-process.ts'
+import { runKafkette } from '../support/process/command-run.ts'
 import { leaveTransactionOpen } from '../support/client/hanging-transaction.ts'
 import { runPlainLine, runWith, type ToolOutcome } from '../support/process/tool-run.ts'
 
@@ -134,7 +135,7 @@ describe('kafkette consumer-groups', () => {
       stderr: 'stat is not a recognized option\nDid you mean: --state?\n',
     })
     for (const tool of ['consumer-groups', 'console-producer', 'transactions']) {
-      const help = await kafkette('help', tool).end()
+      const help = await runKafkette('help', tool)
       expect(help.stdout).toMatch(/--bootstrap-server/)
     }
   })

@@ -3,12 +3,13 @@ import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { afterAll, describe, it } from 'vitest'
 import { isAlive, kafkette } from '../support/process/cli-process.ts'
+import { runKafkette } from '../support/process/command-run.ts'
 import { loadGenerated } from '../unit/chaos/init/load-generated.ts'
 
 const directory = mkdtempSync(join(tmpdir(), 'kafkette-init-'))
 afterAll(() => rmSync(directory, { recursive: true }))
 
-describe.concurrent('kafkette init', { timeout: 60_000 }, () => {
+describe('kafkette init', { timeout: 60_000 }, () => {
   it('writes a scenario for the topics that the application uses, and stops it', async ({
     expect,
   }) => {
@@ -44,7 +45,7 @@ describe.concurrent('kafkette init', { timeout: 60_000 }, () => {
   it('does not overwrite a file', async ({ expect }) => {
     const file = join(directory, 'mine.mjs')
     writeFileSync(file, 'mine')
-    const { code, stderr } = await kafkette('init', file, '--', 'true').end()
+    const { code, stderr } = await runKafkette('init', file, '--', 'true')
     expect([code, readFileSync(file, 'utf8')]).toEqual([2, 'mine'])
     expect(stderr).toContain('--force')
   })

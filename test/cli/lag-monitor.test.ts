@@ -153,7 +153,7 @@ describe('kafkette lag-monitor', () => {
     expect(await getWith('/v3/kafka', { host: 'lag.example' })).toMatch(/^200 /)
   })
 
-  it.concurrent.for<[string, () => string[], number]>([
+  it.for<[string, () => string[], number]>([
     ['Expected a number from 0 to 1', () => ['--minimum-complete', '2'], 2],
     ['Expected a host name', () => ['--host', ''], 2],
     ['cannot read --command-config: ENOENT', () => ['--command-config', join(directory, 'no')], 2],

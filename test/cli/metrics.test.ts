@@ -6,6 +6,7 @@ import { eventually } from '../support/eventually.ts'
 import { testCluster } from '../support/fixture/fixture-clients.ts'
 import { scrape } from '../support/fixture/scraped-metrics.ts'
 import { CliProcess, kafkette, kafketteWith } from '../support/process/cli-process.ts'
+import { runKafkette } from '../support/process/command-run.ts'
 import { clientOf, CLUSTER_ID, ServerFolder } from '../support/process/server-files.ts'
 
 const BANNER = /metrics at (\S+)/
@@ -137,8 +138,8 @@ describe('--metrics-port', () => {
     [['--metrics-host', '0.0.0.0'], '--metrics-host requires --metrics-port'],
     [['--metrics-port', '0', '--allowed-host', 'http://a'], 'Expected a host name'],
   ])('server rejects %j', async (flags, message) => {
-    await using server = kafkette('server', 'server.properties', ...flags)
-    expect(await server.end()).toMatchObject({ code: 1, stderr: expect.stringContaining(message) })
+    const result = await runKafkette('server', 'server.properties', ...flags)
+    expect(result).toMatchObject({ code: 1, stderr: expect.stringContaining(message) })
   })
 })
 
@@ -147,7 +148,8 @@ it('loads the metrics server, its libraries and the client only on demand', asyn
     await using script = new CliProcess(LOADED_MODULES, [JSON.stringify(options)])
     return (await script.end()).stdout
   }
-  const [without, withMetrics] = await Promise.all([loadedWith({}), loadedWith({ metrics: true })])
+  const without = await loadedWith({})
+  const withMetrics = await loadedWith({ metrics: true })
   expect(without).toContain('fixture/start-cluster.ts')
   expect(without).not.toContain('src/client/index.ts')
   for (const part of ['fixture/metrics/', '/prom-client/', '/fastify/']) {

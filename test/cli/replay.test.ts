@@ -12,6 +12,7 @@ import { runPlanScenario } from '../../scenarios/lib/plan-run.ts'
 import { failover } from '../../scenarios/replication/failover.ts'
 import { RunViewer } from '../../fixture/dashboard/replay/run-viewer.ts'
 import { CliProcess, kafkette } from '../support/process/cli-process.ts'
+import { runKafkette } from '../support/process/command-run.ts'
 import { parsePage, readReplay } from '../support/replay-file.ts'
 
 const SIM = fileURLToPath(new URL('../../campaigns/cli/main.ts', import.meta.url))
@@ -40,7 +41,7 @@ const FAILS_ON_SECOND_FAULT = `{
   expect: { name: 'no topic', check: async (k) => (await k.admin.listTopics()).length === 0 },
 }`
 
-describe.concurrent('--html and --dashboard', () => {
+describe('--html and --dashboard', () => {
   it.for([
     [['scenario', '--list', '--html', ABSENT], '--html applies only to a run'],
     [[...SIMULATED, '--html', ABSENT], '--html: ENOENT'],
@@ -48,7 +49,7 @@ describe.concurrent('--html and --dashboard', () => {
     [[...SIMULATED, '--dashboard-wait'], '--dashboard-wait requires --dashboard'],
     [['chaos', '--input', 'a', '--output', 'b', '--html', ABSENT, '--', 'true'], '--html: ENOENT'],
   ] as const)('rejects %j before the run', async ([args, message], { expect }) => {
-    const { code, stdout, stderr } = await kafkette(...args).end()
+    const { code, stdout, stderr } = await runKafkette(...args)
     expect({ code, stdout }).toEqual({ code: 2, stdout: '' })
     expect(stderr.trim().split('\n')).toEqual([expect.stringContaining(message)])
   })
@@ -63,7 +64,7 @@ describe.concurrent('--html and --dashboard', () => {
 
   it('has the times of the report', async ({ expect }) => {
     const html = inDirectory('times.html')
-    const { stdout } = await kafkette(...SIMULATED, '--json', '--html', html).end()
+    const { stdout } = await runKafkette(...SIMULATED, '--json', '--html', html)
     const timeline: { atMs: number; text: string }[] = JSON.parse(stdout).timeline
     const { feed, frames } = readReplay(html)
     for (const word of ['was paused', 'truncated']) {

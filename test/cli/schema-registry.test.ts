@@ -121,7 +121,8 @@ it('loads no registry code without the option, and no schema format until it is 
     await using child = new CliProcess(script, [JSON.stringify(options)])
     return (await child.end()).stdout
   }
-  const [off, on] = await Promise.all([loadedWith({}), loadedWith({ registry: true })])
+  const off = await loadedWith({})
+  const on = await loadedWith({ registry: true })
   expect(off.match(/(?<=\/registry\/).*/g)).toEqual(['produce-options.ts'])
   expect(on).toContain('registry/store/schema-store.ts')
   expect(on).not.toMatch(/\/(?:avro|json|protobuf|avsc|ajv|protobufjs|fastify)\//)

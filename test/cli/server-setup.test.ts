@@ -4,7 +4,8 @@ import { closeSync, openSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
 import { findFreePort } from '../../src/real/free-port.ts'
-import { kafkette, kafketteWith, MAIN } from '../support/process/cli-process.ts'
+import { kafketteWith, MAIN } from '../support/process/cli-process.ts'
+import { runKafkette } from '../support/process/command-run.ts'
 import { eventually } from '../support/eventually.ts'
 import { CLUSTER_ID, ServerFolder } from '../support/process/server-files.ts'
 
@@ -16,7 +17,7 @@ it('suggests --standalone for a dynamic quorum, and formats it when CLUSTER_ID i
     'controller.quorum.bootstrap.servers': `127.0.0.1:${port}`,
     listeners: `CONTROLLER://127.0.0.1:${port}`,
   })
-  expect((await kafkette('server', path).end()).stderr).toContain(`-c ${path} --standalone\n`)
+  expect((await runKafkette('server', path)).stderr).toContain(`-c ${path} --standalone\n`)
   await using server = kafketteWith({ CLUSTER_ID }, 'server', '--log-level', 'info', path)
   expect((await server.text(/of cluster (\S+)/))[1]).toBe(CLUSTER_ID)
   await server.text(/INFO {2}broker-1 quorum\.elected/, 'stderr')
@@ -47,7 +48,7 @@ it.each([
   ['start --isolation proces', 'did you mean "process"?'],
   ['connect-standalone --log-levle=info x', 'did you mean "--log-level"?'],
 ])('explains the mistake in "%s"', async (line, hint) => {
-  const { code, stderr } = await kafkette(...line.split(' ')).end()
+  const { code, stderr } = await runKafkette(...line.split(' '))
   expect(stderr).toContain(hint)
   expect(code).not.toBe(0)
 })

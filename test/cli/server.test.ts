@@ -6,6 +6,7 @@ import { NEW_CLUSTER_FEATURES } from '../../broker/metadata/features.ts'
 import { findFreePort } from '../../src/real/free-port.ts'
 import { apiVersionsApi } from '../../src/wire/messages/18-api-versions.ts'
 import { kafkette, type CliProcess } from '../support/process/cli-process.ts'
+import { runKafkette } from '../support/process/command-run.ts'
 import { eventually } from '../support/eventually.ts'
 import { ask } from '../support/client/raw-client.ts'
 import {
@@ -157,7 +158,7 @@ describe('kafkette server', () => {
   it('rejects an unformatted directory with the way to format it', async () => {
     using folder = new ServerFolder()
     const [file] = await folder.combined(1)
-    const { code, stdout, stderr } = await kafkette('server', file!.path).end()
+    const { code, stdout, stderr } = await runKafkette('server', file!.path)
     expect([code, stdout]).toEqual([1, ''])
     expect(stderr).toBe(
       `error: No readable meta.properties files found in ${file!.directory}. ` +
@@ -177,7 +178,7 @@ describe('kafkette server', () => {
       stderr: expect.stringContaining("Stored node id 1 doesn't match previous node id 2 in"),
     })
     await using holder = await startServer(file!)
-    await until(() => existsSync(join(file!.directory, '.kafkette.lock')))
+    await expect.poll(() => existsSync(join(file!.directory, '.kafkette.lock'))).toBe(true)
     const locked = await kafkette('server', file!.path).end()
     expect([locked.code, locked.stderr]).toEqual([
       1,
@@ -278,7 +279,7 @@ describe('kafkette server', () => {
   ])('rejects --override %s in one line', async (override, message) => {
     using folder = new ServerFolder()
     const [file] = await folder.combined(1)
-    const ended = await kafkette('server', file!.path, '--override', override).end()
+    const ended = await runKafkette('server', file!.path, '--override', override)
     expect(ended).toMatchObject({ code: 1, stdout: '', stderr: `error: ${message}\n` })
   })
 })
@@ -288,8 +289,7 @@ describe('kafkette storage', () => {
     using folder = new ServerFolder()
     const [file] = await folder.combined(1)
     const { directory } = file!
-    const info = (): ReturnType<CliProcess['end']> =>
-      kafkette('storage', 'info', '-c', file!.path).end()
+    const info = () => runKafkette('storage', 'info', '-c', file!.path)
     expect(await info()).toMatchObject({
       code: 1,
       stdout: `Found problem:\n  ${directory} does not exist\n\n`,
@@ -359,10 +359,10 @@ describe('kafkette storage', () => {
     await using server = await startServer(file!)
     await server.text(READY)
     const address = `127.0.0.1:${file!.port}`
-    const { stdout } = await kafkette(
+    const { stdout } = await runKafkette(
       'configs',
       ...['--bootstrap-server', address, '--describe', '--entity-type', 'users'],
-    ).end()
+    )
     expect(stdout.split('\n').sort()).toEqual([
       '',
       "SCRAM credential configs for user-principal 'alice' are SCRAM-SHA-256=iterations=5000",
@@ -406,9 +406,10 @@ describe('kafkette storage', () => {
   })
 
   it('prints ids that differ', async () => {
-    const [one, two] = await Promise.all([1, 2].map(() => kafkette('storage', 'random-uuid').end()))
-    expect(one!.stdout).toMatch(/^[\w-]{22}\n$/)
-    expect(one!.stdout).not.toBe(two!.stdout)
+    const one = await kafkette('storage', 'random-uuid').end()
+    const two = await kafkette('storage', 'random-uuid').end()
+    expect(one.stdout).toMatch(/^[\w-]{22}\n$/)
+    expect(one.stdout).not.toBe(two.stdout)
   })
 })
 
@@ -431,9 +432,4 @@ async function valuesOf(files: readonly ServerFile[], count: number): Promise<re
   }
   await client.close()
   return values
-}
-
-/** Polls for a file that another process writes. */
-async function until(isSo: () => boolean): Promise<void> {
-  while (!isSo()) await new Promise((resolve) => setImmediate(resolve))
 }

@@ -1,11 +1,12 @@
-// Runs the simulation's command line as a process. Campaigns use a stub runner, and one seed
-// uses the real one.
+// Tests the simulation's command line. Campaigns use a stub runner, and one seed uses the real one.
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
+import { run as main } from '../../campaigns/cli/program.ts'
 import { CliProcess } from '../support/process/cli-process.ts'
+import { runProgram } from '../support/process/command-run.ts'
 
 const MAIN = fileURLToPath(new URL('../../campaigns/cli/main.ts', import.meta.url))
 const RUNNER = new URL('../support/simulator/fake-seed-runner.ts', import.meta.url).href
@@ -17,6 +18,7 @@ beforeEach(() => {
 afterEach(() => rmSync(folder, { recursive: true }))
 
 const sim = (...args: readonly string[]): CliProcess => new CliProcess(MAIN, args)
+const runSim = (...args: readonly string[]) => runProgram(main, args)
 const campaign = (...args: readonly string[]): CliProcess =>
   sim('--profile', 'data', '--out', folder, '--runner', RUNNER, ...args)
 
@@ -40,13 +42,14 @@ const WRONG: readonly (readonly [string, string, RegExp])[] = [
 
 describe('npm run sim', () => {
   it.each(WRONG)('rejects %s with exit code 2 and a message', async (_, line, message) => {
-    const { code, stdout, stderr } = await sim(...line.split(' ')).end()
+    const { code, stdout, stderr } = await runSim(...line.split(' '))
     expect({ code, stdout }).toEqual({ code: 2, stdout: '' })
     expect(stderr).toMatch(message)
   })
 
   it('shows every option in its help, which is also what comes without any', async () => {
-    const [asked, none] = await Promise.all([sim('--help').end(), sim().end()])
+    const asked = await runSim('--help')
+    const none = await runSim()
     expect([asked.code, none.code]).toEqual([0, 0])
     expect(none.stdout).toBe(asked.stdout)
     const options = ['seeds', 'seed', 'from', 'workers', 'profile', 'json', 'out', 'resume']
@@ -58,10 +61,8 @@ describe('npm run sim', () => {
   })
 
   it('lists the mutants, as data too', async () => {
-    const [text, data] = await Promise.all([
-      sim('--list-mutants').end(),
-      sim('--list-mutants', '--json').end(),
-    ])
+    const text = await runSim('--list-mutants')
+    const data = await runSim('--list-mutants', '--json')
     const mutants = JSON.parse(data.stdout) as readonly { readonly name: string }[]
     for (const { name } of mutants) expect(text.stdout).toContain(`${name}\n`)
     expect(text.stdout).toMatch(/\n\d+ mutants\n$/)
@@ -113,7 +114,8 @@ describe('npm run sim', () => {
 
   it('runs one seed of the real thing, the same each time', async () => {
     const line = ['--seed', '3', '--profile', 'data']
-    const [one, other] = await Promise.all([sim(...line).end(), sim(...line, '--json').end()])
+    const one = await sim(...line).end()
+    const other = await sim(...line, '--json').end()
     expect(one.stdout).toMatch(/^plan data-3: 5 combined nodes/)
     expect(one.stdout).toMatch(/quorum.elected/)
     const hash = /\ntrace: ([0-9a-f]{64})\nverdict: \w+/.exec(one.stdout)?.[1]

@@ -8,6 +8,7 @@ import { findGroupMembers } from '../../src/real/linux-processes.ts'
 import { removeDirectory, temporaryDirectory } from '../../src/real/data-directory.ts'
 import { eventually } from '../support/eventually.ts'
 import { isAlive, kafkette } from '../support/process/cli-process.ts'
+import { runKafkette } from '../support/process/command-run.ts'
 
 describe('kafkette start -- command', () => {
   it('runs it with the address in its environment and exits with its exit code', async () => {
@@ -112,7 +113,7 @@ it('kafkette start --tls --user requires TLS and SASL, and serves the client con
   expect((await fetch(`${ready['controlUrl']}/clients/jaav`)).status).toBe(400)
   cli.child.stdin.end()
   expect(await cli.end()).toMatchObject({ code: 0, stderr: '' })
-  expect((await kafkette('start', '--tls').end()).stderr).toContain('--tls requires --control-port')
+  expect((await runKafkette('start', '--tls')).stderr).toContain('--tls requires --control-port')
 })
 
 it('kafkette start --advertised-host gives clients that name, and listens for all of them', async () => {
@@ -193,7 +194,7 @@ describe('kafkette start --acls', () => {
     ['[{ "user": "shop", "allow": "Read", "topic": "orders" }]', 'ACL 1 has the unknown operation'],
   ])('rejects the file %s', async (text, message) => {
     const file = aclFile(text)
-    const { code, stderr } = await kafkette('start', '-p', '0', '--acls', file).end()
+    const { code, stderr } = await runKafkette('start', '-p', '0', '--acls', file)
     expect([code, stderr]).toEqual([2, expect.stringContaining(message)])
     expect(stderr).toContain(file)
   })

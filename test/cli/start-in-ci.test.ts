@@ -44,12 +44,10 @@ describe('kafkette start --detach', () => {
     expect(await get(`${controlUrl}/topics`)).toEqual(['orders'])
 
     mkdirSync(join(cwd, 'service'))
-    const [json, env, second, other] = await Promise.all([
-      sh('cd service && kafkette status --json'),
-      sh('kafkette status --env'),
-      sh('kafkette start --detach -p 0'),
-      sh('kafkette status --name other'),
-    ])
+    const json = await sh('cd service && kafkette status --json')
+    const env = await sh('kafkette status --env')
+    const second = await sh('kafkette start --detach -p 0')
+    const other = await sh('kafkette status --name other')
     expect(json).toMatchObject({ code: 0, stdout: started.stdout })
     expect(env.stdout).toContain(`\nKAFKETTE_CONTROL_URL=${controlUrl}\n`)
     expect(second).toMatchObject({ code: 1, stderr: expect.stringContaining('already running') })

@@ -194,10 +194,8 @@ describe('kafkette start --data-dir', () => {
     const base = directory()
     const file = join(base, 'file')
     writeFileSync(file, '')
-    const [isFile, isBelow] = await Promise.all([
-      kafkette('start', '-p', '0', '-d', file).end(),
-      kafkette('start', '-p', '0', '-d', join(file, 'below')).end(),
-    ])
+    const isFile = await kafkette('start', '-p', '0', '-d', file).end()
+    const isBelow = await kafkette('start', '-p', '0', '-d', join(file, 'below')).end()
     expect(isFile).toMatchObject({
       code: 1,
       stderr: `kafkette: cannot use data directory ${file}: it is a file\n`,

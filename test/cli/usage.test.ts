@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { kafkette } from '../support/process/cli-process.ts'
+import { runKafkette } from '../support/process/command-run.ts'
 
 const WRONG: readonly (readonly [string, string, RegExp])[] = [
   ['an unknown command', 'strat', /unknown command 'strat'\n\(Did you mean start\?\)/],
@@ -37,18 +38,16 @@ const WRONG: readonly (readonly [string, string, RegExp])[] = [
 
 describe('kafkette', () => {
   it.each(WRONG)('rejects %s with exit code 2 and a message', async (_, line, message) => {
-    const { code, stdout, stderr } = await kafkette(...line.split(' ')).end()
+    const { code, stdout, stderr } = await runKafkette(...line.split(' '))
     expect({ code, stdout }).toEqual({ code: 2, stdout: '' })
     expect(stderr).toMatch(message)
   })
 
   it('shows every command in its help and every option in the help of a command', async () => {
-    const [all, start, connect, version] = await Promise.all([
-      kafkette('--help').end(),
-      kafkette('start', '--help').end(),
-      kafkette('connect-standalone', '--help').end(),
-      kafkette('--version').end(),
-    ])
+    const all = await runKafkette('--help')
+    const start = await runKafkette('start', '--help')
+    const connect = await runKafkette('connect-standalone', '--help')
+    const version = await kafkette('--version').end()
     expect([all.code, start.code, connect.code, version.code]).toEqual([0, 0, 0, 0])
     expect(all.stdout).toMatch(/start .*\n(.*\n)*.*connect-standalone/)
     expect(all.stdout).toContain('Run "kafkette docs" for the manual')
@@ -60,10 +59,8 @@ describe('kafkette', () => {
   })
 
   it("shows the help of Kafka's tools by help NAME too", async () => {
-    const [topics, cluster] = await Promise.all([
-      kafkette('help', 'topics').end(),
-      kafkette('help', 'cluster').end(),
-    ])
+    const topics = await runKafkette('help', 'topics')
+    const cluster = await runKafkette('help', 'cluster')
     expect([topics.code, cluster.code]).toEqual([0, 0])
     expect(topics.stdout).toMatch(/^This tool helps to create.*\nOption +Description\n/)
     expect(cluster.stdout).toMatch(/^usage: kafkette cluster /)

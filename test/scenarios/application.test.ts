@@ -46,7 +46,7 @@ async function run(change: Partial<Scenario>, options: RunOptions = {}) {
   return (await runScenario({ ...BASE, ...change }, { shrink: 0, ...options })).runs.at(-1)!
 }
 
-describe.concurrent('a scenario', { timeout: 180_000 }, () => {
+describe('a scenario', { timeout: 180_000 }, () => {
   it('fires faults by time, by event and by request count', async ({ expect }) => {
     const faults: ScheduledFault[] = [
       { fault: 'stop', target: leaderOf('orders', 0), at: '100ms' },
@@ -257,7 +257,7 @@ describe.concurrent('a scenario', { timeout: 180_000 }, () => {
   })
 })
 
-describe.concurrent('a run is an error, not a pass,', { timeout: 180_000 }, () => {
+describe('a run is an error, not a pass,', { timeout: 180_000 }, () => {
   const never = { fault: 'lost-response', after: 'EndTxn', timeout: '100ms' } as const
 
   it.for<[string, Partial<Scenario>, string]>([

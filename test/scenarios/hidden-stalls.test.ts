@@ -80,7 +80,7 @@ consumer.subscribe({ topics: ['orders'], fromBeginning: true }).then(() => consu
   eachMessage: ({ message }) => fetch(SINK_URL, { method: 'POST', body: message.value }),
 }))`
 
-describe.concurrent('a stall is noticed', { timeout: 180_000 }, () => {
+describe('a stall is noticed', { timeout: 180_000 }, () => {
   it.for([
     ['filter', 'at-least-once'],
     ['aggregate', 'final-value'],

@@ -7,20 +7,18 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { describe, expect, it } from 'vitest'
 import { SCENARIOS } from '../../scenarios/catalogue.ts'
+import { runKafkette, type CommandResult } from '../support/process/command-run.ts'
 
 const RUN = fileURLToPath(new URL('../../tools/run-command.ts', import.meta.url))
 const LIMIT_MS = 120_000
 
-interface Ended {
-  readonly code: number
-  readonly stdout: string
-  readonly stderr: string
-}
-
 /** Piped output must be plain text even in CI. */
 const CI_ENV = { ...process.env, CI: 'true', FORCE_COLOR: undefined }
 
-function scenario(parameters: readonly string[], env: NodeJS.ProcessEnv = CI_ENV): Promise<Ended> {
+function scenario(
+  parameters: readonly string[],
+  env: NodeJS.ProcessEnv = CI_ENV,
+): Promise<CommandResult> {
   return new Promise((resolve) => {
     execFile(
       process.execPath,
@@ -50,7 +48,7 @@ describe('npm run scenario', () => {
   })
 
   it('lists them as data', async () => {
-    const { stdout } = await scenario(['--list', '--json'])
+    const { stdout } = await runKafkette('scenario', '--list', '--json')
     const rows = JSON.parse(stdout) as { name: string; section: string; modes: string[] }[]
     expect(rows.map(({ name }) => name).sort()).toEqual(SCENARIOS.map(({ name }) => name).sort())
     expect(rows.find(({ name }) => name === 'zombie-leader')).toMatchObject({
@@ -75,7 +73,7 @@ describe('npm run scenario', () => {
       '--bootstrap-server requires --mode kafka',
     ],
   ])('rejects %j with exit code 2 and a hint', async (parameters, message) => {
-    const { code, stderr, stdout } = await scenario(parameters)
+    const { code, stderr, stdout } = await runKafkette('scenario', ...parameters)
     expect(stderr).toContain(message)
     expect(stdout).toBe('')
     expect(code).toBe(2)
@@ -157,14 +155,15 @@ describe('a scenario in simulation', () => {
   )
 
   it('runs many seeds with moved fault times', { timeout: LIMIT_MS }, async () => {
-    const { code, stdout } = await scenario([
+    const { code, stdout } = await runKafkette(
+      'scenario',
       'follower-fetch',
       '--mode',
       'sim',
       '--seeds',
       '1..2',
       '--json',
-    ])
+    )
     expect(JSON.parse(stdout)).toMatchObject({ runs: 2, failed: 0, verdict: 'pass' })
     expect(code).toBe(0)
   })
@@ -185,22 +184,18 @@ it.for([
     ['expired-token', '--seeds', '7..8'],
     ['seed 7', 'seed 8'],
   ],
-])(
-  'writes JUnit XML for %j',
-  { timeout: LIMIT_MS, concurrent: true },
-  async ([words, names], { expect: check, onTestFinished }) => {
-    const directory = mkdtempSync(join(tmpdir(), 'kafkette-junit-'))
-    onTestFinished(() => rmSync(directory, { recursive: true }))
-    const file = join(directory, 'report.xml')
-    const { code, stdout } = await scenario([...words!, '--junit', file])
-    check([code, stdout.trim().split('\n').at(-1)]).toEqual([0, 'verdict: pass'])
-    const xml = readFileSync(file, 'utf8')
-    check([...xml.matchAll(/<testcase [^>]* name="([^"]*)"/g)].map(([, name]) => name)).toEqual(
-      names,
-    )
-    check(xml).toContain('failures="0" errors="0"')
-  },
-)
+])('writes JUnit XML for %j', { timeout: LIMIT_MS }, async ([words, names], { onTestFinished }) => {
+  const directory = mkdtempSync(join(tmpdir(), 'kafkette-junit-'))
+  onTestFinished(() => rmSync(directory, { recursive: true }))
+  const file = join(directory, 'report.xml')
+  const { code, stdout } = await runKafkette('scenario', ...words!, '--junit', file)
+  expect([code, stdout.trim().split('\n').at(-1)]).toEqual([0, 'verdict: pass'])
+  const xml = readFileSync(file, 'utf8')
+  expect([...xml.matchAll(/<testcase [^>]* name="([^"]*)"/g)].map(([, name]) => name)).toEqual(
+    names,
+  )
+  expect(xml).toContain('failures="0" errors="0"')
+})
 
 it('runs over processes, sockets and files', { timeout: LIMIT_MS }, async () => {
   const { code, stdout } = await scenario(['zombie-leader', '--mode', 'real', '--json'])

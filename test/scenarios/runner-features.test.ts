@@ -32,7 +32,7 @@ async function run(change: Partial<Scenario>) {
   return (await runScenario({ ...BASE, ...change }, { shrink: 0 })).runs[0]!
 }
 
-describe.concurrent('the functions of a scenario', () => {
+describe('the functions of a scenario', () => {
   it('share the state of their own run, and report figures', async ({ expect }) => {
     const calls: string[] = []
     const report = await runScenario(
@@ -101,7 +101,7 @@ describe.concurrent('the functions of a scenario', () => {
   })
 })
 
-it.concurrent('names a check or fault that outlasts the timeout', async ({ expect }) => {
+it('names a check or fault that outlasts the timeout', async ({ expect }) => {
   const texts: string[] = []
   let release = (): void => undefined
   const wait = () => new Promise<void>((resolve) => (release = resolve))
@@ -119,7 +119,7 @@ it.concurrent('names a check or fault that outlasts the timeout', async ({ expec
   ])
 })
 
-it.concurrent('reports progress as typed events', async ({ expect }) => {
+it('reports progress as typed events', async ({ expect }) => {
   const events: ScenarioEvent[] = []
   const faults: ScheduledFault[] = [{ fault: 'pause', target: 1, for: 0 }]
   const { runs } = await runScenario(
@@ -139,7 +139,7 @@ it.concurrent('reports progress as typed events', async ({ expect }) => {
   expect(firedMs! <= undoneMs! && undoneMs! <= endedMs!).toBe(true)
 })
 
-it.concurrent('loses records in each unreplicated kill of one broker', async ({ expect }) => {
+it('loses records in each unreplicated kill of one broker', async ({ expect }) => {
   const kill: ScheduledFault = { fault: 'kill', target: 'replica(orders-0,0)', unreplicated: true }
   const { figures } = await run({
     cluster: {},
@@ -153,7 +153,7 @@ it.concurrent('loses records in each unreplicated kill of one broker', async ({ 
   expect(figures?.['truncations']).toBeGreaterThanOrEqual(2)
 })
 
-describe.concurrent('negative controls', () => {
+describe('negative controls', () => {
   const scenario = defineScenario({
     ...BASE,
     setup: (): unknown => 'good',
@@ -209,7 +209,7 @@ describe.concurrent('negative controls', () => {
   })
 })
 
-describe.concurrent('linked clusters', () => {
+describe('linked clusters', () => {
   const linked: Partial<Scenario> = {
     app: undefined,
     clusters: { backup: { brokers: 1 } },
@@ -249,7 +249,7 @@ describe.concurrent('linked clusters', () => {
   })
 })
 
-describe.concurrent('disk and clock faults', () => {
+describe('disk and clock faults', () => {
   const target = leaderOf('orders', 0)
 
   it.for<ScheduledFault>([

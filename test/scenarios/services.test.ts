@@ -114,7 +114,7 @@ function bug() {
   return { faults: [fault], strikes }
 }
 
-describe.concurrent('a service', { timeout: 180_000 }, () => {
+describe('a service', { timeout: 180_000 }, () => {
   it('that filters and fans out cannot replace an output by its sibling', async ({ expect }) => {
     const { faults, strikes } = bug()
     const app = service(() => (id, send) => {
@@ -189,10 +189,8 @@ describe.concurrent('a service', { timeout: 180_000 }, () => {
 
   it('that never commits is inconclusive, unless that is declared', async ({ expect }) => {
     const app = service(() => copy, {}, 'no-commit')
-    const [plain, declared] = await Promise.all([
-      run({ app, input: { topic: 'orders', keys: 2 } }),
-      run({ app, allowUntested: ['commits'] }),
-    ])
+    const plain = await run({ app, input: { topic: 'orders', keys: 2 } })
+    const declared = await run({ app, allowUntested: ['commits'] })
     expect([plain.verdict, declared.verdict]).toEqual(['inconclusive', 'pass'])
     expect(plain.error).toContain('never committed')
   })
@@ -239,7 +237,8 @@ describe.concurrent('a service', { timeout: 180_000 }, () => {
         'commit-outputs',
       ),
     })
-    const [correct, stopped] = await Promise.all([run(filter(Infinity)), run(filter(15))])
+    const correct = await run(filter(Infinity))
+    const stopped = await run(filter(15))
     expect(correct).toMatchObject({ verdict: 'pass', error: null })
     expect(stopped.error).toContain('made no progress')
   })

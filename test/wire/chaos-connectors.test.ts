@@ -49,7 +49,7 @@ function batchingSink(onFlush: 'store' | 'keep' | 'throw', more: Partial<Scenari
   })
 }
 
-describe.concurrent('connectors under faults', { timeout: 120_000 }, () => {
+describe('connectors under faults', { timeout: 120_000 }, () => {
   const faults = [
     { fault: 'kill-if-ahead', optional: true },
     { fault: 'restart-task', before: 'OffsetCommit' },
@@ -58,11 +58,11 @@ describe.concurrent('connectors under faults', { timeout: 120_000 }, () => {
   it('explains a sink that commits before it flushes, and passes its correct twin', async ({
     expect,
   }) => {
-    const [buggy, correct] = await Promise.all(
-      (['keep', 'store'] as const).map(async (onFlush) => {
-        return (await runScenario(await batchingSink(onFlush, { faults }), { shrink: 0 })).runs[0]
-      }),
-    )
+    const run = async (onFlush: 'keep' | 'store') =>
+      (await runScenario(await batchingSink(onFlush, { faults }), { shrink: 0 })).runs[0]
+
+    const buggy = await run('keep')
+    const correct = await run('store')
     expect(buggy?.violation).toMatchObject({ kind: 'lost', cause: 'commit-before-flush' })
     expect(correct).toMatchObject({ verdict: 'pass', error: null })
     expect(correct?.faults[1]?.inFlight).toBeGreaterThan(0)

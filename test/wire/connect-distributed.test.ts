@@ -142,15 +142,10 @@ describe('kafkette connect-distributed', () => {
       [[refused], 1, 'no.such.setting'],
       [[topic], 1, "is required to have 'cleanup.policy=compact'"],
     ]
-    const results = await Promise.all(
-      cases.map(async ([files, code, text]) => {
-        const command = kafkette('connect-distributed', ...files)
-        return { code, text, ended: (await command.end()).code, err: command.stderr }
-      }),
-    )
-    for (const { code, text, ended, err } of results) {
-      expect([ended, err]).toEqual([code, expect.stringContaining(text)])
-      expect(err).not.toContain('    at ')
+    for (const [files, expectedCode, text] of cases) {
+      const { code, stderr } = await kafkette('connect-distributed', ...files).end()
+      expect([code, stderr]).toEqual([expectedCode, expect.stringContaining(text)])
+      expect(stderr).not.toContain('    at ')
     }
   })
 })

@@ -244,16 +244,11 @@ describe('kafkette connect-standalone', () => {
       [[worker!, wrong({ topic: '' })], 3, 'connector "file-source"'],
       [[worker!, sink!, sink!], 3, 'already exists'],
     ]
-    const results = await Promise.all(
-      cases.map(async ([files, code, text]) => {
-        const command = kafkette('connect-standalone', ...files)
-        return { code, text, ended: (await command.end()).code, err: command.stderr }
-      }),
-    )
-    for (const { code, text, ended, err } of results) {
-      expect([ended, err]).toEqual([code, expect.stringContaining(text)])
-      expect(err.trim().split('\n').length).toBeLessThanOrEqual(2)
-      expect(err).not.toContain('    at ')
+    for (const [files, expectedCode, text] of cases) {
+      const { code, stderr } = await kafkette('connect-standalone', ...files).end()
+      expect([code, stderr]).toEqual([expectedCode, expect.stringContaining(text)])
+      expect(stderr.trim().split('\n').length).toBeLessThanOrEqual(2)
+      expect(stderr).not.toContain('    at ')
     }
   })
 })

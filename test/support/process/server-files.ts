@@ -6,8 +6,8 @@ import { findFreePort } from '../../../src/real/free-port.ts'
 import { NodeClock } from '../../../src/real/node-clock.ts'
 import { NodeNetwork } from '../../../src/real/node-network.ts'
 import { NodeRandom } from '../../../src/real/node-random.ts'
-import type { ProcessResult } from '../../../launch/process/launched-process.ts'
 import { kafkette, type CliProcess } from './cli-process.ts'
+import { runKafkette, type CommandResult } from './command-run.ts'
 
 export const CLUSTER_ID = 'abcdefghijklmnopqrstuv'
 const HOST = '127.0.0.1'
@@ -79,8 +79,8 @@ export class ServerFolder implements Disposable {
   }
 }
 
-export function format(file: ServerFile, ...flags: readonly string[]): Promise<ProcessResult> {
-  return kafkette('storage', 'format', '-t', CLUSTER_ID, '-c', file.path, ...flags).end()
+export function format(file: ServerFile, ...flags: readonly string[]): Promise<CommandResult> {
+  return runKafkette('storage', 'format', '-t', CLUSTER_ID, '-c', file.path, ...flags)
 }
 
 /** Formats and starts a server, without waiting for it to become ready. */
