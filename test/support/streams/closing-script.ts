@@ -3,7 +3,7 @@
 import { writeSync } from 'node:fs'
 import { mock } from 'node:test'
 import { install } from '@sinonjs/fake-timers'
-import { KafkaStreams, Stores, Topology } from '../../../streams/index.ts'
+import { KafkaStreams, Stores, Topology } from 'kafkette/streams'
 
 const [bootstrapServers = '', stateDir, ending] = process.argv.slice(2)
 if (ending === 'close') install()
