@@ -35,7 +35,9 @@ const example = (file: string) => ({
   cwd: new URL('../../examples/chaos/', import.meta.url),
 })
 
+const REPLICATED = { brokers: 3 }
 const BASE: Scenario = {
+  cluster: { brokers: 1 },
   app: copier(),
   input: 'orders',
   faults: [{ fault: 'lost-response', after: 'Produce' }],
@@ -56,7 +58,11 @@ describe('a scenario', { timeout: 180_000 }, () => {
       { fault: 'rebalance' },
       { fault: 'aborted-input', at: 0, event: 'controller.leader-elected', timeout: '60s' },
     ]
-    const result = await run({ faults, expect: { output: 'invoices', guarantee: 'ordered' } })
+    const result = await run({
+      cluster: REPLICATED,
+      faults,
+      expect: { output: 'invoices', guarantee: 'ordered' },
+    })
     expect(result).toMatchObject({ verdict: 'pass', error: null })
     expect(result.faults[5]!.firedMs).toBeGreaterThan(result.faults[0]!.firedMs!)
     const times = result.faults.slice(0, 5).flatMap(({ firedMs, endedMs }) => [firedMs!, endedMs!])
@@ -120,7 +126,7 @@ describe('a scenario', { timeout: 180_000 }, () => {
       'value.converter': converter,
     }
     const { runs } = await assertScenario({
-      cluster: { connect: { properties: { 'offset.flush.interval.ms': 200 } } },
+      cluster: { brokers: 1, connect: { properties: { 'offset.flush.interval.ms': 200 } } },
       connectors: [{ name: 'archive', file, ...sink }],
       input: { topic: 'orders', records: ['a', 'b', 'c'] },
       faults: [
@@ -171,13 +177,14 @@ describe('a scenario', { timeout: 180_000 }, () => {
     ['weak-acks', { fault: 'kill', before: 'Produce', unreplicated: true }],
   ] as const)('explains a loss by %s', async ([cause, fault], { expect }) => {
     const app = example(`${cause === 'weak-acks' ? 'acks-1' : cause}/buggy.mjs`)
-    const { violation } = await run({ app, faults: [fault] })
+    const { violation } = await run({ cluster: REPLICATED, app, faults: [fault] })
     expect(violation).toMatchObject({ kind: 'lost', cause, suspects: [1] })
   })
 
   function killDuringSlowWrite(delayMs: number) {
     let cluster: Cluster
     const change: Partial<Scenario> = {
+      cluster: REPLICATED,
       app: example('acks-1/buggy.mjs'),
       setup: (k) => void (cluster = k),
       faults: [{ fault: 'kill', before: 'Produce', unreplicated: true }],
@@ -249,6 +256,7 @@ describe('a scenario', { timeout: 180_000 }, () => {
     ]
     const app = example('offsets-outside-transaction/fixed.mjs')
     const result = await run({
+      cluster: REPLICATED,
       app,
       faults,
       expect: { output: 'invoices', guarantee: 'exactly-once' },

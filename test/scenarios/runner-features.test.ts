@@ -258,7 +258,7 @@ describe('disk and clock faults', () => {
     { fault: 'log-dir-failure', target, params: { index: 1 } },
   ])('$fault takes the leader down, and is undone', async (fault, { expect }) => {
     const { faults, ...result } = await run({
-      cluster: {},
+      cluster: { timing: 'fast' },
       faults: [{ ...fault, for: '100ms' } as ScheduledFault],
       figures: (k) => ({
         died: k
