@@ -14,7 +14,6 @@ import { NodeClock } from '../../src/real/node-clock.ts'
 import { NodeNetwork } from '../../src/real/node-network.ts'
 import { NodeRandom } from '../../src/real/node-random.ts'
 import { kafkette } from '../support/process/cli-process.ts'
-import { runKafkette } from '../support/process/command-run.ts'
 import { leaveTransactionOpen } from '../support/client/hanging-transaction.ts'
 import { runPlainLine, runWith, type ToolOutcome } from '../support/process/tool-run.ts'
 
@@ -135,7 +134,7 @@ describe('kafkette consumer-groups', () => {
       stderr: 'stat is not a recognized option\nDid you mean: --state?\n',
     })
     for (const tool of ['consumer-groups', 'console-producer', 'transactions']) {
-      const help = await runKafkette('help', tool)
+      const help = await kafkette('help', tool).end()
       expect(help.stdout).toMatch(/--bootstrap-server/)
     }
   })

@@ -64,7 +64,7 @@ describe('--html and --dashboard', () => {
 
   it('has the times of the report', async ({ expect }) => {
     const html = inDirectory('times.html')
-    const { stdout } = await runKafkette(...SIMULATED, '--json', '--html', html)
+    const { stdout } = await kafkette(...SIMULATED, '--json', '--html', html).end()
     const timeline: { atMs: number; text: string }[] = JSON.parse(stdout).timeline
     const { feed, frames } = readReplay(html)
     for (const word of ['was paused', 'truncated']) {

@@ -1,6 +1,6 @@
 // Runs the authorization matrix against Kafkette alone. `npm run conformance` checks the same rows
 // against Apache Kafka, and compares whole responses.
-import { expect, it } from 'vitest'
+import { expect, it, vi } from 'vitest'
 import { kafketteDistribution } from '../../launch/process/distribution.ts'
 import { currentMain } from '../../tools/build/current-main.ts'
 import { planMatrix } from '../../tools/conformance/authorization/plan.ts'
@@ -12,6 +12,9 @@ import {
   violationsOf,
 } from '../../tools/conformance/authorization/run-matrix.ts'
 import { SecuredCluster } from '../../tools/conformance/authorization/secured-cluster.ts'
+
+// One test runs the whole matrix.
+vi.setConfig({ testTimeout: 180_000 })
 
 it('every API allows exactly the users who have the ACLs that it needs', async () => {
   const plan = planMatrix(ROWS)

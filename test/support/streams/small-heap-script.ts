@@ -2,15 +2,16 @@
 //
 //   node --max-old-space-size=128 small-heap-script.ts BOOTSTRAP_SERVERS STATE_DIR
 import { join } from 'node:path'
-import { messageOf } from '../../../src/base/errors.ts'
 import {
   KafkaStreams,
   Stores,
+  StreamsBuilder,
   TopologyTestDriver,
+  type KStream,
   type StoreBuilder,
-} from '../../../streams/index.ts'
+} from 'kafkette/streams'
+import { messageOf } from '../../../src/base/errors.ts'
 import { openTaskStorage } from '../../../streams/state/lmdb-storage.ts'
-import { streamTopology } from './drive-stream.ts'
 
 const [bootstrapServers = '', stateDir = ''] = process.argv.slice(2)
 const LARGE = 'x'.repeat(500_000)
@@ -18,6 +19,13 @@ const print = (outcome: unknown) => void process.stdout.write(`${messageOf(outco
 
 function* endless(): Generator<string> {
   for (let index = 0; ; index += 1) yield String(index)
+}
+
+/** The helper in drive-stream.ts loads the sources, and the heap flag bypasses their compile cache. */
+function streamTopology(build: (input: KStream<string, string>) => { to(topic: string): void }) {
+  const builder = new StreamsBuilder()
+  build(builder.stream('in')).to('out')
+  return builder.build()
 }
 
 function withStore<S>(store: StoreBuilder<S>, use: (api: S) => unknown): void {
