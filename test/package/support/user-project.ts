@@ -7,9 +7,9 @@ import { nodeDirectory, TOOLS, workspace, type NodeMajor } from './workspace.ts'
 
 /** An install from git builds the package, while other suites may be using the cores. */
 const COMMAND_TIMEOUT_MS = 540_000
-/** Variables that `npm run` and vitest set, and that a user's shell does not have. */
+/** Variables that CI, `npm run` and vitest set, and that a user's shell does not have. */
 const RUNNER_VARIABLE =
-  /^(npm_(?!config_)|npm_config_(local_prefix|loglevel)$|VITEST|NODE_(ENV|PATH|OPTIONS)$|FORCE_COLOR$|INIT_CWD$)/
+  /^(npm_(?!config_)|npm_config_(local_prefix|loglevel)$|VITEST|NODE_(ENV|PATH|OPTIONS|COMPILE_CACHE)$|FORCE_COLOR$|INIT_CWD$)/
 
 /** A project outside the checkout, created with `npm init -y`. The global teardown removes it. */
 export class UserProject {
