@@ -9,6 +9,7 @@ import { searchPages } from '../../cli/docs/search.ts'
 import { manifest, ROOT } from '../../tools/build/manifest.ts'
 import { linksOf } from '../support/markdown-links.ts'
 import { kafkette } from '../support/process/cli-process.ts'
+import { runKafkette } from '../support/process/command-run.ts'
 
 const print = (link: string) => formatPassage(findPassage(link))
 
@@ -135,7 +136,7 @@ describe('the manual', () => {
   })
 })
 
-describe.concurrent('kafkette docs', () => {
+describe('kafkette docs', () => {
   it('prints the index', async () => {
     const stdout = `${print('index')}\n`
     expect(await kafkette('docs').end()).toMatchObject({ code: 0, stdout, stderr: '' })
@@ -149,7 +150,7 @@ describe.concurrent('kafkette docs', () => {
     ['tutoral', 2, /^$/, /^kafkette: Unknown page "tutoral" \(did you mean "tutorial"\?\).*\n$/],
     ['checks --search loss', 2, /^$/, /take no page name/],
   ])('handles %s', async (line, exitCode, output, errors) => {
-    const { code, stdout, stderr } = await kafkette('docs', ...line.split(' ')).end()
+    const { code, stdout, stderr } = await runKafkette('docs', ...line.split(' '))
     expect(stdout).toMatch(output)
     expect(stderr).toMatch(errors)
     expect(code).toBe(exitCode)

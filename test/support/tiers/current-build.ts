@@ -7,7 +7,7 @@ export function setup({ vitest }: TestProject): void {
   if (vitest.config.watch || vitest.getProvidedContext().tiers === undefined) {
     if (vitest.config.watch || !isBuildCurrent()) {
       vitest.logger.warn(
-        'While dist is stale, child processes run the slower sources. npm run test:system builds first.',
+        'While dist is stale, the CLI runs the slower sources, and tests that import "kafkette" run the old build. npm run test:system builds first.',
       )
     }
     return
