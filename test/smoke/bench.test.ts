@@ -10,7 +10,7 @@ it('measures produce throughput, and reads every record back', async () => {
 
   const { code, stdout, stderr } = await new CliProcess(SOURCE_MAIN, line.split(' ')).end()
 
-  expect(code, stderr).toBe(0)
+  expect({ code, stderr }).toMatchObject({ code: 0 })
   const { cases } = JSON.parse(stdout) as Report
   const { details, figures, verification } = cases[0]!.sides[0]!.runs[0]!
   expect(figures.recordsPerSecond).toBeGreaterThan(0)

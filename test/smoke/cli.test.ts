@@ -12,5 +12,5 @@ it('prints the records of a topic with kafkette console-consumer', async () => {
 
   const { code, stdout, stderr } = await new CliProcess(SOURCE_MAIN, line.split(' ')).end()
 
-  expect({ code, stdout }, stderr).toEqual({ code: 0, stdout: 'a\nb\n' })
+  expect({ code, stdout, stderr }).toMatchObject({ code: 0, stdout: 'a\nb\n' })
 })

@@ -10,7 +10,7 @@ import { RECORDINGS } from '../../../playground/lessons/recordings.ts'
 import { recordRun } from '../../../tools/lesson-recordings.ts'
 import { DEFAULTS, EXPECTED_ANSWERS } from './expected-answers.ts'
 
-/** `npm test` runs these. They stall, kill, lose a response, compact and have a recording. */
+/** `test:system` runs these. They stall, kill, lose a response, compact and have a recording. */
 export const QUICK_LESSONS = ['failover', 'idempotence', 'compaction', 'connect', 'schemas']
 
 /** What Kafka does in the lessons that the simulator cannot run. */

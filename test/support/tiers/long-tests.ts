@@ -1,4 +1,5 @@
 // Divides the deterministic tests between `npm test` and `npm run test:sim`.
+// oxlint-disable vitest/valid-title, vitest/expect-expect -- The caller provides both.
 import { it } from 'vitest'
 import { LONG_TAG } from '../../../tools/tests/tiers.ts'
 
@@ -14,7 +15,7 @@ type Define<Args extends readonly unknown[]> = (
 export function itSampled<Row extends readonly unknown[] | [unknown]>(
   cases: readonly Row[],
   count?: number,
-): Define<Row>
+): Define<[...Row]>
 export function itSampled<Case>(cases: readonly Case[], count?: number): Define<[Case]>
 export function itSampled(cases: readonly unknown[], count = 1): Define<unknown[]> {
   return (name, test) => {

@@ -407,34 +407,29 @@ describe('indexes', () => {
     }
   })
 
-  it(
-    'that have any bit flipped never change the result of a read',
-    LONG,
-    async () => {
-      const { files, before, end } = await closed()
-      const options = { config: CONFIG, recoveryPoint: end, isCleanShutdown: true }
-      const lookups = (log: PartitionLog): unknown =>
-        Array.from({ length: 16 }, (_, index) => log.findOffsetByTimestamp(NOW_MS + index - 2, end))
-      const expected = lookups(openLog(diskWith(files), options))
-      for (const [name, bytes] of files) {
-        if (!/\.(index|timeindex)$/.test(name)) continue
-        for (let bit = 0; bit < bytes.length * 8; bit += 5) {
-          const corrupted = Buffer.from(bytes)
-          corrupted[bit >> 3]! ^= 1 << (bit & 7)
-          const log = openLog(diskWith(new Map(files).set(name, corrupted)), options)
-          for (let offset = 0; offset < end; offset += 3) {
-            const { firstOffset, error } = log.read({ offset, ...WHOLE })
-            expect(error).toBe(0)
-            expect(firstOffset).toBeLessThanOrEqual(offset)
-            expect(firstOffset).toBeGreaterThan(offset - 3)
-          }
-          expect(derived(log)).toEqual(before)
-          expect(lookups(log)).toEqual(expected)
+  it('that have any bit flipped never change the result of a read', LONG, async () => {
+    const { files, before, end } = await closed()
+    const options = { config: CONFIG, recoveryPoint: end, isCleanShutdown: true }
+    const lookups = (log: PartitionLog): unknown =>
+      Array.from({ length: 16 }, (_, index) => log.findOffsetByTimestamp(NOW_MS + index - 2, end))
+    const expected = lookups(openLog(diskWith(files), options))
+    for (const [name, bytes] of files) {
+      if (!/\.(index|timeindex)$/.test(name)) continue
+      for (let bit = 0; bit < bytes.length * 8; bit += 5) {
+        const corrupted = Buffer.from(bytes)
+        corrupted[bit >> 3]! ^= 1 << (bit & 7)
+        const log = openLog(diskWith(new Map(files).set(name, corrupted)), options)
+        for (let offset = 0; offset < end; offset += 3) {
+          const { firstOffset, error } = log.read({ offset, ...WHOLE })
+          expect(error).toBe(0)
+          expect(firstOffset).toBeLessThanOrEqual(offset)
+          expect(firstOffset).toBeGreaterThan(offset - 3)
         }
+        expect(derived(log)).toEqual(before)
+        expect(lookups(log)).toEqual(expected)
       }
-    },
-    60_000,
-  )
+    }
+  })
 
   it('that are truncated or hold garbage are rebuilt', async () => {
     const { files, before, end } = await closed()
