@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs'
+import { existsSync, readFileSync } from 'node:fs'
 
 /** The tag of the deterministic tests that `npm test` leaves to `npm run test:sim`. */
 export const LONG_TAG = 'long'
@@ -46,5 +46,6 @@ export function includesTest({ length }: Tier, tags: readonly string[]): boolean
 
 /** Saves `test:sim` from loading every file to see its tags. The reporter checks the assumption. */
 export function mayHaveLongTests(file: string): boolean {
-  return readFileSync(file, 'utf8').includes('/long-tests.ts')
+  // The file may have been moved during the run.
+  return !existsSync(file) || readFileSync(file, 'utf8').includes('/long-tests.ts')
 }
