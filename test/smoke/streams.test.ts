@@ -25,7 +25,7 @@ it('counts words through a repartition topic and a state store', async () => {
     commitIntervalMs: 100,
     stateDir,
   })
-  onTestFinished(async () => void (await streams.close()))
+  onTestFinished(() => streams.close())
   await streams.start()
 
   await k.produce('lines', ['to be or not to be'])
