@@ -1,20 +1,23 @@
 // `npm run kafkette`, `npm run scenario` and `npm run demo`, which run a `kafkette` command on the
-// code in this checkout. Most commands need no build.
-import { existsSync } from 'node:fs'
+// code in this checkout.
+import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
-import { currentMain, NOTICES, SOURCE_MAIN } from './build/current-main.ts'
-import { ensureDashboard, ensurePackage } from './build/on-demand.ts'
+import {
+  isBuildCurrent,
+  isNewerThanSources,
+  PLAIN_BUNDLE_STAMP,
+  SOURCE_MAIN,
+} from './build/current-main.ts'
+import { DIST } from './build/manifest.ts'
+import { ensureDashboard } from './build/on-demand.ts'
 
-const words = process.argv.slice(2).flatMap((word) => word.split('='))
-
-// A user's scenario, lesson, plugin or application may import `kafkette`, which resolves to `dist`.
-const hasUserFile = words.some((word) => /[./\\]/.test(word) && existsSync(word))
-if (hasUserFile && !existsSync(NOTICES)) ensurePackage()
+const words = process.argv.slice(2)
 
 const hasPage = words[0] === 'demo' || words.some((word) => /^--(html|dashboard)/.test(word))
 if (hasPage) ensureDashboard()
 
 // Mutants patch the sources, so negative controls need those.
 const hasControls = words.some((word) => ['--negative-controls', '--twins'].includes(word))
-const main = hasControls ? SOURCE_MAIN : currentMain()
+const isBundled = isBuildCurrent() || isNewerThanSources(PLAIN_BUNDLE_STAMP)
+const main = isBundled && !hasControls ? join(DIST, 'cli/main.js') : SOURCE_MAIN
 await import(pathToFileURL(main).href)

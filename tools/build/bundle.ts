@@ -1,14 +1,12 @@
-import { realpathSync, writeFileSync } from 'node:fs'
-import { join, posix, relative, sep } from 'node:path'
+import MagicString from 'magic-string'
+import { realpathSync } from 'node:fs'
+import { join, posix } from 'node:path'
 import { rolldown, type OutputChunk, type Plugin } from 'rolldown'
-import { escapeNonAscii } from './ascii.ts'
 import { filterBundlerLog } from './bundler-log.ts'
-import { CACHE_LOADER, makeCacheable } from './cacheable-chunk.ts'
+import { fillIn } from './fill-in.ts'
 import { BUNDLED_PACKAGES } from './libraries.ts'
-import { DIST, ENTRY_POINTS, isExternal, ROOT } from './manifest.ts'
-import { OPTIONAL_CODE } from './optional-code.ts'
-import { markSourceFiles, splitOptionalCode } from './optional-scripts.ts'
-import { readyCodecs } from './ready-codecs.ts'
+import { DIST, ENTRY_POINTS, isExternal, ROOT, sourcePath } from './manifest.ts'
+import { toHookResult, type SourceMapWriter } from './source-maps.ts'
 
 /** Files that are started by name, as a process or a thread. */
 const PROGRAMS = [
@@ -62,12 +60,13 @@ const NOT_IN_CONNECT_CHUNKS = /^fixture\/|^connect\/main\/(connector|task)-threa
 const UTILITIES_CHUNK = { chunk: 'utilities' }
 /** Every HTTP server loads it, and so does every cluster that a binding starts. */
 const FASTIFY_CHUNK = { chunk: 'http-framework', entry: 'node_modules/fastify/fastify.js' }
+const CACHE_LOADER = 'src/real/code-cache'
 /** These run before any cached chunk is loaded, so they cannot be part of one. */
 const BOOTSTRAP_CHUNKS = [
   { chunk: 'node-version', entry: 'src/real/node-version' },
   { chunk: 'code-cache', entry: CACHE_LOADER },
 ]
-const CACHED_CHUNKS = new Set([
+export const CACHED_CHUNKS: ReadonlySet<string> = new Set([
   'plugins',
   'workers',
   'cluster',
@@ -79,7 +78,7 @@ const CACHED_CHUNKS = new Set([
   ...CONNECT_CHUNKS.map(({ chunk }) => chunk),
 ])
 /** Every cluster loads these, so their optional code is moved into separate scripts. */
-const SPLIT_CHUNKS = new Set([
+export const SPLIT_CHUNKS: ReadonlySet<string> = new Set([
   ...STARTUP_CHUNKS.map(({ chunk }) => chunk),
   'cluster-client',
   CLIENT_CHUNK.chunk,
@@ -88,8 +87,11 @@ const SPLIT_CHUNKS = new Set([
 const MODULE_URL = 'import.meta.url'
 const DIST_URL = 'KAFKETTE_DIST_URL'
 
-/** Bundles the sources, and the devDependencies that they import, into ES modules in `dist`. */
-export async function writeBundle(): Promise<readonly OutputChunk[]> {
+/** Bundles the sources, and the devDependencies that they import, into ES modules for `dist`. */
+export async function bundleSources(
+  plugins: readonly Plugin[] = [],
+  maps?: SourceMapWriter,
+): Promise<readonly OutputChunk[]> {
   const entries = [...ENTRY_POINTS.map(({ path }) => path), ...PROGRAMS, CACHE_LOADER]
   const chunkByModule = new Map<string, string>()
   const bundle = await rolldown({
@@ -99,16 +101,10 @@ export async function writeBundle(): Promise<readonly OutputChunk[]> {
     transform: { target: 'node22.18' },
     external: isExternal,
     onLog: filterBundlerLog,
-    plugins: [
-      assignChunks(chunkByModule),
-      await inlineCodecs(),
-      listBundledPackages(),
-      preserveModuleUrls(),
-      markSplitChunks(),
-      escapeChunks(),
-    ],
+    plugins: [assignChunks(chunkByModule), listBundledPackages(), preserveModuleUrls(), ...plugins],
   })
-  const { output } = await bundle.write({
+  const { output } = await bundle.generate({
+    ...maps?.outputOptions,
     dir: DIST,
     format: 'esm',
     comments: false,
@@ -130,20 +126,8 @@ export async function writeBundle(): Promise<readonly OutputChunk[]> {
     chunkFileNames: 'chunks/[name]-[hash].js',
   })
   await bundle.close()
-  const chunks = output.filter((file) => file.type === 'chunk')
-  const files = new Map(chunks.map(({ fileName, code }) => [fileName, code]))
-  for (const [file, code] of splitOptionalCode(files, featureOf)) {
-    writeFileSync(join(DIST, file), code)
-  }
-  const filesOf = (test: (chunk: OutputChunk) => boolean): readonly string[] =>
-    chunks.filter(test).map(({ fileName }) => fileName)
-  makeCacheable(DIST, {
-    // The command `kafkette cluster` has a chunk of the same name as the brokers'.
-    cached: filesOf(({ name, moduleIds }) => CACHED_CHUNKS.has(name) && !moduleIds.some(isCommand)),
-    loader: filesOf(({ name }) => name === 'code-cache')[0]!,
-    entries: filesOf(({ isEntry }) => isEntry),
-  })
-  return chunks
+
+  return output.filter((file) => file.type === 'chunk')
 }
 
 function assignChunks(chunkByModule: Map<string, string>): Plugin {
@@ -187,83 +171,36 @@ function assignChunks(chunkByModule: Map<string, string>): Plugin {
   }
 }
 
-function markSplitChunks(): Plugin {
-  return {
-    name: 'mark-split-chunks',
-    renderChunk: (code, { name, moduleIds }) =>
-      SPLIT_CHUNKS.has(name) ? markSourceFiles(code, new Set(moduleIds.map(sourcePath))) : null,
-  }
-}
-
-function featureOf(path: string): string | undefined {
-  return Object.keys(OPTIONAL_CODE).find((feature) =>
-    OPTIONAL_CODE[feature]!.some((glob) => posix.matchesGlob(path, glob)),
-  )
-}
-
-/** Adds the codecs that every cluster uses, so that they need not be generated at run time. */
-async function inlineCodecs(): Promise<Plugin> {
-  const codecs = await readyCodecs()
-  return {
-    name: 'inline-codecs',
-    transform(code, id) {
-      if (sourcePath(id) !== 'src/wire/schema.ts') return null
-      const empty = 'codecs: []'
-      if (!code.includes(empty)) throw new Error(`Expected "${empty}" in ${id}`)
-      const runtime = "import { RUNTIME as runtime } from './schema-compiler.ts'"
-      return `${runtime}\n${code.replace(empty, 'codecs: readyCodecs(table.name)')}\n${codecs}`
-    },
-  }
-}
-
 /** Points `lazyPackage` at `dist/libraries`. */
 function listBundledPackages(): Plugin {
-  return {
-    name: 'list-bundled-packages',
-    transform(code, id) {
-      if (sourcePath(id) !== 'src/base/lazy-package.ts') return null
-      const empty = 'BUNDLED: readonly string[] = []'
-      if (!code.includes(empty)) throw new Error(`Expected "${empty}" in ${id}`)
-      return code.replace(empty, `BUNDLED = ${JSON.stringify(BUNDLED_PACKAGES)}`)
-    },
-  }
+  return fillIn(
+    /lazy-package\.ts$/,
+    'BUNDLED',
+    () => `const BUNDLED = ${JSON.stringify(BUNDLED_PACKAGES)}`,
+  )
 }
 
 /** Gives our modules the `import.meta.url` they would have in `dist` without bundling. */
 function preserveModuleUrls(): Plugin {
   return {
     name: 'preserve-module-urls',
-    transform(code, id) {
-      const path = sourcePath(id)
-      if (path.includes('node_modules/') || !code.includes(MODULE_URL)) return null
-      const url = `new URL(${JSON.stringify(path.replace(/\.ts$/, '.js'))}, ${DIST_URL}).href`
-      return code.replaceAll(MODULE_URL, url)
-    },
-    renderChunk(code, { fileName }) {
-      if (!code.includes(DIST_URL)) return null
-      const up = posix.relative(posix.dirname(fileName), '.')
-      const dist = `new URL(${JSON.stringify(`${up}/`)}, ${MODULE_URL})`
-      return code.replaceAll(DIST_URL, dist)
-    },
-  }
-}
+    transform: {
+      filter: { code: MODULE_URL },
+      handler(code, id) {
+        const path = sourcePath(id)
+        if (path.includes('node_modules/')) return null
 
-function escapeChunks(): Plugin {
-  return {
-    name: 'escape-non-ascii',
-    generateBundle(_, files) {
-      for (const file of Object.values(files)) {
-        if (file.type === 'chunk') file.code = escapeNonAscii(file.code)
-      }
+        const url = `new URL(${JSON.stringify(path.replace(/\.ts$/, '.js'))}, ${DIST_URL}).href`
+        return toHookResult(new MagicString(code).replaceAll(MODULE_URL, url))
+      },
+    },
+    renderChunk: {
+      filter: { code: DIST_URL },
+      handler(code, { fileName }, { sourcemap }) {
+        const up = posix.relative(posix.dirname(fileName), '.')
+        const dist = `new URL(${JSON.stringify(`${up}/`)}, ${MODULE_URL})`
+        return toHookResult(new MagicString(code).replaceAll(DIST_URL, dist), sourcemap !== false)
+      },
     },
   }
-}
-
-function isCommand(id: string): boolean {
-  return sourcePath(id).startsWith('cli/')
-}
-
-/** A module's path in the repository, with forward slashes on every platform. */
-function sourcePath(id: string): string {
-  return relative(ROOT, id).replaceAll(sep, '/')
 }

@@ -1,82 +1,96 @@
 // V8 skims each function when it loads a script, and parses it again on its first call. It compiles
-// a function in parentheses at once. So the build runs a first test on the built package, and puts
+// a function in parentheses at once. So the build runs a first test on the bundle, and puts
 // the functions that ran in parentheses. JavaScript has no such form for a method.
+import type MagicString from 'magic-string'
 import { execFileSync } from 'node:child_process'
-import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { parseAst } from 'rolldown/parseAst'
-import { compactScript } from './compact-script.ts'
-import { children, type SyntaxNode } from './free-references.ts'
-import { DIST } from './manifest.ts'
+import type { Chunk, Chunks } from './chunk.ts'
+import { writeOutput } from './manifest.ts'
+import { isMarker, MARKER } from './optional-scripts.ts'
+import { children, type SyntaxNode } from './syntax-tree.ts'
 
-/** The end positions of the functions that ran, by the path of their script. */
+/** The end positions of the functions that ran, by the file of their chunk. */
 type CalledFunctions = Readonly<Record<string, readonly number[]>>
 
 /** A shorter table is not worth making unreadable. */
 const TABLE_CHARACTERS = 2000
-/** optional-scripts.ts writes this before the statements of each of our source files. */
-const FILE_COMMENT = /\/\/ \S+\.ts\n$/
 
-/** Rewrites the scripts that a first test loads. */
-export function addCompileHints(): void {
-  const output = execFileSync(
-    process.execPath,
-    [join(import.meta.dirname, 'first-test.ts'), DIST],
-    {
-      env: { ...process.env, NODE_DISABLE_COMPILE_CACHE: '1' },
-      encoding: 'utf8',
-    },
-  )
-  for (const [path, ends] of Object.entries(JSON.parse(output) as CalledFunctions)) {
-    const hinted = withCompileHints(readFileSync(path, 'utf8'), new Set(ends))
-    writeFileSync(path, compactScript(path, hinted))
+/** Writes the bundler's unedited code to `dist`, and runs a first test on it. */
+export function findCalledFunctions(chunks: Chunks, dist: string): CalledFunctions {
+  for (const [file, { text }] of chunks) writeOutput(join(dist, file), text.original)
+
+  const args = [join(import.meta.dirname, 'first-test.ts'), dist, MARKER]
+  const env = { ...process.env, NODE_DISABLE_COMPILE_CACHE: '1' }
+  return JSON.parse(
+    execFileSync(process.execPath, args, { env, encoding: 'utf8' }),
+  ) as CalledFunctions
+}
+
+/** Puts the functions that end at the given positions in parentheses, with their names unchanged. */
+export function addCompileHints({ text, body }: Chunk, called: ReadonlySet<number>): void {
+  const visit = (node: SyntaxNode, parent: SyntaxNode | null): void => {
+    const inner = replaceTable(text, node) ?? children(node)
+    for (const child of inner) visit(child, node)
+
+    const isExpression = node.type === 'ArrowFunctionExpression' || isPlainFunction(node, parent)
+    if (isExpression && called.has(node.end))
+      text.prependRight(node.start, '(').appendLeft(node.end, ')')
+
+    const isBody = node.type === 'BlockStatement' && parent?.type.includes('Function') === true
+    if (isBody) hoistDeclarations(text, inner, called)
+  }
+
+  const statements = body.statements.map(({ node }) => node)
+  for (const node of statements) visit(node, null)
+  hoistDeclarations(text, statements, called)
+}
+
+/**
+ * A declaration cannot be in parentheses, so it becomes a variable at the start of its body or its
+ * source file. Files do not import each other in cycles.
+ */
+function hoistDeclarations(
+  text: MagicString,
+  statements: readonly SyntaxNode[],
+  called: ReadonlySet<number>,
+): void {
+  let top: number | undefined
+  for (const node of statements) {
+    if (isMarker(text, node) || typeof node['directive'] === 'string') {
+      top = undefined
+    } else if (node.type === 'FunctionDeclaration' && called.has(node.end)) {
+      const { name } = node['id'] as { name: string }
+      text.prependRight(node.start, `var ${name} = (`).appendLeft(node.end, ');')
+      if (top !== undefined) text.appendLeft(node.end, '\n').move(node.start, node.end, top)
+    } else {
+      top ??= node.start
+    }
   }
 }
 
 /**
- * Puts the functions that end at the given positions in parentheses, with their names unchanged.
- * Also replaces large arrays of constants with JSON, which V8 parses faster.
+ * Replaces the constants of a large array with JSON, which V8 parses faster. Returns its other
+ * elements, or null if the node is not such an array.
  */
-export function withCompileHints(code: string, called: ReadonlySet<number>): string {
-  const isCalled = (node: SyntaxNode): boolean => called.has(node.end)
-  const print = (node: SyntaxNode, parent: SyntaxNode | null): string => {
-    const text = printTable(node) ?? printChildren(node, parent)
-    const isExpression = node.type === 'ArrowFunctionExpression' || isPlainFunction(node, parent)
-    return isExpression && isCalled(node) ? `(${text})` : text
+function replaceTable(text: MagicString, node: SyntaxNode): readonly SyntaxNode[] | null {
+  if (node.type !== 'ArrayExpression' || node.end - node.start < TABLE_CHARACTERS) return null
+  const elements = node['elements'] as readonly (SyntaxNode | null)[]
+  if (elements.some((each) => each === null || each.type === 'SpreadElement')) return null
+
+  const constants = elements.map(toJson)
+  const json = `[${constants.map((each) => each ?? 'null').join()}]`
+  if (json.length < TABLE_CHARACTERS / 2) return null
+
+  const others = elements.filter((_, index) => constants[index] === null) as readonly SyntaxNode[]
+  let before = `Object.assign(JSON.parse('${json.replaceAll(/['\\]/g, '\\$&')}'), {`
+  let at = node.start
+  for (const element of others) {
+    text.update(at, element.start, `${before}${elements.indexOf(element)}: (`)
+    before = '), '
+    at = element.end
   }
-  const printTable = (node: SyntaxNode): string | null => {
-    if (node.type !== 'ArrayExpression' || node.end - node.start < TABLE_CHARACTERS) return null
-    const elements = node['elements'] as readonly (SyntaxNode | null)[]
-    if (elements.some((each) => each === null || each.type === 'SpreadElement')) return null
-    const constants = elements.map(toJson)
-    const json = `[${constants.map((each) => each ?? 'null').join()}]`
-    if (json.length < TABLE_CHARACTERS / 2) return null
-    const parsed = `JSON.parse('${json.replaceAll(/['\\]/g, '\\$&')}')`
-    const others = elements.flatMap((each, index) =>
-      constants[index] === null ? `${index}: ${print(each!, node)}` : [],
-    )
-    return others.length === 0 ? parsed : `Object.assign(${parsed}, {${others.join()}})`
-  }
-  const printChildren = (node: SyntaxNode, parent: SyntaxNode | null): string => {
-    const isBody = node.type === 'BlockStatement' && parent?.type.includes('Function') === true
-    const parts = [isBody ? '{' : '']
-    let at = node.start + (isBody ? 1 : 0)
-    // Where the body or the current source file starts. Files do not import each other in cycles.
-    let top = 0
-    for (const child of children(node).toSorted((a, b) => a.start - b.start)) {
-      // A shorthand property's key and value overlap.
-      if (child.start < at) continue
-      parts.push(code.slice(at, child.start))
-      if (isBody && FILE_COMMENT.test(parts.at(-1)!)) top = parts.length - 1
-      at = child.end
-      if (isBody && child.type === 'FunctionDeclaration' && isCalled(child)) {
-        const { name } = child['id'] as { name: string }
-        parts[top] += `var ${name} = (${print(child, node)});\n`
-      } else parts.push(print(child, node))
-    }
-    return parts.join('') + code.slice(at, node.end)
-  }
-  return print({ ...(parseAst(code) as unknown as SyntaxNode), start: 0, end: code.length }, null)
+  text.update(at, node.end, `${before}})`)
+  return others
 }
 
 /** The syntax tree also has a function expression for each method and accessor. */

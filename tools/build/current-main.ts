@@ -31,6 +31,9 @@ const SETTINGS = ['package.json', 'package-lock.json', 'tsconfig.json', 'tsconfi
 /** The build writes this file last. */
 export const NOTICES: string = join(DIST, 'THIRD-PARTY-NOTICES.txt')
 
+/** tools/build/plain-bundle.ts writes this file last. */
+export const PLAIN_BUNDLE_STAMP: string = join(DIST, '.plain-bundle')
+
 export const SOURCE_MAIN: string = join(ROOT, 'cli/main.ts')
 
 /**

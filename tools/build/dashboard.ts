@@ -6,12 +6,13 @@ import { bundledLicenses } from './bundled-licenses.ts'
 import { DIST, ROOT } from './manifest.ts'
 import { KAFKAJS_ENTRY } from './page-kafkajs.ts'
 import { bundleWorker } from './page-worker.ts'
+import type { SourceMapWriter } from './source-maps.ts'
 
 const CHART_STYLE = 'node_modules/uplot/dist/uPlot.min.css'
 
 /** Writes the scripts, styles and notices that the pages inline. Returns the bundled modules. */
-export async function writeDashboard(): Promise<readonly string[]> {
-  const [app, worker] = await Promise.all([bundleApplication(), bundleWorker()])
+export async function writeDashboard(maps?: SourceMapWriter): Promise<readonly string[]> {
+  const [app, worker] = await Promise.all([bundleApplication(maps), bundleWorker(maps)])
   if (/<\/script|<!--/i.test(app.code)) throw new Error('The script cannot be inlined in HTML')
   const read = (file: string): string => readFileSync(join(ROOT, file), 'utf8')
   const sheets = globSync('dashboard/**/*.css', { cwd: ROOT }).sort()
@@ -32,17 +33,20 @@ export async function writeDashboard(): Promise<readonly string[]> {
   }
   // Compression saves 3 MB in every installation.
   writeFileSync(join(directory, 'worker.js.gz'), gzipSync(worker.code))
+
+  maps?.write('dashboard/app.js', app)
+  maps?.write('dashboard/worker.js', worker)
   return modules
 }
 
-async function bundleApplication(): Promise<OutputChunk> {
+async function bundleApplication(maps: SourceMapWriter | undefined): Promise<OutputChunk> {
   const { output } = await build({
     input: 'dashboard/main.tsx',
     cwd: ROOT,
     platform: 'browser',
     tsconfig: 'dashboard/tsconfig.json',
     write: false,
-    output: { format: 'esm', minify: true, comments: false },
+    output: { ...maps?.outputOptions, format: 'esm', minify: true, comments: false },
   })
   return output[0]
 }

@@ -1,12 +1,5 @@
 // Scope analysis for the bundler's output, which is strict-mode JavaScript without `with` or `eval`.
-
-/** An ESTree node. */
-export interface SyntaxNode {
-  readonly type: string
-  readonly start: number
-  readonly end: number
-  readonly [property: string]: unknown
-}
+import { children, nodes, type SyntaxNode } from './syntax-tree.ts'
 
 /** An identifier that no enclosing function or block declares. */
 export interface Reference {
@@ -21,21 +14,20 @@ export interface Reference {
 }
 
 const FUNCTIONS = new Set(['FunctionDeclaration', 'FunctionExpression', 'ArrowFunctionExpression'])
-/** These hold a name instead of a reference, unless the node is computed. */
-const NAME_PROPERTIES = new Set(['key', 'property', 'label', 'meta'])
 
 /** The references of a top-level statement to globals and to the module's top-level names. */
 export function freeReferences(statement: SyntaxNode): readonly Reference[] {
   const references: Reference[] = []
-  const scopes: (readonly string[])[] = []
+  const inScope: string[] = []
   const shorthands = new Set<number>()
   const assigned = new Set<number>()
   const visit = (node: SyntaxNode, isImmediate: boolean): void => {
     const { type, start, end } = node
     if (type === 'Identifier') {
       const name = node['name'] as string
-      if (scopes.some((scope) => scope.includes(name))) return
-      const [isShorthand, isAssigned] = [shorthands.has(start), assigned.has(start)]
+      if (inScope.includes(name)) return
+      const isShorthand = shorthands.has(start)
+      const isAssigned = assigned.has(start)
       references.push({ name, start, end, isShorthand, isAssigned, isImmediate })
       return
     }
@@ -44,13 +36,18 @@ export function freeReferences(statement: SyntaxNode): readonly Reference[] {
       for (const target of targets(node['left'] ?? node['argument'])) assigned.add(target.start)
     }
     const isDeferred = FUNCTIONS.has(type) || (type === 'PropertyDefinition' && !node['static'])
-    const [head, body] = [scopeOf(node), bodyScopeOf(node)]
+    const head = scopeOf(node)
+    const body = bodyScopeOf(node)
+    const outerCount = inScope.length
+    for (const name of head) inScope.push(name)
+
     for (const child of children(node)) {
-      const isInBody = child.type === 'BlockStatement' || child.type === 'SwitchCase'
-      scopes.push(isInBody ? [...head, ...body] : head)
+      const seesBody = body.length > 0 && ['BlockStatement', 'SwitchCase'].includes(child.type)
+      if (seesBody) inScope.push(...body)
       visit(child, isImmediate && !isDeferred)
-      scopes.pop()
+      if (seesBody) inScope.length -= body.length
     }
+    inScope.length = outerCount
   }
   visit(statement, true)
   return references
@@ -89,6 +86,7 @@ function scopeOf(node: SyntaxNode): readonly string[] {
 /** The names that parameters and the discriminant of a `switch` cannot see. */
 function bodyScopeOf(node: SyntaxNode): readonly string[] {
   if (FUNCTIONS.has(node.type)) return varNames(node)
+  if (node.type !== 'SwitchStatement') return []
   return nodes(node['cases']).flatMap(children).flatMap(declaredNames)
 }
 
@@ -111,15 +109,4 @@ function targets(patterns: unknown): readonly SyntaxNode[] {
     const { properties, elements, value, left, argument } = node
     return targets(properties ?? elements ?? value ?? left ?? argument)
   })
-}
-
-export function children(node: SyntaxNode): readonly SyntaxNode[] {
-  return Object.keys(node).flatMap((key) =>
-    NAME_PROPERTIES.has(key) && node['computed'] !== true ? [] : nodes(node[key]),
-  )
-}
-
-function nodes(value: unknown): readonly SyntaxNode[] {
-  if (Array.isArray(value)) return value.flatMap(nodes)
-  return typeof value === 'object' && value !== null && 'type' in value ? [value as SyntaxNode] : []
 }

@@ -5,7 +5,8 @@ import { createRequire } from 'node:module'
 import { join } from 'node:path'
 import { build, type OutputChunk } from 'rolldown'
 import { filterBundlerLog } from './bundler-log.ts'
-import { DIST, isExternal, manifest, ROOT } from './manifest.ts'
+import { DIST, isExternal, manifest, ROOT, writeOutput } from './manifest.ts'
+import type { SourceMapWriter } from './source-maps.ts'
 
 const LIBRARIES = join(DIST, 'libraries')
 const LAZY_PACKAGE_CALL = /\blazyPackage(?:\$\d+)?\("([^"]+)"\)/g
@@ -27,7 +28,10 @@ export const BUNDLED_PACKAGES: readonly string[] = Object.keys(manifest.devDepen
 )
 
 /** Bundles the libraries that the chunks load lazily. Returns the bundled modules and files. */
-export async function writeLibraries(chunks: readonly OutputChunk[]): Promise<readonly string[]> {
+export async function writeLibraries(
+  chunks: readonly OutputChunk[],
+  maps?: SourceMapWriter,
+): Promise<readonly string[]> {
   const specifiers = chunks
     .flatMap(({ code }) => [...code.matchAll(LAZY_PACKAGE_CALL)].map((match) => match[1]!))
     .filter((specifier) => !isExternal(specifier))
@@ -38,9 +42,23 @@ export async function writeLibraries(chunks: readonly OutputChunk[]): Promise<re
     platform: 'node',
     external: isExternal,
     onLog: filterBundlerLog,
+    write: false,
     // Libraries written in sloppy mode must stay in it.
-    output: { dir: LIBRARIES, format: 'cjs', strict: false, comments: false },
+    output: {
+      ...maps?.outputOptions,
+      dir: LIBRARIES,
+      format: 'cjs',
+      strict: false,
+      comments: false,
+    },
   })
+
+  const libraries = output.filter((file) => file.type === 'chunk')
+  for (const library of libraries) {
+    writeOutput(join(LIBRARIES, library.fileName), library.code)
+    maps?.write(`libraries/${library.fileName}`, library)
+  }
+
   writeFileSync(join(LIBRARIES, 'package.json'), '{ "type": "commonjs" }\n')
   for (const name of ADDON_PACKAGES) {
     const text = readFileSync(join(ROOT, 'node_modules', name, 'package.json'), 'utf8')
@@ -52,7 +70,7 @@ export async function writeLibraries(chunks: readonly OutputChunk[]): Promise<re
     cpSync(source, join(LIBRARIES, file))
     return source
   })
-  return [...output.flatMap((file) => (file.type === 'chunk' ? file.moduleIds : [])), ...files]
+  return [...libraries.flatMap(({ moduleIds }) => moduleIds), ...files]
 }
 
 function entryName(specifier: string): string {

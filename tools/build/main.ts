@@ -1,49 +1,49 @@
 // `npm run build`. For the layout of `dist`, see docs/decisions/0020-bundled-dependencies.md.
-import { cpSync, rmSync, writeFileSync } from 'node:fs'
+import { rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
-import { writeBundle } from './bundle.ts'
 import { bundledLicenses } from './bundled-licenses.ts'
 import { writeCommonJsEntries } from './commonjs-entries.ts'
-import { addCompileHints } from './compile-hints.ts'
 import { isBuildCurrent, NOTICES } from './current-main.ts'
 import { writeDashboard } from './dashboard.ts'
+import { copyDataFiles } from './data-files.ts'
 import { addDeclarations } from './declarations.ts'
 import { writeLibraries } from './libraries.ts'
 import { DIST, ROOT } from './manifest.ts'
 import { writePackageSbom } from './sbom.ts'
-
-/** Files that the sources read at run time. */
-const DATA_FILES = [
-  'broker/config/config-documentation.json',
-  'launch/apache-kafka/pom.xml',
-  'launch/apache-kafka/connect-pom.xml',
-]
+import { SourceMapWriter } from './source-maps.ts'
 
 const { values: flags } = parseArgs({
   options: {
     'if-stale': { type: 'boolean', default: false },
     // Only an installed package needs them.
     'no-declarations': { type: 'boolean', default: false },
+    'source-maps': { type: 'string' },
   },
 })
 
-if (!flags['if-stale'] || !isBuildCurrent()) await build()
+const mapDirectory = flags['source-maps']
+const maps = mapDirectory === undefined ? undefined : new SourceMapWriter(mapDirectory)
+
+// Maps are valid only for the build that wrote them.
+if (maps !== undefined || !flags['if-stale'] || !isBuildCurrent()) await build()
 if (!flags['no-declarations']) addDeclarations()
 
 async function build(): Promise<void> {
   for (const stale of [DIST, join(ROOT, 'node_modules/.cache/kafkette')]) {
     rmSync(stale, { recursive: true, force: true })
   }
-  const chunks = await writeBundle()
+
+  // This loads the broker's sources, which a current build should not wait for.
+  const { writeOptimizedBundle } = await import('./passes.ts')
+  const chunks = await writeOptimizedBundle(maps)
   const modules = [
     ...chunks.flatMap(({ moduleIds }) => moduleIds),
-    ...(await writeLibraries(chunks)),
-    ...(await writeDashboard()),
+    ...(await writeLibraries(chunks, maps)),
+    ...(await writeDashboard(maps)),
   ]
   await writeCommonJsEntries(chunks)
-  for (const file of DATA_FILES) cpSync(join(ROOT, file), join(DIST, file))
-  addCompileHints()
+  copyDataFiles()
   writePackageSbom(modules)
   writeFileSync(NOTICES, bundledLicenses(modules))
 }

@@ -1,9 +1,20 @@
-import { readFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { dirname, join, relative, sep } from 'node:path'
 import { fileURLToPath } from 'node:url'
 
 export const ROOT: string = fileURLToPath(new URL('../..', import.meta.url))
 export const DIST: string = join(ROOT, 'dist')
+
+/** A file's path in the repository, with forward slashes on every platform. */
+export function sourcePath(file: string): string {
+  return relative(ROOT, file).replaceAll(sep, '/')
+}
+
+/** Writes a file, and creates its directory if necessary. */
+export function writeOutput(file: string, text: string): void {
+  mkdirSync(dirname(file), { recursive: true })
+  writeFileSync(file, text)
+}
 
 interface Target {
   readonly types: string

@@ -4,12 +4,14 @@ import { build, type OutputChunk, type Plugin } from 'rolldown'
 import { codecSource } from '../../src/wire/schema-compiler.ts'
 import { isFlexible } from '../../src/wire/schema.ts'
 import { filterBundlerLog } from './bundler-log.ts'
+import { fillIn } from './fill-in.ts'
 import { ROOT } from './manifest.ts'
 import { messageSchemas } from './message-schemas.ts'
 import { kafkajsFiles } from './page-kafkajs.ts'
+import type { SourceMapWriter } from './source-maps.ts'
 
 /** Bundles a classic script, because a page from `file://` cannot start a module worker. */
-export async function bundleWorker(): Promise<OutputChunk> {
+export async function bundleWorker(maps?: SourceMapWriter): Promise<OutputChunk> {
   const { output } = await build({
     input: 'playground/worker.ts',
     cwd: ROOT,
@@ -23,6 +25,7 @@ export async function bundleWorker(): Promise<OutputChunk> {
     ],
     write: false,
     output: {
+      ...maps?.outputOptions,
       format: 'iife',
       strict: true,
       // A teacher's files precede the script, so its "use strict" has to be inside a function.
@@ -50,22 +53,6 @@ function rejectNodeModules(): Plugin {
           if (next !== undefined) path.push(next)
         }
         throw new Error(`A browser has no ${specifier}. It is imported by\n  ${path.join('\n  ')}`)
-      },
-    },
-  }
-}
-
-/** Replaces the empty declaration of a constant with generated code. */
-function fillIn(file: RegExp, constant: string, generate: () => Promise<string> | string): Plugin {
-  return {
-    name: `fill-in-${constant}`,
-    transform: {
-      filter: { id: file },
-      async handler(code, id) {
-        const empty = new RegExp(String.raw`^const ${constant}\b.* = (\{\}|\[\])$`, 'm')
-        if (!empty.test(code)) throw new Error(`Expected an empty ${constant} in ${id}`)
-        const source = await generate()
-        return code.replace(empty, () => source)
       },
     },
   }

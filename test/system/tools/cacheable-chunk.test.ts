@@ -16,6 +16,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { makeCacheable } from '../../../tools/build/cacheable-chunk.ts'
+import { Chunk } from '../../../tools/build/chunk.ts'
 
 const LOADER = new URL('../../../src/real/code-cache.ts', import.meta.url)
 const PART = `import { sep } from "node:path"
@@ -38,18 +39,20 @@ const others = [import('./dist/chunks/word.js'), ...['./word.js', './plain.js', 
 console.log((await Promise.all(others)).map((other) => other.state === state).join())`
 
 describe('a cacheable chunk', () => {
+  const bundled = new Map<string, string>()
   let folder = ''
 
   beforeEach(() => {
+    bundled.clear()
     folder = mkdtempSync(join(tmpdir(), 'kafkette-kept-'))
     mkdirSync(join(folder, 'dist/chunks'), { recursive: true })
     const loader = stripTypeScriptTypes(readFileSync(LOADER, 'utf8')).replaceAll(/^export /gm, '')
     copyFileSync(new URL('node-version.ts', LOADER), join(folder, 'dist/chunks/node-version.ts'))
     writeFileSync(join(folder, 'package.json'), '{"type":"module"}')
-    write('chunks/loader.js', `${loader}\nexport { linkChunk as l, saveCodeCache as s }`)
-    write('chunks/word.js', "const word = 'hello'\nconst state = {}\nexport { word, state }")
-    write('chunks/plain.js', "export { state } from './word.js'")
-    write('entry.js', "import { state as s } from './chunks/word.js'\nexport { s as state }")
+    bundled.set('chunks/loader.js', `${loader}\nexport { linkChunk as l, saveCodeCache as s }`)
+    bundled.set('chunks/word.js', "const word = 'hello'\nconst state = {}\nexport { word, state }")
+    bundled.set('chunks/plain.js', "export { state } from './word.js'")
+    bundled.set('entry.js', "import { state as s } from './chunks/word.js'\nexport { s as state }")
     split('part', PART, ['entry.js'])
   })
 
@@ -59,8 +62,12 @@ describe('a cacheable chunk', () => {
 
   function split(name: string, code: string, entries: readonly string[] = []): void {
     const file = `chunks/${name}.js`
-    write(file, code)
-    makeCacheable(join(folder, 'dist'), { cached: [file], loader: 'chunks/loader.js', entries })
+    bundled.set(file, code)
+    const chunks = new Map([...bundled].map(([path, text]) => [path, new Chunk(path, text)]))
+
+    const scripts = makeCacheable(chunks, { cached: [file], loader: 'chunks/loader.js', entries })
+    for (const script of scripts) write(script.file, script.text.toString())
+    for (const chunk of chunks.values()) write(chunk.file, chunk.printModule().toString())
   }
 
   afterEach(() => {

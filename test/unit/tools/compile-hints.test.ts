@@ -1,11 +1,22 @@
 import { runInNewContext, Script } from 'node:vm'
 import { describe, expect, it } from 'vitest'
+import { Chunk } from '../../../tools/build/chunk.ts'
 import { compactScript } from '../../../tools/build/compact-script.ts'
-import { withCompileHints } from '../../../tools/build/compile-hints.ts'
+import { addCompileHints } from '../../../tools/build/compile-hints.ts'
+
+function withCompileHints(code: string, called: ReadonlySet<number>): string {
+  const chunk = new Chunk('a.js', code)
+  addCompileHints(chunk, called)
+  return chunk.text.toString()
+}
 
 /** Treats every function as called. */
 function hinted(code: string): string {
-  return compactScript('a.cjs', withCompileHints(code, new Set(Array(code.length + 1).keys())))
+  return compactScript(
+    'a.cjs',
+    withCompileHints(code, new Set(Array(code.length + 1).keys())),
+    false,
+  ).code
 }
 
 function compiledBytes(code: string): number {

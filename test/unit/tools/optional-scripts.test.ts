@@ -1,14 +1,20 @@
 import { parseAst } from 'rolldown/parseAst'
 import { describe, expect, it } from 'vitest'
-import { freeReferences, type SyntaxNode } from '../../../tools/build/free-references.ts'
+import { Chunk } from '../../../tools/build/chunk.ts'
+import { freeReferences } from '../../../tools/build/free-references.ts'
 import { markSourceFiles, splitOptionalCode } from '../../../tools/build/optional-scripts.ts'
+import type { SyntaxNode } from '../../../tools/build/syntax-tree.ts'
 
 /** Splits a chunk with the files `main.ts` and `extra.ts`, of which the second is optional. */
 function split(extra: string, main: string, others: Record<string, string> = {}) {
   const code = `// extra.ts\n${extra}\n// main.ts\n${main}\n`
   const marked = markSourceFiles(code, new Set(['extra.ts', 'main.ts']))
-  const files = new Map(Object.entries({ 'chunks/host.js': marked, ...others }))
-  return splitOptionalCode(files, (path) => (path === 'extra.ts' ? 'extra' : undefined))
+  const files = Object.entries({ 'chunks/host.js': marked.toString(), ...others })
+  const chunks = new Map(files.map(([file, text]) => [file, new Chunk(file, text)]))
+
+  const scripts = splitOptionalCode(chunks, (path) => (path === 'extra.ts' ? 'extra' : undefined))
+  const modules = [...chunks].map(([file, chunk]) => ({ file, text: chunk.printModule() }))
+  return new Map([...scripts, ...modules].map(({ file, text }) => [file, text.toString()]))
 }
 
 describe('splitOptionalCode', () => {

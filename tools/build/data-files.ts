@@ -1,0 +1,14 @@
+import { cpSync } from 'node:fs'
+import { join } from 'node:path'
+import { DIST, ROOT } from './manifest.ts'
+
+/** Files that the sources read at run time. */
+const DATA_FILES = [
+  'broker/config/config-documentation.json',
+  'launch/apache-kafka/pom.xml',
+  'launch/apache-kafka/connect-pom.xml',
+]
+
+export function copyDataFiles(): void {
+  for (const file of DATA_FILES) cpSync(join(ROOT, file), join(DIST, file))
+}

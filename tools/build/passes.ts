@@ -1,0 +1,104 @@
+// The passes that make the package start faster. docs/decisions/0022-v8-code-cache.md has what each saves.
+import MagicString from 'magic-string'
+import { globSync } from 'node:fs'
+import { join } from 'node:path'
+import type { OutputChunk, Plugin } from 'rolldown'
+import { bundleSources, CACHED_CHUNKS, SPLIT_CHUNKS } from './bundle.ts'
+import { makeCacheable } from './cacheable-chunk.ts'
+import { Chunk } from './chunk.ts'
+import { compactScript } from './compact-script.ts'
+import { addCompileHints, findCalledFunctions } from './compile-hints.ts'
+import { DIST, ROOT, sourcePath, writeOutput } from './manifest.ts'
+import { OPTIONAL_CODE } from './optional-code.ts'
+import { markSourceFiles, splitOptionalCode, type FeatureOf } from './optional-scripts.ts'
+import { readyCodecs } from './ready-codecs.ts'
+import { mapEdits, toHookResult, type SourceMapWriter } from './source-maps.ts'
+
+/** Bundles the sources into `dist` with every pass. Returns the bundler's chunks. */
+export async function writeOptimizedBundle(
+  maps: SourceMapWriter | undefined,
+): Promise<readonly OutputChunk[]> {
+  const chunks = await bundleSources([await inlineCodecs(), markSplitChunks()], maps)
+  writeChunks(chunks, maps)
+  return chunks
+}
+
+/** Runs our own passes on the bundler's chunks, and writes the result. */
+function writeChunks(bundled: readonly OutputChunk[], maps: SourceMapWriter | undefined): void {
+  const chunks = new Map(bundled.map(({ fileName, code }) => [fileName, new Chunk(fileName, code)]))
+  const filesOf = (test: (chunk: OutputChunk) => boolean): readonly string[] =>
+    bundled.filter(test).map(({ fileName }) => fileName)
+
+  const called = findCalledFunctions(chunks, DIST)
+  for (const [file, ends] of Object.entries(called))
+    addCompileHints(chunks.get(file)!, new Set(ends))
+
+  const optional = splitOptionalCode(chunks, listFeatures())
+  const cached = makeCacheable(chunks, {
+    cached: [...filesOf(isCached), ...optional.map(({ chunk }) => chunk.file)],
+    loader: filesOf(({ name }) => name === 'code-cache')[0]!,
+    entries: filesOf(({ isEntry }) => isEntry),
+  })
+  const modules = [...chunks].map(([file, chunk]) => ({ file, chunk, text: chunk.printModule() }))
+
+  const origins = new Map(bundled.map((chunk) => [chunk.fileName, chunk]))
+  const atStartup = new Set(
+    cached.filter(({ chunk }) => chunk.file in called).map(({ file }) => file),
+  )
+  for (const { file, chunk, text } of [...optional, ...cached, ...modules]) {
+    const code = text.toString()
+    const compact = atStartup.has(file) ? compactScript(file, code, maps !== undefined) : undefined
+
+    writeOutput(join(DIST, file), compact?.code ?? code)
+    maps?.write(file, origins.get(chunk.file)!, [mapEdits(text), ...(compact?.maps ?? [])])
+  }
+}
+
+function isCached({ name, moduleIds }: OutputChunk): boolean {
+  // The command `kafkette cluster` has a chunk of the same name as the brokers'.
+  return CACHED_CHUNKS.has(name) && !moduleIds.some((id) => sourcePath(id).startsWith('cli/'))
+}
+
+function markSplitChunks(): Plugin {
+  return {
+    name: 'mark-split-chunks',
+    renderChunk(code, { name, moduleIds }, { sourcemap }) {
+      if (!SPLIT_CHUNKS.has(name)) return null
+      const marked = markSourceFiles(code, new Set(moduleIds.map(sourcePath)))
+      return toHookResult(marked, sourcemap !== false)
+    },
+  }
+}
+
+/** Expands each glob once, because matching a path would compile every glob again. */
+function listFeatures(): FeatureOf {
+  const features = new Map<string, string>()
+  for (const [feature, globs] of Object.entries(OPTIONAL_CODE)) {
+    for (const file of globSync([...globs], { cwd: ROOT })) {
+      const path = sourcePath(join(ROOT, file))
+      if (!features.has(path)) features.set(path, feature)
+    }
+  }
+  return (path) => features.get(path)
+}
+
+/** Adds the codecs that every cluster uses, so that they need not be generated at run time. */
+async function inlineCodecs(): Promise<Plugin> {
+  const codecs = await readyCodecs()
+  return {
+    name: 'inline-codecs',
+    transform: {
+      filter: { id: '**/src/wire/schema.ts' },
+      handler(code, id) {
+        const empty = 'codecs: []'
+        if (!code.includes(empty)) throw new Error(`Expected "${empty}" in ${id}`)
+
+        const text = new MagicString(code)
+          .prepend("import { RUNTIME as runtime } from './schema-compiler.ts'\n")
+          .replace(empty, 'codecs: readyCodecs(table.name)')
+          .append(`\n${codecs}`)
+        return toHookResult(text)
+      },
+    },
+  }
+}
