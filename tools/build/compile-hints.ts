@@ -12,9 +12,6 @@ import { children, type SyntaxNode } from './syntax-tree.ts'
 /** The end positions of the functions that ran, by the file of their chunk. */
 type CalledFunctions = Readonly<Record<string, readonly number[]>>
 
-/** A shorter table is not worth making unreadable. */
-const TABLE_CHARACTERS = 2000
-
 /** Writes the bundler's unedited code to `dist`, and runs a first test on it. */
 export function findCalledFunctions(chunks: Chunks, dist: string): CalledFunctions {
   for (const [file, { text }] of chunks) writeOutput(join(dist, file), text.original)
@@ -29,7 +26,7 @@ export function findCalledFunctions(chunks: Chunks, dist: string): CalledFunctio
 /** Puts the functions that end at the given positions in parentheses, with their names unchanged. */
 export function addCompileHints({ text, body }: Chunk, called: ReadonlySet<number>): void {
   const visit = (node: SyntaxNode, parent: SyntaxNode | null): void => {
-    const inner = replaceTable(text, node) ?? children(node)
+    const inner = children(node)
     for (const child of inner) visit(child, node)
 
     const isExpression = node.type === 'ArrowFunctionExpression' || isPlainFunction(node, parent)
@@ -68,62 +65,8 @@ function hoistDeclarations(
   }
 }
 
-/**
- * Replaces the constants of a large array with JSON, which V8 parses faster. Returns its other
- * elements, or null if the node is not such an array.
- */
-function replaceTable(text: MagicString, node: SyntaxNode): readonly SyntaxNode[] | null {
-  if (node.type !== 'ArrayExpression' || node.end - node.start < TABLE_CHARACTERS) return null
-  const elements = node['elements'] as readonly (SyntaxNode | null)[]
-  if (elements.some((each) => each === null || each.type === 'SpreadElement')) return null
-
-  const constants = elements.map(toJson)
-  const json = `[${constants.map((each) => each ?? 'null').join()}]`
-  if (json.length < TABLE_CHARACTERS / 2) return null
-
-  const others = elements.filter((_, index) => constants[index] === null) as readonly SyntaxNode[]
-  let before = `Object.assign(JSON.parse('${json.replaceAll(/['\\]/g, '\\$&')}'), {`
-  let at = node.start
-  for (const element of others) {
-    text.update(at, element.start, `${before}${elements.indexOf(element)}: (`)
-    before = '), '
-    at = element.end
-  }
-  text.update(at, node.end, `${before}})`)
-  return others
-}
-
 /** The syntax tree also has a function expression for each method and accessor. */
 function isPlainFunction({ type }: SyntaxNode, parent: SyntaxNode | null): boolean {
   if (type !== 'FunctionExpression' || parent?.type === 'MethodDefinition') return false
   return parent?.type !== 'Property' || (parent['kind'] === 'init' && parent['method'] !== true)
-}
-
-/** Returns null unless the expression consists only of constants. */
-function toJson(node: SyntaxNode | null): string | null {
-  const list = (open: string, items: readonly (string | null)[], close: string): string | null =>
-    items.includes(null) ? null : `${open}${items.join()}${close}`
-  switch (node?.type) {
-    case 'ArrayExpression':
-      return list('[', (node['elements'] as SyntaxNode[]).map(toJson), ']')
-    case 'ObjectExpression':
-      return list('{', (node['properties'] as SyntaxNode[]).map(toJson), '}')
-    case 'Property': {
-      const { name } = node['key'] as { name?: string }
-      const value = toJson(node['value'] as SyntaxNode)
-      const isPlain = node['computed'] !== true && name !== undefined && name !== '__proto__'
-      return isPlain && value !== null ? `"${name}":${value}` : null
-    }
-    case 'Literal':
-      if ('regex' in node || 'bigint' in node || node['value'] === Infinity) return null
-      return JSON.stringify(node['value'])
-    case 'UnaryExpression': {
-      const value = toJson(node['argument'] as SyntaxNode)
-      return node['operator'] === '-' && /^\d/.test(value ?? '') ? `-${value}` : null
-    }
-    case 'Identifier':
-      return node['name'] === 'Infinity' ? '1e999' : null
-    default:
-      return null
-  }
 }

@@ -6,7 +6,6 @@ import type { OutputChunk, Plugin } from 'rolldown'
 import { bundleSources, CACHED_CHUNKS, SPLIT_CHUNKS } from './bundle.ts'
 import { makeCacheable } from './cacheable-chunk.ts'
 import { Chunk } from './chunk.ts'
-import { compactScript } from './compact-script.ts'
 import { addCompileHints, findCalledFunctions } from './compile-hints.ts'
 import { DIST, ROOT, sourcePath, writeOutput } from './manifest.ts'
 import { OPTIONAL_CODE } from './optional-code.ts'
@@ -42,15 +41,9 @@ function writeChunks(bundled: readonly OutputChunk[], maps: SourceMapWriter | un
   const modules = [...chunks].map(([file, chunk]) => ({ file, chunk, text: chunk.printModule() }))
 
   const origins = new Map(bundled.map((chunk) => [chunk.fileName, chunk]))
-  const atStartup = new Set(
-    cached.filter(({ chunk }) => chunk.file in called).map(({ file }) => file),
-  )
   for (const { file, chunk, text } of [...optional, ...cached, ...modules]) {
-    const code = text.toString()
-    const compact = atStartup.has(file) ? compactScript(file, code, maps !== undefined) : undefined
-
-    writeOutput(join(DIST, file), compact?.code ?? code)
-    maps?.write(file, origins.get(chunk.file)!, [mapEdits(text), ...(compact?.maps ?? [])])
+    writeOutput(join(DIST, file), text.toString())
+    maps?.write(file, origins.get(chunk.file)!, [mapEdits(text)])
   }
 }
 

@@ -1,7 +1,6 @@
 import { runInNewContext, Script } from 'node:vm'
 import { describe, expect, it } from 'vitest'
 import { Chunk } from '../../../tools/build/chunk.ts'
-import { compactScript } from '../../../tools/build/compact-script.ts'
 import { addCompileHints } from '../../../tools/build/compile-hints.ts'
 
 function withCompileHints(code: string, called: ReadonlySet<number>): string {
@@ -12,11 +11,7 @@ function withCompileHints(code: string, called: ReadonlySet<number>): string {
 
 /** Treats every function as called. */
 function hinted(code: string): string {
-  return compactScript(
-    'a.cjs',
-    withCompileHints(code, new Set(Array(code.length + 1).keys())),
-    false,
-  ).code
+  return withCompileHints(code, new Set(Array(code.length + 1).keys()))
 }
 
 function compiledBytes(code: string): number {
@@ -44,22 +39,5 @@ describe('compile hints', () => {
     })()`
     expect(runInNewContext(code)).toMatch(/^arrow,.*method,.*field,.*#own,Owner.run,inner,.*outer$/)
     expect(runInNewContext(hinted(code))).toBe(runInNewContext(code))
-  })
-
-  it('shorten variable names, and keep texts and the names of source files', () => {
-    const text = '`#one\n\t// two.ts\n\t${longName}`'
-    const code = `(function () {\n// src/a.ts\n\tconst longName = 3\n\treturn ${text}\n})()`
-    expect(hinted(code)).toMatch(/\n\/\/ src\/a.ts\nconst \w = 3/)
-    expect(runInNewContext(hinted(code))).toBe('#one\n\t// two.ts\n\t3')
-  })
-
-  it('turn a large table into JSON with the same values', () => {
-    const row = String.raw`{ text: "it's \\ \u00e9\n", low: -1, high: Infinity, list: [null, true, .5] }`
-    const others = '{ none: void 0 }, /a/, 1n, -"1", { __proto__: null }'
-    const code = `[${Array(50).fill(row).join()}, ${others}]`
-    expect(hinted(code)).toMatch(/^Object.assign\(JSON.parse\([ -~\n]+$/)
-    expect(new Script(hinted(code)).runInThisContext()).toStrictEqual(
-      new Script(code).runInThisContext(),
-    )
   })
 })
