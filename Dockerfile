@@ -13,7 +13,7 @@ RUN --mount=type=bind,from=build,source=/build/kafkette.tgz,target=/tmp/kafkette
     && install --directory --owner=node --group=node \
         /data /var/lib/kafka/data /tmp/kraft-combined-logs /bitnami/kafka /kafka /kafka/data \
         /var/lib/redpanda/data
-COPY --chmod=755 docker/*.sh /opt/kafkette/
+COPY --chmod=755 bindings/docker/*.sh /opt/kafkette/
 # Debian's sh would drop variables such as KAFKA_LISTENER_NAME_X_SCRAM-SHA-256_SASL_JAAS_CONFIG.
 RUN /opt/kafkette/install.sh / && chown -R node:node /etc/confluent/docker && ln -sf bash /bin/sh
 USER node

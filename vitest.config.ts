@@ -79,7 +79,7 @@ export default defineConfig(({ mode }) => ({
     // For `npm run test:coverage`. Code that runs only in child processes is not counted.
     coverage: {
       include: [
-        '{src,broker,connect,connectors,mirror,streams,registry,monitor,observer,simulator,fixture,chaos,cli}/**/*.ts',
+        '{src,broker,platform,connect,fixture,scenarios/simulator,scenarios/chaos,cli}/**/*.ts',
       ],
       exclude: ['src/wire/{messages,records}/**'],
       reporter: ['text-summary', 'html'],

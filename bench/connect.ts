@@ -18,14 +18,14 @@ import { ConfigDef } from '../src/base/config-def.ts'
 import { createClient } from '../src/client/index.ts'
 import { startCluster, type Cluster } from '../fixture/index.ts'
 import { until } from '../src/real/until.ts'
-import type { Distribution } from '../launch/process/distribution.ts'
+import type { Distribution } from '../fixture/launch/process/distribution.ts'
 import { contenders } from './support/contenders.ts'
 import { median, printFigures, rounded, type Figures } from './support/figures.ts'
 import { putConnector, startWorker } from './support/measured-worker.ts'
 import { positiveInteger } from './support/options.ts'
 import { cpuMs, residentMib } from './support/process-figures.ts'
 import { showProgress } from './support/progress.ts'
-import { realPorts } from '../launch/real-ports.ts'
+import { realPorts } from '../fixture/launch/real-ports.ts'
 
 const STARTS = 3
 const LINES = 300_000

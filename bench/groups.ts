@@ -11,7 +11,7 @@ import { createClient } from '../src/client/index.ts'
 import { kafkajsMember, nativeMember, type MakeMember } from './support/group-members.ts'
 import { AssignmentTracker } from './support/assignment-tracker.ts'
 import { median } from './support/figures.ts'
-import { realPorts } from '../launch/real-ports.ts'
+import { realPorts } from '../fixture/launch/real-ports.ts'
 
 const REPEATS = 3
 const LIMIT_MS = 60_000

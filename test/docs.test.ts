@@ -10,7 +10,7 @@ import { cliReference } from '../tools/cli-reference.ts'
 import { brokenLinks, linksOf, missingPaths, PAGE_PATH } from './support/markdown-links.ts'
 
 const SOURCE_PATH =
-  /`((?:src|broker|connect|observer|simulator|fixture|launch|chaos|campaigns|scenarios|lessons|bench|cli|tools|test)\/(?:[\w./-]+(?:\.\w+|\/))?)`/g
+  /`((?:src|broker|connect|platform|fixture|scenarios|teaching|bench|cli|tools|test)\/(?:[\w./-]+(?:\.\w+|\/))?)`/g
 
 const read = (file: string) => readFileSync(join(ROOT, file), 'utf8')
 const { files: packed } = JSON.parse(read('package.json')) as { files: string[] }

@@ -12,20 +12,42 @@ const LIMIT = 600
 const TEST_LIMIT = 800
 
 /** The top-level folders. Each imports only from itself and from earlier rows. */
+const TOP_LEVEL = [
+  ['src'],
+  ['broker', 'platform'],
+  ['connect'],
+  ['fixture'],
+  ['scenarios'],
+  ['teaching', 'bench'],
+  ['cli'],
+  ['tools'],
+  ['test', 'examples'],
+]
+
+/** Components inside another component's folder. A rule that names the parent does not cover them. */
+const NESTED = [
+  'connect/bundled',
+  'connect/mirror',
+  'fixture/compose',
+  'fixture/launch',
+  'fixture/observer',
+]
+
+/** The same rule for the components. */
 const LAYERS = [
   ['src'],
-  ['broker', 'connect', 'registry', 'monitor'],
-  ['mirror', 'streams'],
-  ['connectors'],
-  ['observer'],
-  ['simulator', 'launch/process'],
-  ['launch/apache-kafka'],
-  ['launch'],
+  ['broker', 'connect', 'platform/registry', 'platform/monitor'],
+  ['connect/mirror', 'platform/streams'],
+  ['connect/bundled'],
+  ['fixture/observer'],
+  ['scenarios/simulator', 'fixture/launch/process'],
+  ['fixture/launch/apache-kafka'],
+  ['fixture/launch'],
   ['fixture'],
-  ['dashboard'],
-  ['chaos', 'campaigns', 'compose'],
-  ['scenarios', 'lessons', 'bench'],
-  ['playground'],
+  ['teaching/dashboard'],
+  ['scenarios/chaos', 'scenarios/campaigns', 'fixture/compose'],
+  ['scenarios/catalogue', 'teaching/lessons', 'bench'],
+  ['teaching/playground'],
   ['cli'],
   ['tools'],
   ['test', 'examples'],
@@ -37,7 +59,7 @@ const CONNECT_LAYERS = [
   ['common'],
   ['plugins'],
   ['converters', 'transforms'],
-  ['connectors'],
+  ['built-in'],
   ['config'],
   ['store'],
   ['runtime'],
@@ -89,7 +111,7 @@ const BROKER_SERVICES = [
 const CONNECT = [...CORE, 'src/client', 'src/real/properties-file.ts', 'connect']
 const CONNECT_ENTRIES = ['connect/index.ts', 'connect/rest/index.ts']
 const FIXTURE_ENTRIES = new Set(['fixture/index.ts', 'fixture/internal.ts'])
-const SIMULATOR = [...CORE, 'src/client', 'src/sim', 'observer', 'simulator']
+const SIMULATOR = [...CORE, 'src/client', 'src/sim', 'fixture/observer', 'scenarios/simulator']
 
 /** Further limits on a folder's or file's external imports. The longest matching key applies. */
 const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
@@ -139,7 +161,7 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   // Built-in plugins use only the API that other plugins have.
   'connect/converters': ['src/base', 'connect/api'],
   'connect/transforms': ['src/base', 'connect/api'],
-  'connect/connectors': [
+  'connect/built-in': [
     'src/base',
     'src/real/system-timers.ts',
     'connect/api',
@@ -173,71 +195,71 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
     'src/real/system-timers.ts',
     'src/sim',
   ],
-  registry: [...CORE, 'src/client', 'src/real'],
-  'registry/formats': ['src/base'],
-  'registry/client': ['src/base', 'src/real', 'registry/formats'],
-  'registry/client/mock-registry.ts': [
+  'platform/registry': [...CORE, 'src/client', 'src/real'],
+  'platform/registry/formats': ['src/base'],
+  'platform/registry/client': ['src/base', 'src/real', 'platform/registry/formats'],
+  'platform/registry/client/mock-registry.ts': [
     'src/base',
-    'registry/client',
-    'registry/service',
-    'registry/store',
+    'platform/registry/client',
+    'platform/registry/service',
+    'platform/registry/store',
   ],
-  connectors: [
+  'connect/bundled': [
     'src/base',
     'src/real',
     'connect/api',
     'connect/converters',
-    'connect/connectors',
+    'connect/built-in',
     'connect/transforms/flatten.ts',
-    'registry/client',
-    'registry/formats',
+    'platform/registry/client',
+    'platform/registry/formats',
   ],
-  'connectors/debezium/signals/kafka-channel.ts': [
+  'connect/bundled/debezium/signals/kafka-channel.ts': [
     'src/base',
     'src/client',
     'connect/api',
-    'connectors',
+    'connect/bundled',
   ],
-  'connectors/index.ts': ['connectors', 'connect/api', 'mirror/plugins.ts'],
-  mirror: [...CONNECT, 'src/real'],
-  streams: [...CORE, 'src/client', 'src/real'],
+  'connect/bundled/index.ts': ['connect/bundled', 'connect/api', 'connect/mirror/plugins.ts'],
+  'connect/mirror': [...CONNECT, 'src/real'],
+  'platform/streams': [...CORE, 'src/client', 'src/real'],
   // A separate entry point, so that `kafkette/streams` needs only the client.
-  'streams/registry': [
+  'platform/streams/registry': [
     'src/base',
     'src/real',
-    'streams/api',
-    'registry/client',
-    'registry/formats',
+    'platform/streams/api',
+    'platform/registry/client',
+    'platform/registry/formats',
   ],
-  'connectors/testing.ts': ['connectors', 'connect/testing/index.ts'],
-  monitor: [...CORE, 'src/client'],
-  'monitor/http': [...CORE, 'src/real', 'monitor'],
-  observer: ['src/base', 'src/ports', 'broker/index.ts'],
-  'observer/messages': [...CORE, 'observer'],
-  'observer/model': [],
-  simulator: [...SIMULATOR, 'broker/index.ts', 'connect/index.ts'],
-  'simulator/plan': ['src/base', 'simulator/invariants.ts'],
-  'simulator/history': [],
-  'simulator/checks': [
+  'connect/bundled/testing.ts': ['connect/bundled', 'connect/testing/index.ts'],
+  'platform/monitor': [...CORE, 'src/client'],
+  'platform/monitor/http': [...CORE, 'src/real', 'platform/monitor'],
+  'fixture/observer': ['src/base', 'src/ports', 'broker/index.ts'],
+  'fixture/observer/messages': [...CORE, 'fixture/observer'],
+  'fixture/observer/model': [],
+  'scenarios/simulator': [...SIMULATOR, 'broker/index.ts', 'connect/index.ts'],
+  'scenarios/simulator/plan': ['src/base', 'scenarios/simulator/invariants.ts'],
+  'scenarios/simulator/history': [],
+  'scenarios/simulator/checks': [
     'src/base',
-    'simulator/plan',
-    'simulator/history',
-    'simulator/invariants.ts',
+    'scenarios/simulator/plan',
+    'scenarios/simulator/history',
+    'scenarios/simulator/invariants.ts',
   ],
-  'simulator/state': [
+  'scenarios/simulator/state': [
     ...CORE,
     'broker',
-    'simulator/plan',
-    'simulator/history',
-    'simulator/invariants.ts',
+    'scenarios/simulator/plan',
+    'scenarios/simulator/history',
+    'scenarios/simulator/invariants.ts',
   ],
-  'simulator/workload': [
+  'scenarios/simulator/workload': [
     ...CORE,
     'src/client',
     'connect/index.ts',
-    'simulator/plan',
-    'simulator/history',
-    'simulator/run',
+    'scenarios/simulator/plan',
+    'scenarios/simulator/history',
+    'scenarios/simulator/run',
   ],
   fixture: [
     'src/base',
@@ -247,26 +269,74 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
     'src/client',
     'broker/index.ts',
     'broker/config/config.ts',
-    'monitor/index.ts',
-    'observer',
-    'registry',
-    'mirror',
-    'connectors',
-    'launch/process',
-    'launch/apache-kafka',
+    'platform/monitor/index.ts',
+    'fixture/observer',
+    'platform/registry',
+    'connect/mirror',
+    'connect/bundled',
+    'fixture/launch/process',
+    'fixture/launch/apache-kafka',
     ...CONNECT_ENTRIES,
   ],
   // The browser shares only these files with the server.
-  dashboard: ['observer/model'],
-  launch: ['src'],
-  chaos: ['src', 'observer', 'simulator/plan', 'simulator/shrink/subsets.ts', 'fixture', 'launch'],
-  'chaos/connect/systems': ['src', 'chaos', 'fixture', 'connectors', 'registry/formats'],
-  'chaos/external/sql-sink.ts': ['src', 'chaos', 'connectors/jdbc', 'connectors/common'],
-  campaigns: ['src', 'simulator', 'fixture'],
-  compose: ['src', 'fixture', 'launch', 'registry', 'connectors', ...CONNECT_ENTRIES],
-  scenarios: ['src', 'streams', 'observer', 'simulator', 'fixture', 'launch', 'chaos', 'campaigns'],
-  'scenarios/real': ['src', 'broker/index.ts', 'observer', 'simulator', 'fixture', 'launch'],
-  lessons: ['src', 'streams', 'registry/client', 'registry/formats', 'observer', 'fixture'],
+  'teaching/dashboard': ['fixture/observer/model'],
+  'fixture/launch': ['src'],
+  'scenarios/chaos': [
+    'src',
+    'fixture/observer',
+    'scenarios/simulator/plan',
+    'scenarios/simulator/shrink/subsets.ts',
+    'fixture',
+    'fixture/launch',
+  ],
+  'scenarios/chaos/connect/systems': [
+    'src',
+    'scenarios/chaos',
+    'fixture',
+    'connect/bundled',
+    'platform/registry/formats',
+  ],
+  'scenarios/chaos/external/sql-sink.ts': [
+    'src',
+    'scenarios/chaos',
+    'connect/bundled/jdbc',
+    'connect/bundled/common',
+  ],
+  'scenarios/campaigns': ['src', 'scenarios/simulator', 'fixture'],
+  'fixture/compose': [
+    'src',
+    'fixture',
+    'fixture/launch',
+    'platform/registry',
+    'connect/bundled',
+    ...CONNECT_ENTRIES,
+  ],
+  'scenarios/catalogue': [
+    'src',
+    'platform/streams',
+    'fixture/observer',
+    'scenarios/simulator',
+    'fixture',
+    'fixture/launch',
+    'scenarios/chaos',
+    'scenarios/campaigns',
+  ],
+  'scenarios/catalogue/real': [
+    'src',
+    'broker/index.ts',
+    'fixture/observer',
+    'scenarios/simulator',
+    'fixture',
+    'fixture/launch',
+  ],
+  'teaching/lessons': [
+    'src',
+    'platform/streams',
+    'platform/registry/client',
+    'platform/registry/formats',
+    'fixture/observer',
+    'fixture',
+  ],
   // Only dump-log decodes bytes itself; the other tools use the client.
   cli: [
     'src/base',
@@ -274,19 +344,19 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
     'src/real',
     'src/client',
     'fixture',
-    'monitor',
-    'registry',
-    'mirror',
-    'streams',
-    'connectors',
+    'platform/monitor',
+    'platform/registry',
+    'connect/mirror',
+    'platform/streams',
+    'connect/bundled',
     'bench',
-    'chaos',
-    'compose',
-    'scenarios',
-    'lessons',
-    'observer/model',
-    'playground/page',
-    'simulator/invariants.ts',
+    'scenarios/chaos',
+    'fixture/compose',
+    'scenarios/catalogue',
+    'teaching/lessons',
+    'fixture/observer/model',
+    'teaching/playground/page',
+    'scenarios/simulator/invariants.ts',
     'connect/check/index.ts',
     ...CONNECT_ENTRIES,
   ],
@@ -295,9 +365,9 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
     'fixture/index.ts',
     'connect/index.ts',
     'connect/plugin-api.ts',
-    'connectors/testing.ts',
-    'chaos/index.ts',
-    'streams/index.ts',
+    'connect/bundled/testing.ts',
+    'scenarios/chaos/index.ts',
+    'platform/streams/index.ts',
   ],
 }
 
@@ -307,24 +377,24 @@ const ALLOWED_CYCLE = 'connect/api/data'
 /** The folders outside the deterministic core, which alone may import `EDGE_ONLY` modules. */
 const EDGES = [
   'src/real',
-  'monitor/http',
-  'registry',
-  'mirror/maker',
-  'streams',
-  'connectors',
+  'platform/monitor/http',
+  'platform/registry',
+  'connect/mirror/maker',
+  'platform/streams',
+  'connect/bundled',
   'fixture',
   'cli',
   'connect/rest',
-  'connect/connectors',
+  'connect/built-in',
   'connect/main',
   'connect/testing',
-  'launch',
-  'chaos',
-  'campaigns',
-  'compose',
-  'scenarios',
-  'lessons',
-  'playground/page',
+  'fixture/launch',
+  'scenarios/chaos',
+  'scenarios/campaigns',
+  'fixture/compose',
+  'scenarios/catalogue',
+  'teaching/lessons',
+  'teaching/playground/page',
   'bench',
   'tools',
   'examples',
@@ -358,20 +428,24 @@ const fileImports = imports.flatMap(([file, target]) =>
 
 describe('tidy', () => {
   it('puts every file in a layer', () => {
-    const unplaced = files.filter(
-      (file) =>
-        file.includes('/') && layerOf(file, INNER_LAYERS[file.split('/')[0]!] ?? LAYERS) === null,
-    )
+    const unplaced = files.filter((file) => {
+      const layers = INNER_LAYERS[layerOf(file, LAYERS)?.folder ?? ''] ?? LAYERS
+      return file.includes('/') && layerOf(file, layers) === null
+    })
     expect(unplaced).toEqual([])
   })
 
-  it.each(Object.entries({ 'top-level': LAYERS, ...INNER_LAYERS }))(
+  it('imports only from lower top-level folders', () => {
+    const wrong = fileImports.filter(([file, target]) =>
+      pointsUpward(file.split('/')[0]!, target.split('/')[0]!, TOP_LEVEL),
+    )
+    expect(wrong).toEqual([])
+  })
+
+  it.each(Object.entries({ component: LAYERS, ...INNER_LAYERS }))(
     'imports only from lower %s layers',
     (_, layers) => {
-      const wrong = fileImports.filter(([file, target]) => {
-        const [from, to] = [layerOf(file, layers), layerOf(target, layers)]
-        return from !== null && to !== null && from.folder !== to.folder && to.row >= from.row
-      })
+      const wrong = fileImports.filter(([file, target]) => pointsUpward(file, target, layers))
       expect(wrong).toEqual([])
     },
   )
@@ -410,7 +484,8 @@ describe('tidy', () => {
 
   it('imports no Node module at all in the folders that also run in a browser', () => {
     const wrong = imports.filter(
-      ([file, target]) => (isIn(file, 'simulator') || isIn(file, 'observer')) && isBuiltin(target),
+      ([file, target]) =>
+        (isIn(file, 'scenarios/simulator') || isIn(file, 'fixture/observer')) && isBuiltin(target),
     )
     expect(wrong).toEqual([])
   })
@@ -492,7 +567,20 @@ function filesOf(importer: string, specifier: string): readonly string[] {
   return Object.values(manifest.imports[specifier] ?? {}).map((file) => posix.normalize(file))
 }
 
+function pointsUpward(file: string, target: string, layers: typeof LAYERS): boolean {
+  const from = layerOf(file, layers)
+  const to = layerOf(target, layers)
+  return from !== null && to !== null && from.folder !== to.folder && to.row >= from.row
+}
+
 function isIn(path: string, folder: string): boolean {
+  return (
+    isUnder(path, folder) &&
+    NESTED.every((nested) => isUnder(path, nested) === isUnder(folder, nested))
+  )
+}
+
+function isUnder(path: string, folder: string): boolean {
   return path === folder || path.startsWith(`${folder}/`)
 }
 

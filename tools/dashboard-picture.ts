@@ -7,7 +7,7 @@ import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { launchChromium } from '../bench/support/chromium.ts'
 import { renderPlayground } from '../fixture/dashboard/page.ts'
-import { encodeLink } from '../playground/link.ts'
+import { encodeLink } from '../teaching/playground/link.ts'
 import { ROOT } from './build/manifest.ts'
 import { ensureDashboard } from './build/on-demand.ts'
 

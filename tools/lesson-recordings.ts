@@ -1,27 +1,27 @@
 // Runs the lessons that need Node, and writes the recordings that the playground plays instead.
 import { writeFileSync } from 'node:fs'
 import { ClusterSource } from '../fixture/dashboard/cluster-source.ts'
-import type { Lesson } from '../lessons/api/lesson.ts'
-import { listSettings, type Configs } from '../lessons/api/settings.ts'
-import { NODE_LESSONS } from '../lessons/node/node-lessons.ts'
-import type { LessonRunner } from '../lessons/runner/lesson-runner.ts'
-import { LiveLessons } from '../lessons/runner/live-lessons.ts'
-import { startLessonCluster } from '../lessons/runner/start-demo.ts'
-import type { Exhibit } from '../observer/model/exhibit.ts'
-import { applyPatch, EMPTY_FRAME } from '../observer/model/frame-patch.ts'
-import type { LessonProgress } from '../observer/model/lesson-state.ts'
-import type { Recording } from '../observer/model/recording.ts'
-import { deltaOf } from '../playground/lessons/json-delta.ts'
+import type { Lesson } from '../teaching/lessons/api/lesson.ts'
+import { listSettings, type Configs } from '../teaching/lessons/api/settings.ts'
+import { NODE_LESSONS } from '../teaching/lessons/node/node-lessons.ts'
+import type { LessonRunner } from '../teaching/lessons/runner/lesson-runner.ts'
+import { LiveLessons } from '../teaching/lessons/runner/live-lessons.ts'
+import { startLessonCluster } from '../teaching/lessons/runner/start-demo.ts'
+import type { Exhibit } from '../fixture/observer/model/exhibit.ts'
+import { applyPatch, EMPTY_FRAME } from '../fixture/observer/model/frame-patch.ts'
+import type { LessonProgress } from '../fixture/observer/model/lesson-state.ts'
+import type { Recording } from '../fixture/observer/model/recording.ts'
+import { deltaOf } from '../teaching/playground/lessons/json-delta.ts'
 import type {
   LessonRecording,
   RecordedRound,
   RecordedRun,
   RecordedStep,
-} from '../playground/lessons/recorded-lesson.ts'
+} from '../teaching/playground/lessons/recorded-lesson.ts'
 import { present } from '../src/base/assert.ts'
 import { until } from '../src/real/until.ts'
 
-const FILE = new URL('../playground/lessons/recordings.ts', import.meta.url)
+const FILE = new URL('../teaching/playground/lessons/recordings.ts', import.meta.url)
 /** The runner has its own, shorter timeouts. */
 const WAIT = { what: 'the lesson', timeoutMs: 120_000, everyMs: 20 }
 

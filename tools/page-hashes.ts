@@ -2,11 +2,11 @@
 // trace hashes. Usage: node tools/page-hashes.ts [--seed N] [SCENARIO...]
 import { launchChromium } from '../bench/support/chromium.ts'
 import { parseArgs } from 'node:util'
-import { createPage } from '../playground/page/playground-page.ts'
-import { createKafkajsFactory } from '../campaigns/kafkajs/kafkajs-actor.ts'
-import { withGzip } from '../playground/scenarios/page-compression.ts'
-import { PLANS } from '../scenarios/catalogue.ts'
-import { runPlanAsync } from '../simulator/run/run-plan.ts'
+import { createPage } from '../teaching/playground/page/playground-page.ts'
+import { createKafkajsFactory } from '../scenarios/campaigns/kafkajs/kafkajs-actor.ts'
+import { withGzip } from '../teaching/playground/scenarios/page-compression.ts'
+import { PLANS } from '../scenarios/catalogue/catalogue.ts'
+import { runPlanAsync } from '../scenarios/simulator/run/run-plan.ts'
 import { ensureDashboard } from './build/on-demand.ts'
 import { playScenario } from './page-hashes/scenario-in-page.ts'
 

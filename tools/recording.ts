@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto'
 import { existsSync, globSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { kafkaVersion } from '../launch/apache-kafka/jars.ts'
+import { kafkaVersion } from '../fixture/launch/apache-kafka/jars.ts'
 
 const ROOT = join(import.meta.dirname, '..')
 const IMPORT = /^import\s[^'";]*(?:'[^']*'|;)/gm

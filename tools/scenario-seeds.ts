@@ -5,9 +5,9 @@
 // `--shift` also shifts the fault times, as `kafkette scenario --seeds` does.
 import { randomInt } from 'node:crypto'
 import { parseArgs } from 'node:util'
-import { PLANS } from '../scenarios/catalogue.ts'
-import { jittered } from '../scenarios/lib/jitter.ts'
-import { runPlanScenario } from '../scenarios/lib/plan-run.ts'
+import { PLANS } from '../scenarios/catalogue/catalogue.ts'
+import { jittered } from '../scenarios/catalogue/lib/jitter.ts'
+import { runPlanScenario } from '../scenarios/catalogue/lib/plan-run.ts'
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,

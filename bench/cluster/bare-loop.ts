@@ -1,6 +1,6 @@
 import { statSync } from 'node:fs'
 import { extname, join } from 'node:path'
-import { HOST } from '../../launch/process/properties.ts'
+import { HOST } from '../../fixture/launch/process/properties.ts'
 import { KafketteError } from '../../src/base/errors.ts'
 import { removeDirectory, temporaryDirectory } from '../../src/real/data-directory.ts'
 import type { BareRequest } from '../load/bare-process.ts'

@@ -38,7 +38,7 @@ process.stdout.write(`${JSON.stringify(times)}\n`)
 /** Creates a topic with three replicas and produces one record with acks=all. */
 async function sendOne({ bootstrapServers }: Cluster): Promise<void> {
   const { createClient } = await import('../../src/client/index.ts')
-  const { realPorts } = await import('../../launch/real-ports.ts')
+  const { realPorts } = await import('../../fixture/launch/real-ports.ts')
   const client = createClient({ bootstrapServers, ports: realPorts() })
   await client.admin().createTopics([{ name: 't', partitions: 1, replicationFactor: 3 }])
   await client.producer({ acks: 'all' }).send({ topic: 't', value: Buffer.from('first') })

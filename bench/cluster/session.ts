@@ -1,12 +1,15 @@
 import { spawnSync } from 'node:child_process'
 import { availableParallelism, cpus, release, totalmem, type } from 'node:os'
-import { ApacheKafka } from '../../launch/apache-kafka/apache-kafka.ts'
+import { ApacheKafka } from '../../fixture/launch/apache-kafka/apache-kafka.ts'
 import {
   MissingRequirementError,
   MissingMavenError,
-} from '../../launch/apache-kafka/requirements.ts'
-import { kafketteDistribution, type Distribution } from '../../launch/process/distribution.ts'
-import type { Properties } from '../../launch/process/properties.ts'
+} from '../../fixture/launch/apache-kafka/requirements.ts'
+import {
+  kafketteDistribution,
+  type Distribution,
+} from '../../fixture/launch/process/distribution.ts'
+import type { Properties } from '../../fixture/launch/process/properties.ts'
 import { settings as checkSettingNames } from '../../fixture/internal.ts'
 import type { Baseline, Plan } from '../baseline/baseline.ts'
 import type { Network } from '../network/network.ts'

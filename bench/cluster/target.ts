@@ -1,15 +1,18 @@
 import { randomBytes } from 'node:crypto'
 import { opendirSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
-import type { Distribution } from '../../launch/process/distribution.ts'
-import type { LaunchedProcess } from '../../launch/process/launched-process.ts'
-import { LocalCluster, type LocalClusterOptions } from '../../launch/process/local-cluster.ts'
+import type { Distribution } from '../../fixture/launch/process/distribution.ts'
+import type { LaunchedProcess } from '../../fixture/launch/process/launched-process.ts'
+import {
+  LocalCluster,
+  type LocalClusterOptions,
+} from '../../fixture/launch/process/local-cluster.ts'
 import { KafketteError, messageOf, TimeoutError } from '../../src/base/errors.ts'
 import { Admin, type NewTopic, type Properties } from '../../src/client/index.ts'
 import { poll } from '../../src/real/until.ts'
 import { CLIENT_ID, RETRY_BACKOFF_MS } from '../load/client.ts'
 import { cpuMs, residentMib } from '../support/process-figures.ts'
-import { realPorts } from '../../launch/real-ports.ts'
+import { realPorts } from '../../fixture/launch/real-ports.ts'
 
 /** Long enough to create or delete 10,000 partitions. */
 const PATIENT_MS = 600_000

@@ -1,4 +1,4 @@
-import type { Properties } from '../../launch/process/properties.ts'
+import type { Properties } from '../../fixture/launch/process/properties.ts'
 
 export type Order = {
   readonly id: number

@@ -1,5 +1,5 @@
 // The bare loop's process. A request replaces the previous topic, and the response is its port.
-import { HOST } from '../../launch/process/properties.ts'
+import { HOST } from '../../fixture/launch/process/properties.ts'
 import { startBareServer, type BareTopic } from './bare-server.ts'
 import { serveCalls } from './child-program.ts'
 

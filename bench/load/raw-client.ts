@@ -1,5 +1,5 @@
 import { Producer } from '../../src/client/index.ts'
-import { realPorts } from '../../launch/real-ports.ts'
+import { realPorts } from '../../fixture/launch/real-ports.ts'
 import {
   CLIENT_ID,
   REQUEST_TIMEOUT_MS,

@@ -1,5 +1,5 @@
 import { connect, type Socket } from 'node:net'
-import { realPorts } from '../../launch/real-ports.ts'
+import { realPorts } from '../../fixture/launch/real-ports.ts'
 import { ConnectionError } from '../../src/base/errors.ts'
 import type { Properties } from '../../src/client/index.ts'
 import type { SaslMechanism } from '../../src/client/security/sasl-mechanism.ts'

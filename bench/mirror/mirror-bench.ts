@@ -1,13 +1,16 @@
 import { join } from 'node:path'
-import type { Distribution } from '../../launch/process/distribution.ts'
-import type { LaunchedProcess } from '../../launch/process/launched-process.ts'
-import { launchMirrorMaker, SINGLE_REPLICA } from '../../launch/process/mirror-maker-process.ts'
-import { HOST, type Properties } from '../../launch/process/properties.ts'
+import type { Distribution } from '../../fixture/launch/process/distribution.ts'
+import type { LaunchedProcess } from '../../fixture/launch/process/launched-process.ts'
+import {
+  launchMirrorMaker,
+  SINGLE_REPLICA,
+} from '../../fixture/launch/process/mirror-maker-process.ts'
+import { HOST, type Properties } from '../../fixture/launch/process/properties.ts'
 import { removeDirectory, temporaryDirectory } from '../../src/real/data-directory.ts'
 import { endOffsets, leadersOf, primeTopic } from '../cluster/bench-topic.ts'
 import { batchValues, encodeBatch, numberedValue } from '../load/payload.ts'
 import { adminOf, createServer } from '../support/measured-server.ts'
-import type { LocalCluster } from '../../launch/process/local-cluster.ts'
+import type { LocalCluster } from '../../fixture/launch/process/local-cluster.ts'
 import type { Admin } from '../../src/client/index.ts'
 
 export const PARTITIONS = 8

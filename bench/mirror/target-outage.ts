@@ -1,6 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises'
-import type { Distribution } from '../../launch/process/distribution.ts'
-import { realPorts } from '../../launch/real-ports.ts'
+import type { Distribution } from '../../fixture/launch/process/distribution.ts'
+import { realPorts } from '../../fixture/launch/real-ports.ts'
 import { KafketteError } from '../../src/base/errors.ts'
 import { Consumer } from '../../src/client/index.ts'
 import { rounded, type Figures } from '../support/figures.ts'

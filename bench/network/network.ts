@@ -1,7 +1,7 @@
 import { once } from 'node:events'
 import { connect, createServer, type AddressInfo } from 'node:net'
 import { extname } from 'node:path'
-import { HOST } from '../../launch/process/properties.ts'
+import { HOST } from '../../fixture/launch/process/properties.ts'
 import { apiVersionsApi } from '../../src/wire/messages/18-api-versions.ts'
 import { encodeRequest } from '../../src/wire/request.ts'
 import { ChildProgram } from '../load/child-program.ts'

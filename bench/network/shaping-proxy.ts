@@ -1,5 +1,5 @@
 import type { Socket } from 'node:net'
-import { HOST } from '../../launch/process/properties.ts'
+import { HOST } from '../../fixture/launch/process/properties.ts'
 import { RelayedConnection, RelayPipe, TcpRelay } from '../../src/real/tcp-relay.ts'
 import { CLIENT_ID } from '../load/client.ts'
 import { Link, UNLIMITED, type Flow, type LinkLimits } from './link.ts'

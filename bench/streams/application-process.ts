@@ -9,7 +9,7 @@ import {
   StreamsBuilder,
   TimeWindows,
   type Processor,
-} from '../../streams/index.ts'
+} from '../../platform/streams/index.ts'
 
 const [workload, input, output, runLength, ...settings] = process.argv.slice(2)
 const recordsPerRun = Number(runLength)

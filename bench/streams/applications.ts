@@ -2,11 +2,11 @@
 import { readdirSync } from 'node:fs'
 import { delimiter, join } from 'node:path'
 import { build } from 'rolldown'
-import type { ApacheKafka } from '../../launch/apache-kafka/apache-kafka.ts'
-import { LaunchedProcess, type Command } from '../../launch/process/launched-process.ts'
+import type { ApacheKafka } from '../../fixture/launch/apache-kafka/apache-kafka.ts'
+import { LaunchedProcess, type Command } from '../../fixture/launch/process/launched-process.ts'
 import { BUILT_MAIN } from '../support/contenders.ts'
 
-const BUILT_STREAMS = new URL('../streams/index.js', BUILT_MAIN)
+const BUILT_STREAMS = new URL('../platform/streams/index.js', BUILT_MAIN)
 /** What a Streams application depends on. The broker's jars would slow down class loading. */
 const STREAMS_JARS =
   /^(kafka-clients|kafka-streams-\d|rocksdbjni|jackson-(core|databind|annotations)|slf4j-|lz4|snappy|zstd)/

@@ -1,4 +1,4 @@
-import type { Properties } from '../../launch/process/properties.ts'
+import type { Properties } from '../../fixture/launch/process/properties.ts'
 import { KafketteError } from '../../src/base/errors.ts'
 import { POLLING } from '../mirror/mirror-bench.ts'
 import { median, rounded, type Figures } from '../support/figures.ts'

@@ -1,4 +1,4 @@
-import type { LaunchedProcess } from '../../launch/process/launched-process.ts'
+import type { LaunchedProcess } from '../../fixture/launch/process/launched-process.ts'
 import { median, rounded, type Figures } from '../support/figures.ts'
 import { cpuMs, peakResidentMib } from '../support/process-figures.ts'
 import type { Application } from './applications.ts'

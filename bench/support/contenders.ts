@@ -2,9 +2,12 @@ import { execFileSync } from 'node:child_process'
 import { rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { ApacheKafka } from '../../launch/apache-kafka/apache-kafka.ts'
-import { MissingRequirementError } from '../../launch/apache-kafka/requirements.ts'
-import { kafketteDistribution, type Distribution } from '../../launch/process/distribution.ts'
+import { ApacheKafka } from '../../fixture/launch/apache-kafka/apache-kafka.ts'
+import { MissingRequirementError } from '../../fixture/launch/apache-kafka/requirements.ts'
+import {
+  kafketteDistribution,
+  type Distribution,
+} from '../../fixture/launch/process/distribution.ts'
 
 const ROOT = fileURLToPath(new URL('../..', import.meta.url))
 export const BUILT_MAIN = new URL('../../dist/cli/main.js', import.meta.url)

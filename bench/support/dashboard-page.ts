@@ -1,6 +1,6 @@
 import type { Browser, Locator, Page } from 'playwright-core'
 import { startCluster, type Cluster } from '../../fixture/index.ts'
-import { realPorts } from '../../launch/real-ports.ts'
+import { realPorts } from '../../fixture/launch/real-ports.ts'
 import { Producer } from '../../src/client/index.ts'
 import { until } from '../../src/real/until.ts'
 import { median, rounded, type Figures } from './figures.ts'

@@ -1,6 +1,6 @@
 import { Kafka, logLevel } from 'kafkajs'
 import { Consumer } from '../../src/client/index.ts'
-import { realPorts } from '../../launch/real-ports.ts'
+import { realPorts } from '../../fixture/launch/real-ports.ts'
 
 const POLL_MS = 100
 

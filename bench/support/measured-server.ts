@@ -1,8 +1,8 @@
 import { poll } from '../../src/real/until.ts'
-import type { Distribution } from '../../launch/process/distribution.ts'
-import { LocalCluster } from '../../launch/process/local-cluster.ts'
+import type { Distribution } from '../../fixture/launch/process/distribution.ts'
+import { LocalCluster } from '../../fixture/launch/process/local-cluster.ts'
 import { Admin, OffsetSpec } from '../../src/client/index.ts'
-import { realPorts } from '../../launch/real-ports.ts'
+import { realPorts } from '../../fixture/launch/real-ports.ts'
 
 const POLL_MS = 20
 const TIMEOUT_MS = 600_000

@@ -1,6 +1,6 @@
-import { ConnectWorker } from '../../launch/process/connect-worker.ts'
-import type { Distribution } from '../../launch/process/distribution.ts'
-import { HOST, type Properties } from '../../launch/process/properties.ts'
+import { ConnectWorker } from '../../fixture/launch/process/connect-worker.ts'
+import type { Distribution } from '../../fixture/launch/process/distribution.ts'
+import { HOST, type Properties } from '../../fixture/launch/process/properties.ts'
 import { KafketteError } from '../../src/base/errors.ts'
 import { findFreePort } from '../../src/real/free-port.ts'
 

@@ -1,6 +1,6 @@
 import { fileURLToPath } from 'node:url'
-import { LaunchedProcess } from '../../launch/process/launched-process.ts'
-import { realPorts } from '../../launch/real-ports.ts'
+import { LaunchedProcess } from '../../fixture/launch/process/launched-process.ts'
+import { realPorts } from '../../fixture/launch/real-ports.ts'
 import { Admin } from '../../src/client/index.ts'
 import { until } from '../../src/real/until.ts'
 import { touchPageCache } from '../cluster/page-cache.ts'

@@ -4,9 +4,9 @@ import {
   CONNECTOR_KINDS,
   FAULT_CLASSES,
   FAULT_KINDS,
-} from '../../chaos/faults/fault-kinds.ts'
-import { MAX_INSTANCES, MAX_KEYS } from '../../chaos/limits.ts'
-import { isRecordMatch } from '../../chaos/record-id.ts'
+} from '../../scenarios/chaos/faults/fault-kinds.ts'
+import { MAX_INSTANCES, MAX_KEYS } from '../../scenarios/chaos/limits.ts'
+import { isRecordMatch } from '../../scenarios/chaos/record-id.ts'
 import { ConfigError } from '../../src/base/errors.ts'
 import { strictOption } from '../connect/worker-options.ts'
 import { BriefHelpCommand } from '../help/brief-help-command.ts'

@@ -1,8 +1,8 @@
 import { Command } from 'commander'
-import { hasVariablesOf } from '../../compose/images/identify.ts'
+import { hasVariablesOf } from '../../fixture/compose/images/identify.ts'
 import { startDistributed, type DistributedPhase } from '../../connect/index.ts'
 import { HttpInterWorkerClient, RestServer } from '../../connect/rest/index.ts'
-import { bundle } from '../../connectors/index.ts'
+import { bundle } from '../../connect/bundled/index.ts'
 import { runWorker } from '../connect/worker-process.ts'
 import {
   addWorkerOptions,

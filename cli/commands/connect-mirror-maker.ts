@@ -1,12 +1,12 @@
 import { Command } from 'commander'
 import type { Properties, WorkerEvent } from '../../connect/index.ts'
-import { bundle } from '../../connectors/index.ts'
+import { bundle } from '../../connect/bundled/index.ts'
 import {
   flowName,
   startMirrorMaker,
   type Flow,
   type MirrorMaker,
-} from '../../mirror/maker/mirror-maker.ts'
+} from '../../connect/mirror/maker/mirror-maker.ts'
 import type { Redactor } from '../../src/base/redaction.ts'
 import { runWorker } from '../connect/worker-process.ts'
 import { addWorkerOptions, rejectUsage, unknownOptionMessage } from '../connect/worker-options.ts'

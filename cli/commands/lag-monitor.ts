@@ -1,5 +1,5 @@
 import { Command, InvalidArgumentError, Option } from 'commander'
-import { DEFAULT_SETTINGS, MAX_INTERVALS } from '../../monitor/settings.ts'
+import { DEFAULT_SETTINGS, MAX_INTERVALS } from '../../platform/monitor/settings.ts'
 import { allowedHostOption, parseHost, parsePort } from '../http-flags.ts'
 import type { LagMonitorFlags } from '../lag-monitor/run-monitor.ts'
 import { duration, integer } from '../option-values.ts'

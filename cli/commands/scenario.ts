@@ -1,5 +1,5 @@
 import { Command, InvalidArgumentError, Option } from 'commander'
-import type { RunFlags as BuiltinFlags } from '../../scenarios/lib/run-options.ts'
+import type { RunFlags as BuiltinFlags } from '../../scenarios/catalogue/lib/run-options.ts'
 import { ConfigError, messageOf } from '../../src/base/errors.ts'
 import { ignoreWarnings, KAFKAJS_WARNING } from '../ignore-warnings.ts'
 import { parseSeed, runOptions, viewOptions, type RunFlags } from '../scenario/run-flags.ts'

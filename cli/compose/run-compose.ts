@@ -1,6 +1,6 @@
 import { resolve } from 'node:path'
-import { addressesOf, planProject, type Plan } from '../../compose/plan.ts'
-import { RunningProject } from '../../compose/running-project.ts'
+import { addressesOf, planProject, type Plan } from '../../fixture/compose/plan.ts'
+import { RunningProject } from '../../fixture/compose/running-project.ts'
 import { bootstrapVariables } from '../../fixture/internal.ts'
 import { colors } from '../../src/real/colors.ts'
 import { removeDirectory, temporaryDirectory } from '../../src/real/data-directory.ts'

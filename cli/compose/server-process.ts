@@ -1,5 +1,5 @@
 // The process of one server of `kafkette compose`. Each kind loads only its own modules.
-import type { ServerCalls, ServerSpec } from '../../compose/running-project.ts'
+import type { ServerCalls, ServerSpec } from '../../fixture/compose/running-project.ts'
 import type { ServerNode } from '../../fixture/internal.ts'
 import { present } from '../../src/base/assert.ts'
 import { Redactor } from '../../src/base/redaction.ts'
@@ -25,7 +25,7 @@ serveCalls({
 async function startBroker(spec: ServerSpec): Promise<ServerNode> {
   const [{ startNode }, { checkBrokerProperties }] = await Promise.all([
     import('../server/start-node.ts'),
-    import('../../compose/images/broker.ts'),
+    import('../../fixture/compose/images/broker.ts'),
   ])
   // The plan already has the warnings of a broker without config providers.
   const warn = 'config.providers' in spec.properties ? printWarning : () => undefined
@@ -46,7 +46,7 @@ async function startConnect({
 }: ServerSpec): Promise<{ stop(): Promise<void> }> {
   const { startDistributed } = await import('../../connect/index.ts')
   const { HttpInterWorkerClient, RestServer } = await import('../../connect/rest/index.ts')
-  const { bundle } = await import('../../connectors/index.ts')
+  const { bundle } = await import('../../connect/bundled/index.ts')
   const { workerLogging, workerPorts } = await import('../connect/worker-output.ts')
   const { logUncaughtErrors } = await import('../connect/worker-process.ts')
   const redactor = new Redactor()

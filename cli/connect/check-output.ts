@@ -1,4 +1,4 @@
-import type { TestCase } from '../../chaos/report-junit.ts'
+import type { TestCase } from '../../scenarios/chaos/report-junit.ts'
 import type {
   CheckReport,
   ConnectorResult,

@@ -1,6 +1,6 @@
 import { existsSync, readFileSync, statSync } from 'node:fs'
 import { checkConnectorFiles, parseSamples } from '../../connect/check/index.ts'
-import { bundledPlugins } from '../../connectors/index.ts'
+import { bundledPlugins } from '../../connect/bundled/index.ts'
 import { ConfigError } from '../../src/base/errors.ts'
 import { jsonText, type Json } from '../../src/base/exact-json.ts'
 import { parsePropertiesText } from '../../src/base/properties-text.ts'
@@ -41,7 +41,7 @@ export async function runCheck(files: readonly string[], flags: CheckFlags): Pro
     `${flags.json === true ? jsonText(report as unknown as Json) : formatCheck(report)}\n`,
   )
   if (junit !== undefined) {
-    const { formatTestCases } = await import('../../chaos/report-junit.ts')
+    const { formatTestCases } = await import('../../scenarios/chaos/report-junit.ts')
     writeJUnit(junit, formatTestCases('kafkette connect check', toTestCases(report)))
   }
   process.exitCode = EXIT_CODES[report.verdict]

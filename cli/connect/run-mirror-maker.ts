@@ -1,5 +1,5 @@
-import type { LegacyArguments } from '../../mirror/maker/legacy/legacy-configs.ts'
-import { startLegacyMirrorMaker } from '../../mirror/maker/legacy/legacy-mirror-maker.ts'
+import type { LegacyArguments } from '../../connect/mirror/maker/legacy/legacy-configs.ts'
+import { startLegacyMirrorMaker } from '../../connect/mirror/maker/legacy/legacy-mirror-maker.ts'
 import { KafketteError, messageOf } from '../../src/base/errors.ts'
 import { Redactor } from '../../src/base/redaction.ts'
 import type { Properties } from '../../src/client/index.ts'

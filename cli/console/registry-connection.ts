@@ -1,6 +1,9 @@
-import { rejectUnsupported } from '../../connectors/converters/converter-settings.ts'
-import { isClientSetting, registryClientOptions } from '../../registry/client/client-settings.ts'
-import { RegistryClient } from '../../registry/client/registry-client.ts'
+import { rejectUnsupported } from '../../connect/bundled/converters/converter-settings.ts'
+import {
+  isClientSetting,
+  registryClientOptions,
+} from '../../platform/registry/client/client-settings.ts'
+import { RegistryClient } from '../../platform/registry/client/registry-client.ts'
 import { didYouMean } from '../../src/base/nearest-name.ts'
 import type { Properties } from '../../src/client/index.ts'
 

@@ -1,10 +1,17 @@
 // Confluent's SchemaMessageFormatter: decodes the key and value for the default formatter.
 import { oncePerLoss, tolerateLoss, type LossListener } from '../../src/base/data-loss.ts'
 import { setBounded } from '../../src/base/bounded-map.ts'
-import type { RegistryClient } from '../../registry/client/registry-client.ts'
-import { RegistryError } from '../../registry/client/registry-types.ts'
-import { hasSchemaPrefix, PREFIX_BYTES, readSchemaId } from '../../registry/client/wire-format.ts'
-import { InvalidSchemaError, type ParsedSchema } from '../../registry/formats/schema-format.ts'
+import type { RegistryClient } from '../../platform/registry/client/registry-client.ts'
+import { RegistryError } from '../../platform/registry/client/registry-types.ts'
+import {
+  hasSchemaPrefix,
+  PREFIX_BYTES,
+  readSchemaId,
+} from '../../platform/registry/client/wire-format.ts'
+import {
+  InvalidSchemaError,
+  type ParsedSchema,
+} from '../../platform/registry/formats/schema-format.ts'
 import { ConfigError, messageOf } from '../../src/base/errors.ts'
 import type { ConsumerRecord, Properties } from '../../src/client/index.ts'
 import { ToolError } from '../tool-errors.ts'

@@ -1,5 +1,5 @@
 // Decides whether a console tool uses the schema registry, without loading any registry code.
-import type { SchemaType } from '../../registry/formats/schema-format.ts'
+import type { SchemaType } from '../../platform/registry/formats/schema-format.ts'
 import type { Properties } from '../../src/client/index.ts'
 
 const PACKAGE = 'io.confluent.kafka.formatter.'

@@ -1,9 +1,18 @@
 // Confluent's SchemaMessageReader. The default reader splits a line, and this file encodes its parts.
-import type { RegistryClient } from '../../registry/client/registry-client.ts'
-import { RegistryError, type SchemaDefinition } from '../../registry/client/registry-types.ts'
-import { selectSchema, type SelectedSchema } from '../../registry/client/schema-selection.ts'
-import { schemaPrefix } from '../../registry/client/wire-format.ts'
-import { InvalidSchemaError, type ParsedSchema } from '../../registry/formats/schema-format.ts'
+import type { RegistryClient } from '../../platform/registry/client/registry-client.ts'
+import {
+  RegistryError,
+  type SchemaDefinition,
+} from '../../platform/registry/client/registry-types.ts'
+import {
+  selectSchema,
+  type SelectedSchema,
+} from '../../platform/registry/client/schema-selection.ts'
+import { schemaPrefix } from '../../platform/registry/client/wire-format.ts'
+import {
+  InvalidSchemaError,
+  type ParsedSchema,
+} from '../../platform/registry/formats/schema-format.ts'
 import { KafketteError, messageOf } from '../../src/base/errors.ts'
 import { ToolError } from '../tool-errors.ts'
 import {
@@ -145,8 +154,10 @@ class SchemaChooser {
     if (parsed.type !== 'PROTOBUF') {
       throw new ToolError(`${name} requires a PROTOBUF schema, but the schema is ${parsed.type}`)
     }
-    const { protoFileOf } = await import('../../registry/formats/protobuf/protobuf-schema.ts')
-    const { findMessage } = await import('../../registry/formats/protobuf/message-indexes.ts')
+    const { protoFileOf } =
+      await import('../../platform/registry/formats/protobuf/protobuf-schema.ts')
+    const { findMessage } =
+      await import('../../platform/registry/formats/protobuf/message-indexes.ts')
     const found = findMessage(protoFileOf(parsed), message)
     if (found === null) throw new ToolError(`${name}: the schema has no message named ${message}`)
     return found.fullName

@@ -1,7 +1,7 @@
 import { resolve } from 'node:path'
-import { findLesson, LESSONS, summaryOf } from '../../lessons/catalogue.ts'
-import type { LessonSummary } from '../../observer/model/lesson-state.ts'
-import { loadLessonFiles, type LessonFile } from '../../playground/page/lesson-files.ts'
+import { findLesson, LESSONS, summaryOf } from '../../teaching/lessons/catalogue.ts'
+import type { LessonSummary } from '../../fixture/observer/model/lesson-state.ts'
+import { loadLessonFiles, type LessonFile } from '../../teaching/playground/page/lesson-files.ts'
 import { ConfigError } from '../../src/base/errors.ts'
 import { TOKEN_VARIABLE } from '../../src/base/http-options.ts'
 import { columns, widthOf } from '../columns.ts'
@@ -61,7 +61,8 @@ async function writeHtml(path: string, content: PageContent, { json }: DemoFlags
   if (names.includes(path)) {
     throw new ConfigError(`--html needs a file name, as in "${path} --html ${path}.html"`)
   }
-  const { createPage, writePage } = await import('../../playground/page/playground-page.ts')
+  const { createPage, writePage } =
+    await import('../../teaching/playground/page/playground-page.ts')
   const page = await createPage(content.files, content.start)
   writePage(page, path, '--html')
   for (const warning of page.warnings) printWarning(warning)

@@ -1,5 +1,5 @@
-import { serveMonitor } from '../../monitor/http/server.ts'
-import { LagMonitor, type LagMonitorOptions } from '../../monitor/index.ts'
+import { serveMonitor } from '../../platform/monitor/http/server.ts'
+import { LagMonitor, type LagMonitorOptions } from '../../platform/monitor/index.ts'
 import { budget } from '../../src/real/memory-budget.ts'
 import { readCommandConfig } from '../command-config.ts'
 import { warnUnknownSettings } from '../console/client-settings.ts'

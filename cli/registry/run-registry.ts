@@ -1,11 +1,14 @@
-import { translateRegistry } from '../../compose/images/registry.ts'
-import type { Properties } from '../../compose/images/service.ts'
+import { translateRegistry } from '../../fixture/compose/images/registry.ts'
+import type { Properties } from '../../fixture/compose/images/service.ts'
 import { ConfigError } from '../../src/base/errors.ts'
-import { registryLog, type RegistryLog } from '../../registry/registry-node.ts'
-import { parseRegistryConfig } from '../../registry/registry-config.ts'
-import { BasicAuth } from '../../registry/rest/basic-auth.ts'
-import { RegistryServer } from '../../registry/rest/registry-server.ts'
-import { REGISTRY_RESTRICTIONS, SERVER_RESTRICTIONS } from '../../registry/security-checks.ts'
+import { registryLog, type RegistryLog } from '../../platform/registry/registry-node.ts'
+import { parseRegistryConfig } from '../../platform/registry/registry-config.ts'
+import { BasicAuth } from '../../platform/registry/rest/basic-auth.ts'
+import { RegistryServer } from '../../platform/registry/rest/registry-server.ts'
+import {
+  REGISTRY_RESTRICTIONS,
+  SERVER_RESTRICTIONS,
+} from '../../platform/registry/security-checks.ts'
 import { colors } from '../../src/real/colors.ts'
 import { resolveSettings } from '../../src/real/config-providers.ts'
 import { readSettingsFile } from '../../src/real/properties-file.ts'

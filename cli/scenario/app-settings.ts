@@ -1,6 +1,6 @@
 import { extname } from 'node:path'
-import type { ClusterOptions } from '../../chaos/index.ts'
-import { readRecordsFile } from '../../chaos/input/records-file.ts'
+import type { ClusterOptions } from '../../scenarios/chaos/index.ts'
+import { readRecordsFile } from '../../scenarios/chaos/input/records-file.ts'
 import type { RecordToProduce, SchemaInput, SchemaType } from '../../fixture/index.ts'
 import { ConfigError } from '../../src/base/errors.ts'
 import { readInputFile } from '../input-file.ts'

@@ -1,5 +1,5 @@
 // The flags of `kafkette chaos`: which combinations are valid, and how a Rerun line repeats them.
-import type { FaultKind, Guarantee, RecordMatch, Scenario } from '../../chaos/index.ts'
+import type { FaultKind, Guarantee, RecordMatch, Scenario } from '../../scenarios/chaos/index.ts'
 import { ConfigError } from '../../src/base/errors.ts'
 import { HIDDEN, redactSettings } from '../../src/base/redaction.ts'
 import type { AppFlags } from './app-flags.ts'

@@ -1,4 +1,10 @@
-import type { Comparison, Expectation, Scenario, Sink, Workload } from '../../chaos/index.ts'
+import type {
+  Comparison,
+  Expectation,
+  Scenario,
+  Sink,
+  Workload,
+} from '../../scenarios/chaos/index.ts'
 import { ConfigError } from '../../src/base/errors.ts'
 import { redactCommand } from '../../src/base/redaction.ts'
 import type { AppSettings } from './app-settings.ts'

@@ -1,6 +1,6 @@
 // Selects the version of the fault schedule. Rerun lines without --schedule mean schedule 1.
-import { productionFaults, randomFaults } from '../../chaos/index.ts'
-import type { FaultGenerator, RandomFaultKind } from '../../chaos/index.ts'
+import { productionFaults, randomFaults } from '../../scenarios/chaos/index.ts'
+import type { FaultGenerator, RandomFaultKind } from '../../scenarios/chaos/index.ts'
 import { ConfigError } from '../../src/base/errors.ts'
 import { flagOf, newerFlags, scenarioWords, type ChaosFlags } from './chaos-flags.ts'
 

@@ -1,27 +1,39 @@
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { formatTestCases, toControlCase, type TestCase } from '../../chaos/report-junit.ts'
-import { formatControl } from '../../chaos/report-text.ts'
+import {
+  formatTestCases,
+  toControlCase,
+  type TestCase,
+} from '../../scenarios/chaos/report-junit.ts'
+import { formatControl } from '../../scenarios/chaos/report-text.ts'
 import type { RunViewer } from '../../fixture/internal.ts'
-import { SCENARIOS } from '../../scenarios/catalogue.ts'
-import { jittered } from '../../scenarios/lib/jitter.ts'
-import { listJson, listText } from '../../scenarios/lib/list.ts'
+import { SCENARIOS } from '../../scenarios/catalogue/catalogue.ts'
+import { jittered } from '../../scenarios/catalogue/lib/jitter.ts'
+import { listJson, listText } from '../../scenarios/catalogue/lib/list.ts'
 import {
   IS_CLONE,
   runNegativeControl,
   type ControlResult,
-} from '../../scenarios/lib/negative-controls.ts'
-import { planResult, verdictLine, type SeedResult } from '../../scenarios/lib/plan-report-text.ts'
-import { runPlanScenario, type RunChoice } from '../../scenarios/lib/plan-run.ts'
-import { runProgram, runProgramControls } from '../../scenarios/lib/program-run.ts'
-import { releasedName } from '../../scenarios/lib/released-names.ts'
+} from '../../scenarios/catalogue/lib/negative-controls.ts'
+import {
+  planResult,
+  verdictLine,
+  type SeedResult,
+} from '../../scenarios/catalogue/lib/plan-report-text.ts'
+import { runPlanScenario, type RunChoice } from '../../scenarios/catalogue/lib/plan-run.ts'
+import { runProgram, runProgramControls } from '../../scenarios/catalogue/lib/program-run.ts'
+import { releasedName } from '../../scenarios/catalogue/lib/released-names.ts'
 import {
   runOptions,
   type RunFlags,
   type RunOptions as ParsedOptions,
-} from '../../scenarios/lib/run-options.ts'
-import type { CatalogueEntry, Program, PlanScenario } from '../../scenarios/lib/scenario.ts'
-import { withInvariantCodes } from '../../simulator/invariants.ts'
+} from '../../scenarios/catalogue/lib/run-options.ts'
+import type {
+  CatalogueEntry,
+  Program,
+  PlanScenario,
+} from '../../scenarios/catalogue/lib/scenario.ts'
+import { withInvariantCodes } from '../../scenarios/simulator/invariants.ts'
 import { ConfigError, hasErrorCode, messageOf } from '../../src/base/errors.ts'
 import { didYouMean } from '../../src/base/nearest-name.ts'
 import { colors } from '../../src/real/colors.ts'

@@ -1,4 +1,4 @@
-import { connectorFaults, connectorScenario } from '../../chaos/index.ts'
+import { connectorFaults, connectorScenario } from '../../scenarios/chaos/index.ts'
 import { ConfigError } from '../../src/base/errors.ts'
 import { readAppSettings } from './app-settings.ts'
 import { checkFlags, scenarioWords, type ChaosFlags } from './chaos-flags.ts'

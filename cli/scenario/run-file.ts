@@ -1,5 +1,5 @@
 import { basename } from 'node:path'
-import { defineScenario, type Scenario } from '../../chaos/index.ts'
+import { defineScenario, type Scenario } from '../../scenarios/chaos/index.ts'
 import { ConfigError, messageOf } from '../../src/base/errors.ts'
 import { importDefault } from '../../src/real/import-default.ts'
 import { guardExit } from '../guard-exit.ts'

@@ -1,5 +1,5 @@
 import { Option } from 'commander'
-import { MAX_RUNS, MAX_SEED } from '../../chaos/limits.ts'
+import { MAX_RUNS, MAX_SEED } from '../../scenarios/chaos/limits.ts'
 import { parsePort } from '../http-flags.ts'
 import { duration, integer, list } from '../option-values.ts'
 import { tokenFileOption, type TokenFlags } from '../secret-input.ts'

@@ -1,7 +1,7 @@
 // The cluster flags that `start`, `chaos` and `init` share. `cluster-options.ts` converts them.
 import { delimiter } from 'node:path'
 import { Option } from 'commander'
-import { checkApiVersion } from '../../registry/rest/api-version.ts'
+import { checkApiVersion } from '../../platform/registry/rest/api-version.ts'
 import { ConfigError } from '../../src/base/errors.ts'
 import { parsePort } from '../http-flags.ts'
 import { singleFile } from '../input-file.ts'

@@ -2,7 +2,7 @@
 import { ConfigError } from '../../src/base/errors.ts'
 import type { Plugin, Properties } from '../api/plugin-types.ts'
 import type { WorkerEventListener } from '../common/worker-event.ts'
-import { schemaSourcePlugin } from '../connectors/schema-source.ts'
+import { schemaSourcePlugin } from '../built-in/schema-source.ts'
 import { binaryConverterPlugins } from '../converters/binary-converters.ts'
 import { jsonConverterPlugin } from '../converters/json-converter.ts'
 import { simpleHeaderConverterPlugin } from '../converters/simple-header-converter.ts'

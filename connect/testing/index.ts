@@ -1,4 +1,4 @@
-// `connectors/testing.ts` publishes these, with the bundled plugins added.
+// `connect/bundled/testing.ts` publishes these, with the bundled plugins added.
 export {
   startConnector,
   startOrKill,

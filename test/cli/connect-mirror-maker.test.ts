@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import type { Properties } from '../../launch/process/properties.ts'
+import type { Properties } from '../../fixture/launch/process/properties.ts'
 import type { Cluster, StartClusterOptions } from '../../fixture/index.ts'
 import { findFreePort } from '../../src/real/free-port.ts'
 import {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { startCluster } from '../../fixture/index.ts'
 import type { Client } from '../../src/client/index.ts'
-import type { ProcessResult } from '../../launch/process/launched-process.ts'
+import type { ProcessResult } from '../../fixture/launch/process/launched-process.ts'
 import { kafkette } from '../support/process/cli-process.ts'
 import {
   clientOf,

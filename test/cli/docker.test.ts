@@ -18,7 +18,7 @@ const freePort = (): Promise<number> => findFreePort('127.0.0.1')
 function run(instruction: string, env: NodeJS.ProcessEnv, ...args: string[]): CliProcess {
   const pattern = new RegExp(`^${instruction} .*"/opt/kafkette/(.+)"`, 'm')
   const script = pattern.exec(readFileSync(join(ROOT, 'Dockerfile'), 'utf8'))![1]!
-  return new CliProcess(join(ROOT, 'docker', script), args, env)
+  return new CliProcess(join(ROOT, 'bindings/docker', script), args, env)
 }
 
 async function containerEnv({ path }: ServerFolder): Promise<NodeJS.ProcessEnv> {
@@ -32,7 +32,7 @@ async function containerEnv({ path }: ServerFolder): Promise<NodeJS.ProcessEnv> 
 
 /** Creates the image's links in the folder. */
 function install({ path }: ServerFolder): void {
-  execFileSync(join(ROOT, 'docker/install.sh'), [path])
+  execFileSync(join(ROOT, 'bindings/docker/install.sh'), [path])
 }
 
 /** The topics that a SCRAM user may see, with their partition counts. */

@@ -4,7 +4,7 @@ import { join, resolve } from 'node:path'
 import { afterAll, describe, it } from 'vitest'
 import { isAlive, kafkette } from '../support/process/cli-process.ts'
 import { runKafkette } from '../support/process/command-run.ts'
-import { loadGenerated } from '../unit/chaos/init/load-generated.ts'
+import { loadGenerated } from '../unit/scenarios/chaos/init/load-generated.ts'
 
 const directory = mkdtempSync(join(tmpdir(), 'kafkette-init-'))
 afterAll(() => rmSync(directory, { recursive: true }))

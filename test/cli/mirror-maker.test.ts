@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import type { Properties } from '../../launch/process/properties.ts'
+import type { Properties } from '../../fixture/launch/process/properties.ts'
 import type { Cluster, StartClusterOptions } from '../../fixture/index.ts'
 import { collectValues, testCluster } from '../support/fixture/fixture-clients.ts'
 import { kafkette, type CliProcess } from '../support/process/cli-process.ts'

@@ -4,18 +4,18 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { afterAll, describe, it } from 'vitest'
-import { printSchedule } from '../../simulator/plan/plan-file.ts'
+import { printSchedule } from '../../scenarios/simulator/plan/plan-file.ts'
 import { startCluster } from '../../fixture/index.ts'
-import { runScenario, type Scenario } from '../../chaos/index.ts'
-import { at, producers } from '../../scenarios/lib/plan-builders.ts'
-import { runPlanScenario } from '../../scenarios/lib/plan-run.ts'
-import { failover } from '../../scenarios/replication/failover.ts'
+import { runScenario, type Scenario } from '../../scenarios/chaos/index.ts'
+import { at, producers } from '../../scenarios/catalogue/lib/plan-builders.ts'
+import { runPlanScenario } from '../../scenarios/catalogue/lib/plan-run.ts'
+import { failover } from '../../scenarios/catalogue/replication/failover.ts'
 import { RunViewer } from '../../fixture/dashboard/replay/run-viewer.ts'
 import { CliProcess, kafkette } from '../support/process/cli-process.ts'
 import { runKafkette } from '../support/process/command-run.ts'
 import { parsePage, readReplay } from '../support/replay-file.ts'
 
-const SIM = fileURLToPath(new URL('../../campaigns/cli/main.ts', import.meta.url))
+const SIM = fileURLToPath(new URL('../../scenarios/campaigns/cli/main.ts', import.meta.url))
 const SIMULATED = ['scenario', 'zombie-leader', '--mode', 'sim']
 const directory = mkdtempSync(join(tmpdir(), 'kafkette-replay-'))
 afterAll(() => rmSync(directory, { recursive: true }))

@@ -5,8 +5,8 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { startCluster, type Cluster } from '../../fixture/index.ts'
-import { RegistryClient } from '../../registry/client/registry-client.ts'
-import { parseRegistryConfig } from '../../registry/registry-config.ts'
+import { RegistryClient } from '../../platform/registry/client/registry-client.ts'
+import { parseRegistryConfig } from '../../platform/registry/registry-config.ts'
 import { TEST_CERTIFICATE, TEST_JKS_STORE } from '../support/ports/test-certificate.ts'
 import { CliProcess, kafkette, kafketteWith } from '../support/process/cli-process.ts'
 
@@ -124,6 +124,6 @@ it('loads no registry code without the option, and no schema format until it is 
   const off = await loadedWith({})
   const on = await loadedWith({ registry: true })
   expect(off.match(/(?<=\/registry\/).*/g)).toEqual(['produce-options.ts'])
-  expect(on).toContain('registry/store/schema-store.ts')
+  expect(on).toContain('platform/registry/store/schema-store.ts')
   expect(on).not.toMatch(/\/(?:avro|json|protobuf|avsc|ajv|protobufjs|fastify)\//)
 })

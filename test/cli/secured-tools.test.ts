@@ -1,7 +1,7 @@
 // Commands that create their own clients reach a cluster that requires mutual TLS and SASL.
 import { join } from 'node:path'
 import { beforeAll, describe, expect, it } from 'vitest'
-import { writeProperties } from '../../launch/process/properties.ts'
+import { writeProperties } from '../../fixture/launch/process/properties.ts'
 import { startCluster } from '../../fixture/index.ts'
 import { eventually } from '../support/eventually.ts'
 import { kafkette, type CliProcess } from '../support/process/cli-process.ts'

@@ -4,11 +4,11 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
-import { run as main } from '../../campaigns/cli/program.ts'
+import { run as main } from '../../scenarios/campaigns/cli/program.ts'
 import { CliProcess } from '../support/process/cli-process.ts'
 import { runProgram } from '../support/process/command-run.ts'
 
-const MAIN = fileURLToPath(new URL('../../campaigns/cli/main.ts', import.meta.url))
+const MAIN = fileURLToPath(new URL('../../scenarios/campaigns/cli/main.ts', import.meta.url))
 const RUNNER = new URL('../support/simulator/fake-seed-runner.ts', import.meta.url).href
 let folder = ''
 

@@ -2,7 +2,7 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it, onTestFinished } from 'vitest'
-import { LaunchedProcess } from '../../launch/process/launched-process.ts'
+import { LaunchedProcess } from '../../fixture/launch/process/launched-process.ts'
 import { removeDirectory, temporaryDirectory } from '../../src/real/data-directory.ts'
 import { findGroupMembers } from '../../src/real/linux-processes.ts'
 import { signalProcess } from '../../src/real/process-tree.ts'

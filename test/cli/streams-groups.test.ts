@@ -1,11 +1,11 @@
 // Runs streams groups on a Kafkette cluster over real sockets, and inspects them with the tools.
 // test/comparison/cli checks that the output matches kafka-streams-groups.sh.
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
-import { realPorts } from '../../launch/real-ports.ts'
+import { realPorts } from '../../fixture/launch/real-ports.ts'
 import { groupsTool } from '../../cli/commands/groups.ts'
 import { streamsGroupsTool } from '../../cli/commands/streams-groups.ts'
 import { startCluster, type Cluster } from '../../fixture/index.ts'
-import { LagMonitor } from '../../monitor/index.ts'
+import { LagMonitor } from '../../platform/monitor/index.ts'
 import { countingTopology, StreamsThread, topologyOf } from '../support/broker/streams-thread.ts'
 import { sendHeartbeat, untilActive } from '../support/client/streams-heartbeats.ts'
 import { eventually } from '../support/eventually.ts'

@@ -1,5 +1,5 @@
-import { ApacheKafka } from '../../launch/apache-kafka/apache-kafka.ts'
-import { MissingRequirementError } from '../../launch/apache-kafka/requirements.ts'
+import { ApacheKafka } from '../../fixture/launch/apache-kafka/apache-kafka.ts'
+import { MissingRequirementError } from '../../fixture/launch/apache-kafka/requirements.ts'
 
 /** Prints a warning and returns null if Java or Maven is not installed. */
 export async function findKafka(): Promise<ApacheKafka | null> {

@@ -2,8 +2,8 @@
 import { mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { gunzipSync, gzipSync } from 'node:zlib'
-import type * as Chaos from '../../chaos/index.ts'
-import type * as Streams from '../../streams/index.ts'
+import type * as Chaos from '../../scenarios/chaos/index.ts'
+import type * as Streams from '../../platform/streams/index.ts'
 
 /** Retention is off, because a sample only gets older. */
 export const NO_RETENTION = { 'log.retention.ms': '-1', 'offsets.retention.minutes': '2147483647' }

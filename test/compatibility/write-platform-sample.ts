@@ -4,9 +4,9 @@ import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
-import type * as Chaos from '../../chaos/index.ts'
+import type * as Chaos from '../../scenarios/chaos/index.ts'
 import type * as Kafkette from '../../fixture/index.ts'
-import type * as Streams from '../../streams/index.ts'
+import type * as Streams from '../../platform/streams/index.ts'
 import { archive, chaosSchedules, clickCounter, NO_RETENTION, ORDER_SCHEMAS } from './sample.ts'
 
 const [release, output] = process.argv.slice(2).map((path) => resolve(path))

@@ -11,7 +11,7 @@ it('measures latency with kafkajs, and writes the page', async () => {
   )
   expect(output).toContain('all 100 acknowledged records are in the log')
   expect(project.read('report.html')).toContain('<svg')
-  const pom = 'node_modules/kafkette/dist/launch/apache-kafka/pom.xml'
+  const pom = 'node_modules/kafkette/dist/fixture/launch/apache-kafka/pom.xml'
   expect(existsSync(join(project.path, pom))).toBe(true)
 })
 

@@ -3,7 +3,7 @@ import { globSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { describe, expect, it } from 'vitest'
-import { installNpmPackages } from '../../launch/npm-packages.ts'
+import { installNpmPackages } from '../../fixture/launch/npm-packages.ts'
 import { ENTRY_POINTS, manifest, ROOT } from '../../tools/build/manifest.ts'
 import { readSbom } from '../../tools/build/sbom.ts'
 import { brokenLinks, missingPaths, PAGE_PATH } from '../support/markdown-links.ts'
@@ -114,7 +114,7 @@ describe('the tarball', () => {
         'README.md',
         'SECURITY.md',
         'package.json',
-        'scenarios/replication/failover.scenario.ts',
+        'scenarios/catalogue/replication/failover.scenario.ts',
         'tools/conformance/tolerated.json',
         ...manual.toString().trim().split('\n'),
       ].sort(),

@@ -1,7 +1,7 @@
 import { globSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, it } from 'vitest'
-import { MUTANTS } from '../../campaigns/mutants/mutants.ts'
+import { MUTANTS } from '../../scenarios/campaigns/mutants/mutants.ts'
 import { ROOT } from '../../tools/build/manifest.ts'
 import { runChaosExample } from './support/chaos-example.ts'
 import { UserProject } from './support/user-project.ts'
@@ -47,7 +47,10 @@ it('runs the built-in scenarios in the simulator and on processes', async ({ exp
 
 it('runs a copy of the failover scenario', async ({ expect }) => {
   const project = await UserProject.shared()
-  const source = readFileSync(join(ROOT, 'scenarios/replication/failover.scenario.ts'), 'utf8')
+  const source = readFileSync(
+    join(ROOT, 'scenarios/catalogue/replication/failover.scenario.ts'),
+    'utf8',
+  )
   project.write(
     'my.scenario.ts',
     source.replaceAll("'../../chaos/index.ts'", "'kafkette/scenario'"),

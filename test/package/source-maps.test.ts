@@ -77,7 +77,7 @@ describe('source maps', () => {
     {
       kind: 'an ES module',
       file: /\.js:/,
-      entry: 'lessons/index.ts',
+      entry: 'teaching/lessons/index.ts',
       statement: 'api.defineLesson(null)',
     },
   ])(

@@ -79,7 +79,10 @@ describe('the self-contained build', () => {
   })
 
   it('runs scenarios with its own kafkajs, on real and on simulated ports', async () => {
-    const source = readFileSync(join(ROOT, 'scenarios/replication/failover.scenario.ts'), 'utf8')
+    const source = readFileSync(
+      join(ROOT, 'scenarios/catalogue/replication/failover.scenario.ts'),
+      'utf8',
+    )
     project.write('my.scenario.ts', source.replace('../../chaos/index.ts', 'kafkette/scenario'))
     for (const scenario of ['./my.scenario.ts', 'kafkajs-in-the-box --mode sim --seed 2']) {
       expect(await run(`kafkette scenario ${scenario}`)).toMatch(/^verdict: pass$/m)

@@ -4,14 +4,19 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { Kafka, logLevel, Partitioners, type EachMessagePayload, type Producer } from 'kafkajs'
 import { describe, it, onTestFinished } from 'vitest'
-import { assertScenario, coordinatorOf, leaderOf, runScenario } from '../../chaos/index.ts'
+import {
+  assertScenario,
+  coordinatorOf,
+  leaderOf,
+  runScenario,
+} from '../../scenarios/chaos/index.ts'
 import type {
   AppFunction,
   Cluster,
   RunOptions,
   Scenario,
   ScheduledFault,
-} from '../../chaos/index.ts'
+} from '../../scenarios/chaos/index.ts'
 
 type Handler = (payload: EachMessagePayload, producer: Producer) => Promise<unknown>
 

@@ -1,8 +1,8 @@
 // Forces the events that a busy machine adds to the failover scenario.
 import { writeFileSync } from 'node:fs'
 import { expect, it, vi } from 'vitest'
-import { runScenario, type Cluster, type Scenario } from '../../chaos/index.ts'
-import { failoverProgram } from '../../scenarios/replication/failover-program.ts'
+import { runScenario, type Cluster, type Scenario } from '../../scenarios/chaos/index.ts'
+import { failoverProgram } from '../../scenarios/catalogue/replication/failover-program.ts'
 
 const WAIT = { timeoutMs: 30_000 }
 const PIPELINE = 'the sink file has every source line in order'

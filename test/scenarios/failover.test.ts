@@ -9,8 +9,8 @@ import {
   type Cluster,
   type Hook,
   type TimelineEntry,
-} from '../../chaos/index.ts'
-import { failoverProgram } from '../../scenarios/replication/failover-program.ts'
+} from '../../scenarios/chaos/index.ts'
+import { failoverProgram } from '../../scenarios/catalogue/replication/failover-program.ts'
 
 interface Report {
   readonly verdict: string

@@ -1,5 +1,5 @@
 // Runs some lessons on the fixture; test/sim/catalogue/live-lessons.test.ts runs all the others.
-// test/unit/lessons/catalogue.test.ts holds the simulator to the same answers.
+// test/unit/teaching/lessons/catalogue.test.ts holds the simulator to the same answers.
 import { it } from 'vitest'
 import { defaultAnswers, QUICK_LESSONS, runLive } from '../support/lessons/live-lessons.ts'
 

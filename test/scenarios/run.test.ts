@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { describe, expect, it } from 'vitest'
-import { SCENARIOS } from '../../scenarios/catalogue.ts'
+import { SCENARIOS } from '../../scenarios/catalogue/catalogue.ts'
 import { runKafkette, type CommandResult } from '../support/process/command-run.ts'
 
 const RUN = fileURLToPath(new URL('../../tools/run-command.ts', import.meta.url))

@@ -7,9 +7,14 @@ import {
   formatReport,
   leaderOf,
   runScenario,
-} from '../../chaos/index.ts'
-import type { AppFunction, Scenario, ScenarioEvent, ScheduledFault } from '../../chaos/index.ts'
-import { realPorts } from '../../launch/real-ports.ts'
+} from '../../scenarios/chaos/index.ts'
+import type {
+  AppFunction,
+  Scenario,
+  ScenarioEvent,
+  ScheduledFault,
+} from '../../scenarios/chaos/index.ts'
+import { realPorts } from '../../fixture/launch/real-ports.ts'
 import { createClient } from '../../src/client/index.ts'
 
 /** Writes to `orders` with acks=all, one record at a time. */

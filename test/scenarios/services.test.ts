@@ -3,9 +3,9 @@ import { mkdtempSync, readdirSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { describe, it } from 'vitest'
-import { productionFaults, runScenario } from '../../chaos/index.ts'
-import type { AppFunction, Scenario, ScheduledFault } from '../../chaos/index.ts'
-import { realPorts } from '../../launch/real-ports.ts'
+import { productionFaults, runScenario } from '../../scenarios/chaos/index.ts'
+import type { AppFunction, Scenario, ScheduledFault } from '../../scenarios/chaos/index.ts'
+import { realPorts } from '../../fixture/launch/real-ports.ts'
 import { createClient, type Properties } from '../../src/client/index.ts'
 
 type Send = (key: string, value: unknown) => Promise<unknown>

@@ -1,9 +1,9 @@
 // Complete chaos runs: common faults pass every check, the same plan produces the same trace, and
 // every kind of fault fires in a run that reaches a verdict.
 import { describe, expect, it } from 'vitest'
-import { FAULT_KINDS, type Fault, type FaultKind } from '../../simulator/plan/fault.ts'
-import type { Plan } from '../../simulator/plan/plan.ts'
-import { runPlan, runPlanAsync } from '../../simulator/run/run-plan.ts'
+import { FAULT_KINDS, type Fault, type FaultKind } from '../../scenarios/simulator/plan/fault.ts'
+import type { Plan } from '../../scenarios/simulator/plan/plan.ts'
+import { runPlan, runPlanAsync } from '../../scenarios/simulator/run/run-plan.ts'
 import { chaosPlan } from '../support/simulator/chaos-plan.ts'
 import { itSampled, LONG } from '../support/tiers/long-tests.ts'
 

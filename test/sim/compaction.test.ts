@@ -1,9 +1,9 @@
 // Chaos runs with tiny segments and an aggressive log cleaner. Compacted topics, including
 // __consumer_offsets, must keep their guarantees through crashes and power failures.
 import { describe, expect } from 'vitest'
-import type { Fault } from '../../simulator/plan/fault.ts'
-import type { Plan } from '../../simulator/plan/plan.ts'
-import { runPlan } from '../../simulator/run/run-plan.ts'
+import type { Fault } from '../../scenarios/simulator/plan/fault.ts'
+import type { Plan } from '../../scenarios/simulator/plan/plan.ts'
+import { runPlan } from '../../scenarios/simulator/run/run-plan.ts'
 import { chaosPlan } from '../support/simulator/chaos-plan.ts'
 import { itSampled } from '../support/tiers/long-tests.ts'
 

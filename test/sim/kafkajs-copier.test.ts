@@ -1,9 +1,15 @@
 // A kafkajs copier restarts on schedule after a crash, and copies each record exactly once.
 import { describe, expect, it } from 'vitest'
-import { at, copier, producers, topic, transactional } from '../../scenarios/lib/plan-builders.ts'
-import { runAnyPlan } from '../../campaigns/campaign/run-seed.ts'
-import type { Plan } from '../../simulator/plan/plan.ts'
-import { validatePlan } from '../../simulator/plan/validate-plan.ts'
+import {
+  at,
+  copier,
+  producers,
+  topic,
+  transactional,
+} from '../../scenarios/catalogue/lib/plan-builders.ts'
+import { runAnyPlan } from '../../scenarios/campaigns/campaign/run-seed.ts'
+import type { Plan } from '../../scenarios/simulator/plan/plan.ts'
+import { validatePlan } from '../../scenarios/simulator/plan/validate-plan.ts'
 import { chaosPlan } from '../support/simulator/chaos-plan.ts'
 
 const COPIER = copier({ library: 'kafkajs', protocol: 1, everyMs: 100, abortPermille: 300 })

@@ -1,9 +1,9 @@
 // Log directory failures under load lose no record acknowledged with acks=all. A broker keeps
 // running on its other directories, uses repaired ones again, and stops if none is left.
 import { describe, expect, it } from 'vitest'
-import type { Fault } from '../../simulator/plan/fault.ts'
-import type { Plan } from '../../simulator/plan/plan.ts'
-import { runPlan } from '../../simulator/run/run-plan.ts'
+import type { Fault } from '../../scenarios/simulator/plan/fault.ts'
+import type { Plan } from '../../scenarios/simulator/plan/plan.ts'
+import { runPlan } from '../../scenarios/simulator/run/run-plan.ts'
 import { chaosPlan } from '../support/simulator/chaos-plan.ts'
 import { SimClient } from '../support/sim/sim-client.ts'
 import { SimCluster } from '../support/sim/sim-cluster.ts'

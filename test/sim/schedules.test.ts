@@ -2,9 +2,9 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { describe, expect, it } from 'vitest'
-import { runAnyPlan } from '../../campaigns/campaign/run-seed.ts'
-import { planOfSeed } from '../../simulator/swarm/plan-of-seed.ts'
-import { parseSchedule } from '../../simulator/plan/plan-file.ts'
+import { runAnyPlan } from '../../scenarios/campaigns/campaign/run-seed.ts'
+import { planOfSeed } from '../../scenarios/simulator/swarm/plan-of-seed.ts'
+import { parseSchedule } from '../../scenarios/simulator/plan/plan-file.ts'
 import { LONG } from '../support/tiers/long-tests.ts'
 
 const REGRESSIONS = fileURLToPath(new URL('../regressions', import.meta.url))

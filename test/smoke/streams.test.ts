@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
-import { KafkaStreams, StreamsBuilder } from '../../streams/index.ts'
+import { KafkaStreams, StreamsBuilder } from '../../platform/streams/index.ts'
 import { testCluster } from '../support/fixture/fixture-clients.ts'
 
 it('counts words through a repartition topic and a state store', async () => {

@@ -1,7 +1,7 @@
 // Runs the authorization matrix against Kafkette alone. `npm run conformance` checks the same rows
 // against Apache Kafka, and compares whole responses.
 import { expect, it, vi } from 'vitest'
-import { kafketteDistribution } from '../../launch/process/distribution.ts'
+import { kafketteDistribution } from '../../fixture/launch/process/distribution.ts'
 import { currentMain } from '../../tools/build/current-main.ts'
 import { planMatrix } from '../../tools/conformance/authorization/plan.ts'
 import { ROWS } from '../../tools/conformance/authorization/rows/index.ts'

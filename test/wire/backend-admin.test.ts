@@ -1,5 +1,5 @@
 import { expect, it, onTestFinished } from 'vitest'
-import { BackendAdmin } from '../../scenarios/real/backend-admin.ts'
+import { BackendAdmin } from '../../scenarios/catalogue/real/backend-admin.ts'
 import { startCluster } from '../../fixture/index.ts'
 
 it('applies an admin fault without params.topic to its target, as the simulator does', async () => {

@@ -1,8 +1,8 @@
 // Runs connectors under faults. tools/chaos-connectors.ts runs the full schedule on real servers.
 import { existsSync } from 'node:fs'
 import { describe, it } from 'vitest'
-import { connectorScenario, runScenario, type Scenario } from '../../chaos/index.ts'
-import { connectorAppOf } from '../../chaos/scenario-fields.ts'
+import { connectorScenario, runScenario, type Scenario } from '../../scenarios/chaos/index.ts'
+import { connectorAppOf } from '../../scenarios/chaos/scenario-fields.ts'
 import {
   defineConfig,
   type SinkConnectorPlugin,

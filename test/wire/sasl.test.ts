@@ -1,7 +1,7 @@
 // Repeats on `kafkette server` the SASL exchanges and the logins of the Node clients that
 // test/comparison/sasl recorded from Apache Kafka, and expects identical results.
 import { afterAll, beforeAll, expect, it } from 'vitest'
-import { kafketteDistribution } from '../../launch/process/distribution.ts'
+import { kafketteDistribution } from '../../fixture/launch/process/distribution.ts'
 import { currentMain } from '../../tools/build/current-main.ts'
 import { holdAll } from '../comparison/sasl/conversations.ts'
 import { loginsFor } from '../comparison/sasl/logins.ts'

@@ -14,14 +14,14 @@ const PROGRAMS = [
   'src/real/write-thread',
   'fixture/brokers/broker-process',
   'cli/compose/server-process',
-  'compose/routes-preload',
+  'fixture/compose/routes-preload',
   'connect/main/task-thread',
   'connect/main/connector-thread',
-  'connectors/snowflake/driver-thread',
-  'connectors/jdbc/dialects/sqlite-session-process',
-  'chaos/external/sqlite-query-process',
-  'connectors/index',
-  'scenarios/transactions/transfer/copy-main',
+  'connect/bundled/snowflake/driver-thread',
+  'connect/bundled/jdbc/dialects/sqlite-session-process',
+  'scenarios/chaos/external/sqlite-query-process',
+  'connect/bundled/index',
+  'scenarios/catalogue/transactions/transfer/copy-main',
   'bench/load/bare-process',
   'bench/load/generator-process',
   'bench/load/pacer-thread',
@@ -36,13 +36,13 @@ const STARTUP_CHUNKS = [
   { chunk: 'plugins', entry: 'connect/main/connector-thread' },
   { chunk: 'workers', entry: 'connect/main/task-thread' },
   // Otherwise a Streams application would load the broker for a few shared modules.
-  { chunk: 'workers', entry: 'streams/index' },
+  { chunk: 'workers', entry: 'platform/streams/index' },
   { chunk: 'cluster', entry: 'fixture/index' },
 ]
 /** Loaded when a test first uses its cluster, and by most commands. */
 const CLIENT_CHUNK = { chunk: 'clients', entry: 'src/client/index' }
-/** Only the modules in streams/, so that no command loads it for a module that they share. */
-const STREAMS_CHUNK = { chunk: 'streams', entry: 'streams/index' }
+/** Only the modules in platform/streams/, so that no command loads it for a module that they share. */
+const STREAMS_CHUNK = { chunk: 'streams', entry: 'platform/streams/index' }
 /**
  * Connect workers and plugin threads load these. Split automatically, they need hundreds of import
  * resolutions per thread, which take seconds with a loader such as Yarn Plug'n'Play's.
@@ -50,13 +50,13 @@ const STREAMS_CHUNK = { chunk: 'streams', entry: 'streams/index' }
 const CONNECT_CHUNKS = [
   { chunk: 'connect-api', entry: 'connect/plugin-api' },
   { chunk: 'connect-api', entry: 'connect/main/connector-thread' },
-  { chunk: 'connectors', entry: 'connectors/index' },
+  { chunk: 'connectors', entry: 'connect/bundled/index' },
   { chunk: 'connect-runtime', entry: 'connect/main/task-thread' },
   { chunk: 'connect-worker', entry: 'fixture/connect/connect-workers' },
 ]
 /** The fixture's modules import the broker, and a thread's entry point runs when it is loaded. */
 const NOT_IN_CONNECT_CHUNKS = /^fixture\/|^connect\/main\/(connector|task)-thread\.ts$/
-/** Connect's imports from src/ and registry/, so that no other feature loads Connect for them. */
+/** Connect's imports from src/ and platform/registry/, so that no other feature loads Connect for them. */
 const UTILITIES_CHUNK = { chunk: 'utilities' }
 /** Every HTTP server loads it, and so does every cluster that a binding starts. */
 const FASTIFY_CHUNK = { chunk: 'http-framework', entry: 'node_modules/fastify/fastify.js' }
@@ -159,12 +159,14 @@ function assignChunks(chunkByModule: Map<string, string>): Plugin {
         for (const id of staticImports(entry)) {
           const path = sourcePath(id)
           if (path.startsWith('src/client/')) assign(CLIENT_CHUNK.chunk, [id])
-          else if (/^(src|registry)\//.test(path)) assign(UTILITIES_CHUNK.chunk, [id])
+          else if (/^(src|platform\/registry)\//.test(path)) assign(UTILITIES_CHUNK.chunk, [id])
           else if (!NOT_IN_CONNECT_CHUNKS.test(path)) assign(chunk, [id])
         }
       }
       for (const id of staticImports(STREAMS_CHUNK.entry)) {
-        const { chunk } = sourcePath(id).startsWith('streams/') ? STREAMS_CHUNK : CLIENT_CHUNK
+        const { chunk } = sourcePath(id).startsWith('platform/streams/')
+          ? STREAMS_CHUNK
+          : CLIENT_CHUNK
         assign(chunk, [id])
       }
     },

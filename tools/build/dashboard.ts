@@ -15,7 +15,7 @@ export async function writeDashboard(maps?: SourceMapWriter): Promise<readonly s
   const [app, worker] = await Promise.all([bundleApplication(maps), bundleWorker(maps)])
   if (/<\/script|<!--/i.test(app.code)) throw new Error('The script cannot be inlined in HTML')
   const read = (file: string): string => readFileSync(join(ROOT, file), 'utf8')
-  const sheets = globSync('dashboard/**/*.css', { cwd: ROOT }).sort()
+  const sheets = globSync('teaching/dashboard/**/*.css', { cwd: ROOT }).sort()
   const modules = [...app.moduleIds, ...worker.moduleIds, KAFKAJS_ENTRY]
   const assets = {
     'app.js': app.code,
@@ -41,10 +41,10 @@ export async function writeDashboard(maps?: SourceMapWriter): Promise<readonly s
 
 async function bundleApplication(maps: SourceMapWriter | undefined): Promise<OutputChunk> {
   const { output } = await build({
-    input: 'dashboard/main.tsx',
+    input: 'teaching/dashboard/main.tsx',
     cwd: ROOT,
     platform: 'browser',
-    tsconfig: 'dashboard/tsconfig.json',
+    tsconfig: 'teaching/dashboard/tsconfig.json',
     write: false,
     output: { ...maps?.outputOptions, format: 'esm', minify: true, comments: false },
   })

@@ -5,8 +5,8 @@ import { DIST, ROOT } from './manifest.ts'
 /** Files that the sources read at run time. */
 const DATA_FILES = [
   'broker/config/config-documentation.json',
-  'launch/apache-kafka/pom.xml',
-  'launch/apache-kafka/connect-pom.xml',
+  'fixture/launch/apache-kafka/pom.xml',
+  'fixture/launch/apache-kafka/connect-pom.xml',
 ]
 
 export function copyDataFiles(): void {

@@ -137,7 +137,7 @@ export const OPTIONAL_CODE: Readonly<Record<string, readonly string[]>> = {
   'client-admin': ['src/client/admin/!(admin|admin-channel|admin-topics).ts'],
   'connect-support': [
     'node_modules/dot-properties/**',
-    'registry/**',
+    'platform/registry/**',
     'src/base/dates/*',
     'src/base/{config-validation,exact-json,json-limits,properties-text,record-json,redaction,request-guard}.ts',
     'src/real/{basic-login,http-*,memory-budget,user-module}.ts',

@@ -1,11 +1,11 @@
 // A page cannot compile code, so its script has the files of kafkajs as functions.
 import { readFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
-import { bindSource, SANDBOX_GLOBALS } from '../../campaigns/kafkajs/commonjs-package.ts'
+import { bindSource, SANDBOX_GLOBALS } from '../../scenarios/campaigns/kafkajs/commonjs-package.ts'
 
 export const KAFKAJS_ENTRY = createRequire(import.meta.url).resolve('kafkajs')
 
-/** The source of `FILES` in campaigns/kafkajs/platform.browser.ts. */
+/** The source of `FILES` in scenarios/campaigns/kafkajs/platform.browser.ts. */
 export function kafkajsFiles(): string {
   const files = [KAFKAJS_ENTRY]
   const rows: string[] = []

@@ -13,7 +13,7 @@ import type { SourceMapWriter } from './source-maps.ts'
 /** Bundles a classic script, because a page from `file://` cannot start a module worker. */
 export async function bundleWorker(maps?: SourceMapWriter): Promise<OutputChunk> {
   const { output } = await build({
-    input: 'playground/worker.ts',
+    input: 'teaching/playground/worker.ts',
     cwd: ROOT,
     platform: 'browser',
     transform: { target: 'es2023' },

@@ -3,18 +3,26 @@ import { execFileSync } from 'node:child_process'
 import { generateKeyPairSync } from 'node:crypto'
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import type { Cause } from '../../chaos/index.ts'
-import { connectJarsDirectory } from '../../launch/apache-kafka/jars.ts'
-import { findJava } from '../../launch/apache-kafka/requirements.ts'
+import type { Cause } from '../../scenarios/chaos/index.ts'
+import { connectJarsDirectory } from '../../fixture/launch/apache-kafka/jars.ts'
+import { findJava } from '../../fixture/launch/apache-kafka/requirements.ts'
 import {
   mongoUri,
   startMongo,
   startMysql,
   startPostgres,
-} from '../../launch/servers/database-servers.ts'
-import { PASSWORD, USER, type ExternalServer } from '../../launch/servers/external-server.ts'
-import { startFakesnow } from '../../launch/servers/fakesnow.ts'
-import { startHdfs, startMinio, startOpenSearch } from '../../launch/servers/storage-servers.ts'
+} from '../../fixture/launch/servers/database-servers.ts'
+import {
+  PASSWORD,
+  USER,
+  type ExternalServer,
+} from '../../fixture/launch/servers/external-server.ts'
+import { startFakesnow } from '../../fixture/launch/servers/fakesnow.ts'
+import {
+  startHdfs,
+  startMinio,
+  startOpenSearch,
+} from '../../fixture/launch/servers/storage-servers.ts'
 import { ROOT } from '../build/manifest.ts'
 
 const EXAMPLES = join(ROOT, 'examples/chaos-connectors')

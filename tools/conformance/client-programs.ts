@@ -1,8 +1,8 @@
 import { spawnSync } from 'node:child_process'
 import { dirname } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import type { ApacheKafka } from '../../launch/apache-kafka/apache-kafka.ts'
-import { LaunchedProcess, type Command } from '../../launch/process/launched-process.ts'
+import type { ApacheKafka } from '../../fixture/launch/apache-kafka/apache-kafka.ts'
+import { LaunchedProcess, type Command } from '../../fixture/launch/process/launched-process.ts'
 import { STEPS } from './clients/steps.ts'
 
 /** Includes the time to compile a Go or Java client on a small machine. */

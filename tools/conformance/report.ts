@@ -1,6 +1,6 @@
 import { cpus, platform, release, totalmem } from 'node:os'
 import Table from 'cli-table3'
-import { currentCommit } from '../../campaigns/campaign/current-commit.ts'
+import { currentCommit } from '../../scenarios/campaigns/campaign/current-commit.ts'
 import type { MatrixResult } from './authorization/compare-matrix.ts'
 import type { ClientResult } from './client-programs.ts'
 import type { FoundDifference, Pair, PairState } from './comparison.ts'

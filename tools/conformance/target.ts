@@ -1,5 +1,5 @@
-import type { LocalCluster } from '../../launch/process/local-cluster.ts'
-import { HOST } from '../../launch/process/properties.ts'
+import type { LocalCluster } from '../../fixture/launch/process/local-cluster.ts'
+import { HOST } from '../../fixture/launch/process/properties.ts'
 import { ConnectionError, TimeoutError, WireError, socketCodeOf } from '../../src/base/errors.ts'
 import { ClientConnection } from '../../src/client/network/connection.ts'
 import { NodeClock } from '../../src/real/node-clock.ts'

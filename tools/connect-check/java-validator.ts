@@ -7,9 +7,9 @@ import {
   startMongo,
   startMysql,
   startPostgres,
-} from '../../launch/servers/database-servers.ts'
-import { PASSWORD, USER } from '../../launch/servers/external-server.ts'
-import { debeziumJdbcJars, serverJars } from '../../launch/servers/server-software.ts'
+} from '../../fixture/launch/servers/database-servers.ts'
+import { PASSWORD, USER } from '../../fixture/launch/servers/external-server.ts'
+import { debeziumJdbcJars, serverJars } from '../../fixture/launch/servers/server-software.ts'
 
 /** Another value for one of these could make a plugin connect to another host. */
 export const ADDRESS_SETTING =

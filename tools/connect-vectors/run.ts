@@ -5,9 +5,9 @@ import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { ApacheKafka } from '../../launch/apache-kafka/apache-kafka.ts'
-import { downloadJars } from '../../launch/apache-kafka/jars.ts'
-import { serverJars } from '../../launch/servers/server-software.ts'
+import { ApacheKafka } from '../../fixture/launch/apache-kafka/apache-kafka.ts'
+import { downloadJars } from '../../fixture/launch/apache-kafka/jars.ts'
+import { serverJars } from '../../fixture/launch/servers/server-software.ts'
 
 const HERE = fileURLToPath(new URL('.', import.meta.url))
 const OUT = fileURLToPath(new URL('../../test/vectors/connect', import.meta.url))

@@ -3,7 +3,7 @@
 import { execFileSync } from 'node:child_process'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { findJava } from '../../launch/apache-kafka/requirements.ts'
+import { findJava } from '../../fixture/launch/apache-kafka/requirements.ts'
 import { FIXED_CASES, randomCases } from './cases.ts'
 
 const cases = [...FIXED_CASES, ...randomCases(Number(process.argv[2] ?? 400))]

@@ -1,8 +1,8 @@
 import { createInterface } from 'node:readline'
 import { fileURLToPath } from 'node:url'
-import { LaunchedProcess } from '../../../launch/process/launched-process.ts'
+import { LaunchedProcess } from '../../../fixture/launch/process/launched-process.ts'
 import type { ToolOutcome } from '../../support/process/tool-run.ts'
-import type { ApacheKafka } from '../../../launch/apache-kafka/apache-kafka.ts'
+import type { ApacheKafka } from '../../../fixture/launch/apache-kafka/apache-kafka.ts'
 
 const TOOLS = 'org.apache.kafka.tools'
 

@@ -1,8 +1,8 @@
 import { createClient, type Admin, type Client, type Consumer } from '../../../src/client/index.ts'
-import { realPorts } from '../../../launch/real-ports.ts'
-import { LaunchedProcess } from '../../../launch/process/launched-process.ts'
+import { realPorts } from '../../../fixture/launch/real-ports.ts'
+import { LaunchedProcess } from '../../../fixture/launch/process/launched-process.ts'
 import { until } from '../../../src/real/until.ts'
-import type { ApacheKafka } from '../../../launch/apache-kafka/apache-kafka.ts'
+import type { ApacheKafka } from '../../../fixture/launch/apache-kafka/apache-kafka.ts'
 import { countingTopology, StreamsThread } from '../../support/broker/streams-thread.ts'
 import { sendHeartbeat, untilActive } from '../../support/client/streams-heartbeats.ts'
 

@@ -13,7 +13,7 @@ import { findFreePort } from '../../../src/real/free-port.ts'
 import { NodeClock } from '../../../src/real/node-clock.ts'
 import { NodeNetwork } from '../../../src/real/node-network.ts'
 import { NodeRandom } from '../../../src/real/node-random.ts'
-import { ConnectWorker } from '../../../launch/process/connect-worker.ts'
+import { ConnectWorker } from '../../../fixture/launch/process/connect-worker.ts'
 import { findKafka } from '../find-kafka.ts'
 import { play } from './play.ts'
 

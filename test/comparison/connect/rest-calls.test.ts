@@ -11,7 +11,7 @@
 // Run with `npm run compare:connect`. KAFKETTE_CASE=offsets selects the cases that contain that word.
 import { isDeepStrictEqual } from 'node:util'
 import { beforeAll, describe, expect, it } from 'vitest'
-import { ApacheKafka } from '../../../launch/apache-kafka/apache-kafka.ts'
+import { ApacheKafka } from '../../../fixture/launch/apache-kafka/apache-kafka.ts'
 import { Recording } from '../../../tools/recording.ts'
 import { callsFor, CASES } from './calls.ts'
 import { EXCEPTIONS, exceptionFor, textOf } from './exceptions.ts'

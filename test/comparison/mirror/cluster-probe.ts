@@ -1,4 +1,4 @@
-import { realPorts } from '../../../launch/real-ports.ts'
+import { realPorts } from '../../../fixture/launch/real-ports.ts'
 import { aclKey } from '../../../src/base/acl.ts'
 import {
   ConfigResourceType,

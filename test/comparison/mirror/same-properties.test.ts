@@ -3,8 +3,8 @@
 // copy is recorded, so a replay has only Kafkette's copy. Skipped without Java and Maven.
 import { join } from 'node:path'
 import { afterAll, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest'
-import { kafketteDistribution } from '../../../launch/process/distribution.ts'
-import { LaunchedProcess } from '../../../launch/process/launched-process.ts'
+import { kafketteDistribution } from '../../../fixture/launch/process/distribution.ts'
+import { LaunchedProcess } from '../../../fixture/launch/process/launched-process.ts'
 import { toBindings } from '../../../fixture/security/acl-notation.ts'
 import { aclKey } from '../../../src/base/acl.ts'
 import { AlterOperation, ConfigResourceType } from '../../../src/client/index.ts'

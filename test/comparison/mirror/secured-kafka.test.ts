@@ -3,11 +3,14 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { beforeAll, describe, expect, it, onTestFailed, onTestFinished } from 'vitest'
-import { kafketteDistribution } from '../../../launch/process/distribution.ts'
-import type { LaunchedProcess } from '../../../launch/process/launched-process.ts'
-import { LocalCluster } from '../../../launch/process/local-cluster.ts'
-import { launchMirrorMaker, SINGLE_REPLICA } from '../../../launch/process/mirror-maker-process.ts'
-import { HOST, type Properties } from '../../../launch/process/properties.ts'
+import { kafketteDistribution } from '../../../fixture/launch/process/distribution.ts'
+import type { LaunchedProcess } from '../../../fixture/launch/process/launched-process.ts'
+import { LocalCluster } from '../../../fixture/launch/process/local-cluster.ts'
+import {
+  launchMirrorMaker,
+  SINGLE_REPLICA,
+} from '../../../fixture/launch/process/mirror-maker-process.ts'
+import { HOST, type Properties } from '../../../fixture/launch/process/properties.ts'
 import { startCluster, type Acl } from '../../../fixture/index.ts'
 import { removeDirectory, temporaryDirectory } from '../../../src/real/data-directory.ts'
 import { toBindings } from '../../../fixture/security/acl-notation.ts'

@@ -1,8 +1,8 @@
 // Sends the same requests over quota to Apache Kafka and Kafkette, and compares the outcomes.
 // Apache Kafka's are recorded.
 import { expect, it, vi } from 'vitest'
-import { ApacheKafka } from '../../../launch/apache-kafka/apache-kafka.ts'
-import { LocalCluster } from '../../../launch/process/local-cluster.ts'
+import { ApacheKafka } from '../../../fixture/launch/apache-kafka/apache-kafka.ts'
+import { LocalCluster } from '../../../fixture/launch/process/local-cluster.ts'
 import { startCluster } from '../../../fixture/index.ts'
 import { NodeNetwork } from '../../../src/real/node-network.ts'
 import { deleteTopicsApi } from '../../../src/wire/messages/20-delete-topics.ts'

@@ -2,7 +2,7 @@
 import { spawnSync } from 'node:child_process'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
-import { LaunchedProcess } from '../../../launch/process/launched-process.ts'
+import { LaunchedProcess } from '../../../fixture/launch/process/launched-process.ts'
 import type { Format } from '../../support/fixture/converter-pipeline.ts'
 import { CREATED_MS, ID, orderDescriptors, SCHEMAS, TOTAL } from './orders.ts'
 import { JSON_ORDER, PLAIN_ORDER, PROTOBUF_ORDER, type SerdeClient } from './serde-client.ts'

@@ -5,8 +5,8 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { kafketteDistribution } from '../../../launch/process/distribution.ts'
-import { LaunchedProcess, type Command } from '../../../launch/process/launched-process.ts'
+import { kafketteDistribution } from '../../../fixture/launch/process/distribution.ts'
+import { LaunchedProcess, type Command } from '../../../fixture/launch/process/launched-process.ts'
 import {
   javaAccess,
   librdkafkaAccess,

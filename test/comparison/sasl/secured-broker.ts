@@ -3,10 +3,14 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
-import type { ApacheKafka } from '../../../launch/apache-kafka/apache-kafka.ts'
-import type { Distribution } from '../../../launch/process/distribution.ts'
-import { KafkaServer } from '../../../launch/process/kafka-server.ts'
-import { HOST, serverProperties, type Properties } from '../../../launch/process/properties.ts'
+import type { ApacheKafka } from '../../../fixture/launch/apache-kafka/apache-kafka.ts'
+import type { Distribution } from '../../../fixture/launch/process/distribution.ts'
+import { KafkaServer } from '../../../fixture/launch/process/kafka-server.ts'
+import {
+  HOST,
+  serverProperties,
+  type Properties,
+} from '../../../fixture/launch/process/properties.ts'
 import { newClusterId, NodeRandom } from '../../../src/real/node-random.ts'
 import { removeDirectory, temporaryDirectory } from '../../../src/real/data-directory.ts'
 import { generateCertificates, type Certificates } from '../../../fixture/security/certificates.ts'

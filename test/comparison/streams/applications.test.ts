@@ -3,12 +3,12 @@
 //
 //   STREAMS_ROUNDS=5 npm run compare:streams -- -t exactly
 import { beforeAll, beforeEach, describe, expect, it, onTestFinished } from 'vitest'
-import { LocalCluster } from '../../../launch/process/local-cluster.ts'
-import type { Properties } from '../../../launch/process/properties.ts'
+import { LocalCluster } from '../../../fixture/launch/process/local-cluster.ts'
+import type { Properties } from '../../../fixture/launch/process/properties.ts'
 import { startCluster } from '../../../fixture/index.ts'
 import { removeDirectory, temporaryDirectory } from '../../../src/real/data-directory.ts'
 import { SimRandom } from '../../../src/sim/sim-random.ts'
-import { KafkaStreams } from '../../../streams/index.ts'
+import { KafkaStreams } from '../../../platform/streams/index.ts'
 import { Recording } from '../../../tools/recording.ts'
 import { eventually } from '../../support/eventually.ts'
 import { runKillWorkload } from '../../support/streams/kill-workload.ts'

@@ -5,7 +5,7 @@
 //   STREAMS_SEEDS=100 STREAMS_FIRST_SEED=2 npm run compare:streams -- -t differential
 import { beforeAll, describe, expect, it } from 'vitest'
 import { removeDirectory } from '../../../src/real/data-directory.ts'
-import { ApacheKafka } from '../../../launch/apache-kafka/apache-kafka.ts'
+import { ApacheKafka } from '../../../fixture/launch/apache-kafka/apache-kafka.ts'
 import { digest, Recording, type Responses } from '../../../tools/recording.ts'
 import { CASES } from './cases.ts'
 import { drive, firstDifference } from './drive.ts'

@@ -1,5 +1,5 @@
 // Executes a run in Kafkette's TopologyTestDriver, and compares the result with Java's.
-import { TopologyTestDriver } from '../../../streams/index.ts'
+import { TopologyTestDriver } from '../../../platform/streams/index.ts'
 import { APPLICATION_ID } from './java-runner.ts'
 import { topologyFromSpec } from './topology-from-spec.ts'
 import type { InputRecord, ProducedRecord, ProducedTopics, Run } from './topology-spec.ts'

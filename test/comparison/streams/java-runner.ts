@@ -1,9 +1,9 @@
 import { existsSync, mkdtempSync, statfsSync } from 'node:fs'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
-import type { ApacheKafka } from '../../../launch/apache-kafka/apache-kafka.ts'
-import { LaunchedProcess } from '../../../launch/process/launched-process.ts'
-import type { Properties } from '../../../launch/process/properties.ts'
+import type { ApacheKafka } from '../../../fixture/launch/apache-kafka/apache-kafka.ts'
+import { LaunchedProcess } from '../../../fixture/launch/process/launched-process.ts'
+import type { Properties } from '../../../fixture/launch/process/properties.ts'
 import { removeDirectory, temporaryDirectory } from '../../../src/real/data-directory.ts'
 import type { ProducedTopics, Run, TopologySpec } from './topology-spec.ts'
 

@@ -14,7 +14,7 @@ import {
   type Processor,
   type Topology,
   type Windowed,
-} from '../../../streams/index.ts'
+} from '../../../platform/streams/index.ts'
 import type {
   Aggregation,
   GroupSpec,

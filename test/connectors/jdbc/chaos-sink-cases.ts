@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest'
-import { isNotCreatedYet, openSink } from '../../../chaos/external/sink.ts'
-import { assertScenario, connectorScenario } from '../../../chaos/index.ts'
-import { PASSWORD, USER } from '../../../launch/servers/external-server.ts'
-import { hookContext } from '../../system/chaos/external/hook-context.ts'
+import { isNotCreatedYet, openSink } from '../../../scenarios/chaos/external/sink.ts'
+import { assertScenario, connectorScenario } from '../../../scenarios/chaos/index.ts'
+import { PASSWORD, USER } from '../../../fixture/launch/servers/external-server.ts'
+import { hookContext } from '../../system/scenarios/chaos/external/hook-context.ts'
 import type { TestDatabase } from './test-database.ts'
 
 /** The SQL sink of `kafkette chaos` shares the connectors' sessions. */

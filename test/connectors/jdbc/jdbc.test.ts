@@ -6,8 +6,8 @@ import {
   startMariadb,
   startMysql,
   startPostgres,
-} from '../../../launch/servers/database-servers.ts'
-import { createServerDirectory } from '../../../launch/servers/external-server.ts'
+} from '../../../fixture/launch/servers/database-servers.ts'
+import { createServerDirectory } from '../../../fixture/launch/servers/external-server.ts'
 import { startCluster, type Cluster } from '../../../fixture/index.ts'
 import { waitWhileRunning } from '../../support/fixture/connector-runs.ts'
 import { debeziumSinkCases, startDebeziumCopy } from '../debezium-jdbc/debezium-sink-cases.ts'

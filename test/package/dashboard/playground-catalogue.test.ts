@@ -2,8 +2,8 @@
 // ONLY=acks,keys selects some of them, and SCREENSHOTS=DIR saves a picture of every round.
 import type { Page } from 'playwright-core'
 import { expect, it, vi } from 'vitest'
-import type { LessonSummary } from '../../../observer/model/lesson-state.ts'
-import { Playground } from '../../../playground/playground.ts'
+import type { LessonSummary } from '../../../fixture/observer/model/lesson-state.ts'
+import { Playground } from '../../../teaching/playground/playground.ts'
 import { SOLUTIONS, type TimedActions } from '../../support/playground/challenge-solutions.ts'
 import { challengeVerdict, performAction } from '../../support/playground/sandbox-panel.ts'
 import { checkPage } from '../support/browser.ts'

@@ -5,7 +5,7 @@ import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import type { Page } from 'playwright-core'
 import { expect, it, onTestFinished } from 'vitest'
-import { encodeLink } from '../../../playground/link.ts'
+import { encodeLink } from '../../../teaching/playground/link.ts'
 import { performAction } from '../../support/playground/sandbox-panel.ts'
 import { checkPage, MARKUP, openPage } from '../support/browser.ts'
 import {

@@ -1,4 +1,4 @@
-import type { ScenarioReport } from '../../../chaos/index.ts'
+import type { ScenarioReport } from '../../../scenarios/chaos/index.ts'
 import { UserProject } from './user-project.ts'
 
 /**

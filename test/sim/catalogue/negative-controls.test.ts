@@ -1,6 +1,6 @@
 // A negative control runs a scenario with a weaker setting or a mutant, and must fail as expected.
 import { expect, it } from 'vitest'
-import { runNegativeControl } from '../../../scenarios/lib/negative-controls.ts'
+import { runNegativeControl } from '../../../scenarios/catalogue/lib/negative-controls.ts'
 import { CHOICE, SIMULATED } from './simulated.ts'
 
 const CONTROLS = SIMULATED.flatMap((scenario) =>

@@ -1,7 +1,7 @@
 // These scenarios run in real time, and mostly wait, so their runs overlap.
 import { describe, expect as anyExpect, it } from 'vitest'
-import { runScenario } from '../../../chaos/index.ts'
-import { PROGRAMS } from '../../../scenarios/programs.ts'
+import { runScenario } from '../../../scenarios/chaos/index.ts'
+import { PROGRAMS } from '../../../scenarios/catalogue/programs.ts'
 
 const SOME: unknown = anyExpect.toSatisfy((count: number) => count > 0)
 const FIGURES: Record<string, Record<string, unknown>> = {

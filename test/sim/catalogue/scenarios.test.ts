@@ -1,7 +1,7 @@
 // Every scenario that can be simulated meets its expectations with seed 1, and repeats its trace.
 import { expect, it } from 'vitest'
-import { runPlanScenario, type PlanReport } from '../../../scenarios/lib/plan-run.ts'
-import type { PlanScenario } from '../../../scenarios/lib/scenario.ts'
+import { runPlanScenario, type PlanReport } from '../../../scenarios/catalogue/lib/plan-run.ts'
+import type { PlanScenario } from '../../../scenarios/catalogue/lib/scenario.ts'
 import { CHOICE, SIMULATED } from './simulated.ts'
 
 async function run(scenario: PlanScenario, seed = CHOICE.seed): Promise<PlanReport> {

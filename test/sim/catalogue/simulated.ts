@@ -1,5 +1,5 @@
-import { PLANS } from '../../../scenarios/catalogue.ts'
-import type { RunChoice } from '../../../scenarios/lib/plan-run.ts'
+import { PLANS } from '../../../scenarios/catalogue/catalogue.ts'
+import type { RunChoice } from '../../../scenarios/catalogue/lib/plan-run.ts'
 
 export const SIMULATED = PLANS.filter(({ modes }) => modes.includes('sim'))
 export const CHOICE: RunChoice = {

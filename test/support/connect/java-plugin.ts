@@ -1,7 +1,7 @@
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { ApacheKafka } from '../../../launch/apache-kafka/apache-kafka.ts'
-import { LaunchedProcess } from '../../../launch/process/launched-process.ts'
+import { ApacheKafka } from '../../../fixture/launch/apache-kafka/apache-kafka.ts'
+import { LaunchedProcess } from '../../../fixture/launch/process/launched-process.ts'
 
 /** The source of the connector `example.LineSink`, which has no ServiceLoader manifest. */
 export const LINE_SINK = fileURLToPath(new URL('java/LineSink.java', import.meta.url))

@@ -1,7 +1,12 @@
-import { LessonEnvironment } from '../../../lessons/api/environment.ts'
-import { prepareLesson, type PreparedRound } from '../../../lessons/api/lesson.ts'
-import type { Configs, Lesson, LessonCluster, Observation } from '../../../lessons/index.ts'
-import { SimLessonHost } from '../../../playground/lessons/sim-host.ts'
+import { LessonEnvironment } from '../../../teaching/lessons/api/environment.ts'
+import { prepareLesson, type PreparedRound } from '../../../teaching/lessons/api/lesson.ts'
+import type {
+  Configs,
+  Lesson,
+  LessonCluster,
+  Observation,
+} from '../../../teaching/lessons/index.ts'
+import { SimLessonHost } from '../../../teaching/playground/lessons/sim-host.ts'
 
 /** The runners allow an action no more. */
 const TIMEOUT_MS = 30_000

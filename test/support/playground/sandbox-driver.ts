@@ -1,5 +1,5 @@
-import type { SandboxAction, SandboxState } from '../../../observer/model/sandbox.ts'
-import type { Activity } from '../../../playground/activity.ts'
+import type { SandboxAction, SandboxState } from '../../../fixture/observer/model/sandbox.ts'
+import type { Activity } from '../../../teaching/playground/activity.ts'
 import type { SimWorld } from '../../../src/sim/sim-world.ts'
 import type { TimedActions } from './challenge-solutions.ts'
 

@@ -1,5 +1,8 @@
 import { fileURLToPath } from 'node:url'
-import { LaunchedProcess, type ProcessResult } from '../../../launch/process/launched-process.ts'
+import {
+  LaunchedProcess,
+  type ProcessResult,
+} from '../../../fixture/launch/process/launched-process.ts'
 import { currentMain } from '../../../tools/build/current-main.ts'
 
 const ROOT = fileURLToPath(new URL('../../..', import.meta.url))

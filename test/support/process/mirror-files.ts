@@ -1,6 +1,6 @@
 import { join } from 'node:path'
 import { onTestFinished } from 'vitest'
-import { writeProperties, type Properties } from '../../../launch/process/properties.ts'
+import { writeProperties, type Properties } from '../../../fixture/launch/process/properties.ts'
 import type { Cluster } from '../../../fixture/index.ts'
 import { eventually } from '../eventually.ts'
 import { ServerFolder } from './server-files.ts'

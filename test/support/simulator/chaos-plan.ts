@@ -1,5 +1,5 @@
-import type { Fault } from '../../../simulator/plan/fault.ts'
-import type { Plan } from '../../../simulator/plan/plan.ts'
+import type { Fault } from '../../../scenarios/simulator/plan/fault.ts'
+import type { Plan } from '../../../scenarios/simulator/plan/plan.ts'
 
 /** A small plan: three brokers, three controllers, one busy topic and one idle, two clients. */
 export function chaosPlan(

@@ -1,15 +1,15 @@
-import { History, type HistoryEntry } from '../../../simulator/history/history.ts'
+import { History, type HistoryEntry } from '../../../scenarios/simulator/history/history.ts'
 import type {
   Operation,
   PollOperation,
   SendOperation,
-} from '../../../simulator/history/operation.ts'
-import type { Actor } from '../../../simulator/run/backend.ts'
-import type { WorkloadContext } from '../../../simulator/workload/workload-actor.ts'
+} from '../../../scenarios/simulator/history/operation.ts'
+import type { Actor } from '../../../scenarios/simulator/run/backend.ts'
+import type { WorkloadContext } from '../../../scenarios/simulator/workload/workload-actor.ts'
 import { SimClient } from '../sim/sim-client.ts'
 import { SimCluster } from '../sim/sim-cluster.ts'
-import { ClientProgress } from '../../../simulator/run/client-progress.ts'
-import { type WorkloadPlan } from '../../../simulator/plan/workload-plan.ts'
+import { ClientProgress } from '../../../scenarios/simulator/run/client-progress.ts'
+import { type WorkloadPlan } from '../../../scenarios/simulator/plan/workload-plan.ts'
 
 type OperationOf<Op extends Operation['op'], Each = Operation> = Each extends Operation
   ? Op extends Each['op']

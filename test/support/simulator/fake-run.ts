@@ -1,7 +1,7 @@
-import type { Fault } from '../../../simulator/plan/fault.ts'
-import type { Plan } from '../../../simulator/plan/plan.ts'
-import type { ProducerPlan } from '../../../simulator/plan/workload-plan.ts'
-import type { RunResult, Verdict } from '../../../simulator/run/run-result.ts'
+import type { Fault } from '../../../scenarios/simulator/plan/fault.ts'
+import type { Plan } from '../../../scenarios/simulator/plan/plan.ts'
+import type { ProducerPlan } from '../../../scenarios/simulator/plan/workload-plan.ts'
+import type { RunResult, Verdict } from '../../../scenarios/simulator/run/run-result.ts'
 
 export function producerPlan(changes: Partial<ProducerPlan> = {}): ProducerPlan {
   return {

@@ -1,5 +1,5 @@
 import { HistoryScript, GROUP, PRODUCER, READER, planOf, type Row } from './history-script.ts'
-import type { Plan } from '../../../simulator/plan/plan.ts'
+import type { Plan } from '../../../scenarios/simulator/plan/plan.ts'
 
 export const MODEL_PLAN: Plan = planOf({
   workload: [PRODUCER, GROUP, { ...READER, partitions: [0, 1] }],

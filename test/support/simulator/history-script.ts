@@ -2,25 +2,25 @@ import {
   HISTORY_RULES,
   type CheckOutcome,
   type HistoryEvidence,
-} from '../../../simulator/checks/index.ts'
-import { History, type HistoryEntry } from '../../../simulator/history/history.ts'
+} from '../../../scenarios/simulator/checks/index.ts'
+import { History, type HistoryEntry } from '../../../scenarios/simulator/history/history.ts'
 import type {
   CommitOperation,
   OwnershipOperation,
   PollOperation,
   SendOperation,
-} from '../../../simulator/history/operation.ts'
-import type { Invariant } from '../../../simulator/invariants.ts'
-import type { Fault } from '../../../simulator/plan/fault.ts'
-import type { Plan, TopicPlan } from '../../../simulator/plan/plan.ts'
+} from '../../../scenarios/simulator/history/operation.ts'
+import type { Invariant } from '../../../scenarios/simulator/invariants.ts'
+import type { Fault } from '../../../scenarios/simulator/plan/fault.ts'
+import type { Plan, TopicPlan } from '../../../scenarios/simulator/plan/plan.ts'
 import type {
   GroupPlan,
   ProducerPlan,
   ReaderPlan,
   WorkloadPlan,
-} from '../../../simulator/plan/workload-plan.ts'
-import { HistoryIndex } from '../../../simulator/checks/history-index.ts'
-import { outcomeOf } from '../../../simulator/checks/history-rule.ts'
+} from '../../../scenarios/simulator/plan/workload-plan.ts'
+import { HistoryIndex } from '../../../scenarios/simulator/checks/history-index.ts'
+import { outcomeOf } from '../../../scenarios/simulator/checks/history-rule.ts'
 
 export const TOPIC = 't-0'
 

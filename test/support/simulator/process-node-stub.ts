@@ -1,4 +1,4 @@
-import type { NodeAddresses, ProcessNode } from '../../../scenarios/real/process-node.ts'
+import type { NodeAddresses, ProcessNode } from '../../../scenarios/catalogue/real/process-node.ts'
 
 /** A `ProcessNode` without a process. The test decides when and how its startup completes. */
 export class ProcessNodeStub implements ProcessNode {

@@ -17,10 +17,14 @@ import { topicConfigOf } from '../../../broker/replica/topic-config.ts'
 import { ZERO_UUID } from '../../../src/base/uuid.ts'
 import type { NodeEvent } from '../../../src/ports/events.ts'
 import type { NodePorts } from '../../../src/ports/ports.ts'
-import { History } from '../../../simulator/history/history.ts'
-import type { Invariant } from '../../../simulator/invariants.ts'
-import { createStateChecks } from '../../../simulator/state/create-state-checks.ts'
-import type { ClusterState, StateCheck, StateReport } from '../../../simulator/state/state-check.ts'
+import { History } from '../../../scenarios/simulator/history/history.ts'
+import type { Invariant } from '../../../scenarios/simulator/invariants.ts'
+import { createStateChecks } from '../../../scenarios/simulator/state/create-state-checks.ts'
+import type {
+  ClusterState,
+  StateCheck,
+  StateReport,
+} from '../../../scenarios/simulator/state/state-check.ts'
 import { SimWorld } from '../../../src/sim/sim-world.ts'
 import { encodeMetadataRecord, metadataRecord } from '../../../src/wire/metadata-record.ts'
 import { writeBatch } from '../../../src/wire/record-batch.ts'

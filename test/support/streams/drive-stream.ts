@@ -4,7 +4,7 @@ import {
   type KStream,
   type Topology,
   type TopologyTestDriverOptions,
-} from '../../../streams/index.ts'
+} from '../../../platform/streams/index.ts'
 
 type Build = (input: KStream<string, string>) => { to(topic: string): void }
 

@@ -1,4 +1,4 @@
-import type { AsyncCallContext } from '../../../streams/index.ts'
+import type { AsyncCallContext } from '../../../platform/streams/index.ts'
 
 /** A callback for `mapValuesAsync` that returns its value once the test releases it. */
 export class HeldCalls {

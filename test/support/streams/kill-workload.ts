@@ -3,7 +3,7 @@ import { randomUUID } from 'node:crypto'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { realPorts } from '../../../launch/real-ports.ts'
+import { realPorts } from '../../../fixture/launch/real-ports.ts'
 import { createClient, type Client } from '../../../src/client/index.ts'
 import { sleep } from '../../../src/real/system-timers.ts'
 import {
@@ -13,7 +13,7 @@ import {
   type KStream,
   type ProcessingGuarantee,
   type Topology,
-} from '../../../streams/index.ts'
+} from '../../../platform/streams/index.ts'
 
 const PARTITIONS = 4
 const WORDS = 50

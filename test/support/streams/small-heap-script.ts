@@ -11,7 +11,7 @@ import {
   type StoreBuilder,
 } from 'kafkette/streams'
 import { messageOf } from '../../../src/base/errors.ts'
-import { openTaskStorage } from '../../../streams/state/lmdb-storage.ts'
+import { openTaskStorage } from '../../../platform/streams/state/lmdb-storage.ts'
 
 const [bootstrapServers = '', stateDir = ''] = process.argv.slice(2)
 const LARGE = 'x'.repeat(500_000)

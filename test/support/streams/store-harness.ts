@@ -2,14 +2,14 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { onTestFinished } from 'vitest'
-import { NO_HEADERS, type CurrentRecord } from '../../../streams/api/record.ts'
+import { NO_HEADERS, type CurrentRecord } from '../../../platform/streams/api/record.ts'
 import type {
   ChangelogRecord,
   OpenStore,
   StoreBuilder,
-} from '../../../streams/api/store-builder.ts'
-import type { RecordCache } from '../../../streams/state/record-cache.ts'
-import { memoryStorage, type TaskStorage } from '../../../streams/state/task-storage.ts'
+} from '../../../platform/streams/api/store-builder.ts'
+import type { RecordCache } from '../../../platform/streams/state/record-cache.ts'
+import { memoryStorage, type TaskStorage } from '../../../platform/streams/state/task-storage.ts'
 
 /** A directory that is deleted when the test ends. */
 export function stateDirectory(): string {

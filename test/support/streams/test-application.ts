@@ -11,7 +11,7 @@ import {
   type KafkaStreamsOptions,
   type RestoredEvent,
   type SkippedRecord,
-} from '../../../streams/index.ts'
+} from '../../../platform/streams/index.ts'
 import { PATIENCE_MS } from '../eventually.ts'
 
 export interface TestInstance {

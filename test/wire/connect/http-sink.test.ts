@@ -3,8 +3,8 @@
 import { createServer, type IncomingMessage, type Server } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
-import { HttpSinkClient } from '../../../connect/connectors/http-sink-client.ts'
-import { HTTP_SINK_CONFIG } from '../../../connect/connectors/http-sink-config.ts'
+import { HttpSinkClient } from '../../../connect/built-in/http-sink-client.ts'
+import { HTTP_SINK_CONFIG } from '../../../connect/built-in/http-sink-config.ts'
 import { startConnector, type TestSettings } from '../../../connect/testing/index.ts'
 
 interface Request {

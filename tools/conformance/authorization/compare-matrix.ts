@@ -1,4 +1,7 @@
-import { kafketteDistribution, type Distribution } from '../../../launch/process/distribution.ts'
+import {
+  kafketteDistribution,
+  type Distribution,
+} from '../../../fixture/launch/process/distribution.ts'
 import { currentMain } from '../../build/current-main.ts'
 import type { Recording } from '../../recording.ts'
 import type { ListenerName } from '../case.ts'

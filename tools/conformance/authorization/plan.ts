@@ -5,7 +5,7 @@ import {
   AclResourceType,
   type AclBinding,
 } from '../../../src/base/acl.ts'
-import { HOST } from '../../../launch/process/properties.ts'
+import { HOST } from '../../../fixture/launch/process/properties.ts'
 import type { ListenerName } from '../case.ts'
 import { apiOf } from '../setup-steps.ts'
 import { named } from '../target.ts'

@@ -6,7 +6,7 @@ import { lineFormat } from '../../../../cli/console/line-reader.ts'
 import { schemaFormatter } from '../../../../cli/console/schema-formatter.ts'
 import { schemaReader } from '../../../../cli/console/schema-reader.ts'
 import { startCluster, type Cluster } from '../../../../fixture/index.ts'
-import type { SchemaType } from '../../../../registry/formats/schema-format.ts'
+import type { SchemaType } from '../../../../platform/registry/formats/schema-format.ts'
 import type { ConsumerRecord, Properties } from '../../../../src/client/index.ts'
 
 const ID = { name: 'id', type: 'long' }

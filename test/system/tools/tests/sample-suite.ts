@@ -2,7 +2,10 @@ import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { onTestFinished } from 'vitest'
-import { LaunchedProcess, type ProcessResult } from '../../../../launch/process/launched-process.ts'
+import {
+  LaunchedProcess,
+  type ProcessResult,
+} from '../../../../fixture/launch/process/launched-process.ts'
 import { ROOT } from '../../../../tools/build/manifest.ts'
 
 const LINKED = ['node_modules/vitest', 'test/support', 'tools']

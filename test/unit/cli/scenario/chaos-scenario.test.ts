@@ -1,6 +1,10 @@
 import { describe, expect, it } from 'vitest'
-import { defineScenario, productionFaults, randomFaults } from '../../../../chaos/index.ts'
-import type { FaultGenerator } from '../../../../chaos/index.ts'
+import {
+  defineScenario,
+  productionFaults,
+  randomFaults,
+} from '../../../../scenarios/chaos/index.ts'
+import type { FaultGenerator } from '../../../../scenarios/chaos/index.ts'
 import { chaosCommand } from '../../../../cli/commands/chaos.ts'
 import { checkFlags, scenarioWords, type ChaosFlags } from '../../../../cli/scenario/chaos-flags.ts'
 import { chaosScenario } from '../../../../cli/scenario/chaos-scenario.ts'

@@ -1,5 +1,5 @@
 import kafkajs, { type Consumer, type Kafka } from 'kafkajs'
-import { addCodecs } from '../../../../campaigns/kafkajs/kafkajs-codecs.ts'
+import { addCodecs } from '../../../../scenarios/campaigns/kafkajs/kafkajs-codecs.ts'
 import { runSteps } from '../steps.ts'
 
 const { CompressionTypes } = kafkajs

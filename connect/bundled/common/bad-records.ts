@@ -1,0 +1,62 @@
+import { followsOriginal, strictModeProblem } from '../../api/differences.ts'
+import { ConnectError } from '../../api/errors.ts'
+import type { Properties, SinkRecord, SinkTaskContext } from '../../api/plugin-types.ts'
+
+/**
+ * What the Java original does with a bad record under `errors.tolerance=all`. One that `reports`
+ * fails unless the connector has a dead letter queue or an error log.
+ */
+export type OriginalTolerance = 'skips' | 'reports' | 'fails'
+
+const DIFFERENCES = {
+  reports:
+    'errors.tolerance=all skips a bad record here, but the original fails the task unless the connector also has errors.deadletterqueue.topic.name or errors.log.enable=true',
+  fails:
+    'errors.tolerance=all covers a bad record here, but the original fails the task on this kind of record',
+}
+
+/** Applies `errors.tolerance` to the records that a sink cannot write. */
+export class BadRecords {
+  readonly areTolerated: boolean
+  readonly #context: SinkTaskContext
+  readonly #original: OriginalTolerance
+
+  constructor(
+    properties: Properties,
+    context: SinkTaskContext,
+    original: OriginalTolerance = 'skips',
+  ) {
+    this.areTolerated = properties['errors.tolerance']?.trim().toLowerCase() === 'all'
+    this.#context = context
+    this.#original = original
+  }
+
+  /** Throws in strict mode if only Kafkette would tolerate this error. Otherwise it warns once. */
+  compareWithOriginal(error: Error, original = this.#original): void {
+    if (!this.areTolerated || original === 'skips') return
+    if (original === 'reports' && this.#context.errantRecords !== null) return
+    if (!followsOriginal(this.#context, DIFFERENCES[original])) return
+    const message = `${strictModeProblem(DIFFERENCES[original])}. ${error.message}`
+    throw new ConnectError(message, { cause: error })
+  }
+
+  /**
+   * Sends the record to the dead letter queue and the error log, or skips it with a warning if the
+   * connector has neither. Throws unless `errors.tolerance=all`. The next offset commit waits for
+   * the dead letter queue, so the caller need not.
+   */
+  report(record: SinkRecord, error: Error): void {
+    this.compareWithOriginal(error)
+    const reporter = this.#context.errantRecords
+    if (reporter !== null) {
+      // The worker fails the task if the write fails.
+      reporter.report(record, error).catch(() => undefined)
+      return
+    }
+    if (!this.areTolerated) throw error
+    const { originalTopic, originalPartition, offset } = record
+    this.#context.warn(
+      `Skipped offset ${offset} of ${originalTopic}-${originalPartition}: ${error.message}`,
+    )
+  }
+}

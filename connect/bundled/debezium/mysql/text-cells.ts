@@ -1,0 +1,88 @@
+// Parses the text form of values, which snapshot queries and column defaults use.
+import { plainInteger } from '../../../../src/base/numbers.ts'
+import type { Column } from './catalog.ts'
+import { dateCell, type Cell } from './cells.ts'
+import type { ColumnType } from './column-types.ts'
+
+const BINARY_TYPES: ReadonlySet<ColumnType> = new Set([
+  'bit',
+  'binary',
+  'varbinary',
+  'blob',
+  'vector',
+  'point',
+  'geometry',
+])
+const DATE_TIME = /^(\d+)-(\d+)-(\d+)(?:[ T](.+))?$/
+const TIME = /^(-?)(\d+):(\d+)(?::(\d+)(?:\.(\d{1,6})\d*)?)?$/
+/** Every integer with this many digits is exact as a `number`. */
+const SAFE_DIGITS = 15
+
+/** Returns a parser for the column's values in a result set whose text is UTF-8. */
+export function resultParserOf(column: Column, adjustsYears: boolean): (bytes: Buffer) => Cell {
+  // A copy, because the bytes are part of a network buffer.
+  if (BINARY_TYPES.has(column.type)) return (bytes) => Buffer.from(bytes)
+  const parse = textParserOf(column, adjustsYears)
+  return (bytes) => parse(bytes.toString())
+}
+
+/** Throws if the default is in a notation that the server accepts but does not itself use. */
+export function defaultCellOf(column: Column, adjustsYears: boolean): Cell {
+  const { type, length = 1, members = [] } = column
+  if (column.default === undefined) return null
+  const { kind, text } = column.default
+  if (kind === 'now')
+    return type === 'timestamp' && column.isOptional ? null : { days: 0, micros: 0 }
+  const isText = kind === 'text'
+  const bytes = isText ? Buffer.from(text) : bytesOf(text, kind)
+  const digits = isText ? text.trim() : BigInt(`0x0${bytes.toString('hex')}`).toString()
+  if (type === 'bit') {
+    return bytesOf(BigInt(digits).toString(2).padStart(length, '0'), 'bits')
+  }
+  if (type === 'binary') return Buffer.concat([bytes], length)
+  if (BINARY_TYPES.has(type)) return bytes
+  if (type === 'enum') {
+    return members.find((member) => member.toLowerCase() === text.toLowerCase()) ?? text
+  }
+  if (column.charset !== undefined) return bytes.toString()
+  return digits === '0' && /^(?:date|time)/.test(type)
+    ? null
+    : textParserOf(column, adjustsYears)(digits)
+}
+
+function bytesOf(digits: string, kind: 'hex' | 'bits'): Buffer {
+  const length = Math.ceil(digits.length / (kind === 'hex' ? 2 : 8))
+  const hex = kind === 'hex' ? digits : BigInt(`0b0${digits}`).toString(16)
+  return Buffer.from(hex.padStart(length * 2, '0'), 'hex')
+}
+
+function textParserOf({ type }: Column, adjustsYears: boolean): (text: string) => Cell {
+  if (type === 'float') return (text) => Math.fround(Number(text))
+  if (type === 'double' || type === 'real') return Number
+  if (type === 'time') return parseTime
+  if (type === 'year') return (text) => parseIntegerCell(text) || (adjustsYears ? 2000 : 0)
+  if (type.endsWith('int') || type === 'boolean') return parseIntegerCell
+  if (type !== 'date' && type !== 'datetime' && type !== 'timestamp') return (text) => text
+  return (text) => {
+    const [, year, month, day, time] = DATE_TIME.exec(text) ?? fail('date')
+    const micros = time === undefined ? 0 : parseTime(time)
+    return dateCell(Number(year), Number(month), Number(day), micros, adjustsYears)
+  }
+}
+
+function parseIntegerCell(text: string): Cell {
+  if (text.length > SAFE_DIGITS) return plainInteger(BigInt(text))
+  const value = Math.round(Number(text))
+  return Number.isSafeInteger(value) ? value : fail('integer')
+}
+
+function parseTime(text: string): number {
+  const [, sign, hours, minutes, seconds = 0, fraction = ''] = TIME.exec(text) ?? fail('time')
+  const whole = Number(hours) * 3600 + Number(minutes) * 60 + Number(seconds)
+  const micros = whole * 1e6 + Number(fraction.padEnd(6, '0'))
+  return sign === '-' ? -micros : micros
+}
+
+function fail(expected: string): never {
+  throw new RangeError(`The value is not a valid ${expected}`)
+}

@@ -1,0 +1,203 @@
+import { warnOnce } from '../../../api/differences.ts'
+import { UNPAIRED_SURROGATE } from '../../../../src/base/data-loss.ts'
+import { ConnectError, DataError, RetriableConnectError } from '../../../api/errors.ts'
+import type {
+  Properties,
+  SinkRecord,
+  SinkTask,
+  SinkTaskContext,
+} from '../../../api/plugin-types.ts'
+import { BadRecords } from '../../common/bad-records.ts'
+import { Database, describeError, QueryTimeoutError } from '../database.ts'
+import type { Parameter, Session, WriteStatement } from '../dialect.ts'
+import { RejectedRowError } from './original-writes.ts'
+import { sinkSettings, type SinkValues } from './sink-settings.ts'
+import { WritePlanner, type WritePlan } from './write-planner.ts'
+
+interface Write {
+  readonly record: SinkRecord
+  readonly statement: WriteStatement
+  readonly row: readonly Parameter[]
+}
+
+interface Batch {
+  readonly statement: WriteStatement
+  readonly rows: Write['row'][]
+}
+
+type Rejection = readonly [record: SinkRecord, error: Error]
+
+export class JdbcSinkTask implements SinkTask {
+  #values!: SinkValues
+  #context!: SinkTaskContext
+  #database!: Database
+  #planner!: WritePlanner
+  #badRecords!: BadRecords
+  /** Counted separately, because the search for bad records starts when `other` is exhausted. */
+  #retries = { transient: 0, other: 0 }
+  /** The table of the latest statement, for error messages. */
+  #table = 'the database'
+  readonly #closed = new AbortController()
+
+  async start(properties: Properties, context: SinkTaskContext): Promise<void> {
+    this.#values = sinkSettings.read(properties)
+    this.#context = context
+    this.#database = new Database(this.#values, properties)
+    this.#planner = new WritePlanner(this.#values, this.#database, context)
+    this.#badRecords = new BadRecords(properties, context, 'reports')
+    for (const warning of this.#database.target.warnings) warnOnce(context, warning)
+    this.#closed.signal.addEventListener('abort', () => this.#database.close())
+    this.#database.closeSoonAfter(context.signal)
+    // A wrong password fails the task now. An unavailable server is retried when records arrive.
+    await this.#database.session().catch((error: unknown) => {
+      if (!context.signal.aborted && !this.#database.isTransient(error)) throw error
+    })
+  }
+
+  async put(records: readonly SinkRecord[]): Promise<void> {
+    if (records.length === 0) return
+    let rejections: readonly Rejection[]
+    try {
+      rejections = await this.#writeOnLiveConnection(records)
+    } catch (error) {
+      throw this.#failureOf(error)
+    }
+    this.#retries = { transient: 0, other: 0 }
+    // Only now, so that a retry does not report a record twice.
+    for (const [record, error] of rejections) this.#badRecords.report(record, error)
+  }
+
+  stop(): void {
+    this.#closed.abort()
+  }
+
+  onWorkerKill(): void {
+    this.stop()
+  }
+
+  /** A connection that broke while it was idle does not count against `max.retries`. */
+  async #writeOnLiveConnection(records: readonly SinkRecord[]): Promise<readonly Rejection[]> {
+    if (this.#database.isConnected) {
+      try {
+        return await this.#write(records)
+      } catch (error) {
+        const isBroken = this.#database.isTransient(error) && !(error instanceof QueryTimeoutError)
+        if (!isBroken || this.#context.signal.aborted) throw error
+        this.#database.disconnect()
+      }
+    }
+    return await this.#write(records)
+  }
+
+  async #write(records: readonly SinkRecord[]): Promise<readonly Rejection[]> {
+    const session = await this.#database.session(this.#context)
+    const writes: Write[] = []
+    const rejections: Rejection[] = []
+    for (const record of records) {
+      try {
+        const plan = this.#planner.cached(record) ?? (await this.#plan(record, session))
+        if (plan === null) continue
+        const row = plan.rowOf(record)
+        if (row.some(hasSurrogate))
+          this.#context.reportLoss?.(`In a row for topic "${record.topic}", ${UNPAIRED_SURROGATE}`)
+        writes.push({ record, statement: plan.statement, row })
+      } catch (error) {
+        if (!(error instanceof DataError)) throw error
+        rejections.push(this.#reject(record, error))
+      }
+    }
+    await this.#commit(writes, session, rejections)
+    return rejections
+  }
+
+  async #plan(record: SinkRecord, session: Session): Promise<WritePlan | null> {
+    this.#table = `the table for the topic ${record.topic}`
+    return await this.#planner.plan(record, session)
+  }
+
+  /** If the database keeps rejecting values, this halves the batch until it finds their records. */
+  async #commit(
+    writes: readonly Write[],
+    session: Session,
+    rejections: Rejection[],
+  ): Promise<void> {
+    const [first] = writes
+    if (first === undefined) return
+    try {
+      await session.begin()
+      await this.#send(writes, session)
+      await session.execute('COMMIT')
+    } catch (error) {
+      if (this.#database.isTransient(error)) throw error
+      await session.execute('ROLLBACK').catch(() => this.#database.disconnect())
+      // A constraint violation may end, for example when another task has written the parent row.
+      const isFinal = this.#retries.other >= this.#values['max.retries']
+      const isBadRecord =
+        error instanceof DataError || (isFinal && this.#database.dialect.classify(error) === 'data')
+      if (!isBadRecord || !this.#badRecords.areTolerated) throw error
+      if (writes.length === 1) {
+        rejections.push(this.#reject(first.record, error))
+        return
+      }
+      const middle = writes.length >> 1
+      for (const half of [writes.slice(0, middle), writes.slice(middle)]) {
+        await this.#commit(half, await this.#database.session(this.#context), rejections)
+      }
+    }
+  }
+
+  /** Keeps the order of each table's records. Consecutive rows with the same statement are a batch. */
+  async #send(writes: readonly Write[], session: Session): Promise<void> {
+    const batchesByTable = new Map<string, Batch[]>()
+    const batchSize = this.#values['batch.size']
+    let last: Batch | undefined
+    for (const { statement, row } of writes) {
+      if (last?.statement !== statement) last = batchesByTable.get(statement.table)?.at(-1)
+      if (last?.statement !== statement || last.rows.length >= batchSize) {
+        last = { statement, rows: [] }
+        const batches = batchesByTable.get(statement.table) ?? []
+        batches.push(last)
+        batchesByTable.set(statement.table, batches)
+      }
+      last.rows.push(row)
+    }
+    for (const { statement, rows } of [...batchesByTable.values()].flat()) {
+      this.#table = `the table ${statement.table}`
+      await session.write(statement, rows)
+    }
+  }
+
+  #reject(record: SinkRecord, cause: unknown): Rejection {
+    const { offset, originalTopic, originalPartition } = record
+    const reason = describeError(cause, this.#values['trim.sensitive.log'])
+    const error = new DataError(
+      `Cannot write offset ${offset} of ${originalTopic}-${originalPartition}: ${reason}`,
+    )
+    if (!this.#badRecords.areTolerated) throw error
+    const isUnusable = cause instanceof DataError && !(cause instanceof RejectedRowError)
+    this.#badRecords.compareWithOriginal(error, isUnusable ? 'fails' : 'reports')
+    return [record, error]
+  }
+
+  #failureOf(error: unknown): Error {
+    const isTransient = this.#database.isTransient(error)
+    if (isTransient) this.#database.disconnect()
+    this.#planner.clear()
+    const isStopping = this.#context.signal.aborted || this.#closed.signal.aborted
+    const isOwn = error instanceof ConnectError
+    if (isOwn && !isTransient && !isStopping) return error
+    const reason = describeError(error, this.#values['trim.sensitive.log'])
+    const message = isOwn ? reason : `Cannot write to ${this.#table}: ${reason}`
+    const kind = isTransient ? 'transient' : 'other'
+    if (!isStopping && this.#retries[kind] >= this.#values['max.retries'])
+      return new ConnectError(message)
+    this.#retries[kind] += 1
+    this.#context.timeout(this.#values['retry.backoff.ms'])
+    return new RetriableConnectError(message)
+  }
+}
+
+function hasSurrogate(parameter: unknown): boolean {
+  if (typeof parameter === 'string') return !parameter.isWellFormed()
+  return Array.isArray(parameter) && parameter.some(hasSurrogate)
+}

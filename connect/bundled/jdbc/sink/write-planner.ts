@@ -1,0 +1,287 @@
+import { followsOriginal } from '../../../api/differences.ts'
+import type { Schema } from '../../../api/data/schema.ts'
+import { sameSchema } from '../../../api/data/struct.ts'
+import { ConnectError, DataError } from '../../../api/errors.ts'
+import type { PluginContext, SinkRecord } from '../../../api/plugin-types.ts'
+import type { Database } from '../database.ts'
+import type { Parameter, Session, TableDefinition, TableId, WriteStatement } from '../dialect.ts'
+import {
+  findColumn,
+  plainNameOf,
+  quotedNameOf,
+  splitTableName,
+  storedNameOf,
+} from '../table-names.ts'
+import { FieldEncoders, type FieldEncoder } from './field-encoders.ts'
+import { OriginalWrites, RejectedRowError } from './original-writes.ts'
+import { fieldsOf, inTableOrder, type RecordField } from './record-fields.ts'
+import type { SinkValues } from './sink-settings.ts'
+
+const MAX_TOPICS = 1000
+const MAX_PLANS_PER_TOPIC = 16
+const PRIMITIVE_ELEMENTS = /^(?:INT|FLOAT|BOOLEAN|STRING)/
+
+/** How the records of one topic with one pair of schemas are written. */
+export interface WritePlan {
+  readonly statement: WriteStatement
+  /** Throws `DataError`. */
+  rowOf(record: SinkRecord): Parameter[]
+}
+
+interface PlannedColumn extends RecordField, FieldEncoder {
+  readonly typeName: string
+  /** Why the original could not write a value to the column, if it could not. */
+  readonly difference: string | null
+}
+
+interface CachedPlan extends WritePlan {
+  readonly keySchema: Schema | null
+  readonly valueSchema: Schema | null
+}
+
+/** Matches records to tables, which it creates and alters if the settings allow that. */
+export class WritePlanner {
+  readonly #values: SinkValues
+  readonly #database: Database
+  readonly #encoders: FieldEncoders
+  readonly #context: PluginContext
+  readonly #original: OriginalWrites
+  readonly #usesKey: boolean
+  readonly #plans = new Map<string, CachedPlan[]>()
+
+  constructor(values: SinkValues, database: Database, context: PluginContext) {
+    this.#context = context
+    this.#original = new OriginalWrites(database, context)
+    this.#values = values
+    this.#database = database
+    this.#encoders = new FieldEncoders(values, database)
+    this.#usesKey = values['pk.mode'].toLowerCase() === 'record_key'
+  }
+
+  cached(record: SinkRecord): WritePlan | undefined {
+    const isTombstone = record.value === null
+    return this.#plans
+      .get(record.topic)
+      ?.find(
+        ({ statement, keySchema, valueSchema }) =>
+          (isTombstone
+            ? statement.kind === 'delete'
+            : statement.kind !== 'delete' && sameSchema(valueSchema, record.valueSchema)) &&
+          (!this.#usesKey || sameSchema(keySchema, record.keySchema)),
+      )
+  }
+
+  /** Call this after an error, because a table may have changed. */
+  clear(): void {
+    this.#plans.clear()
+  }
+
+  /**
+   * Must be called outside a transaction. Returns null if there is nothing to write. Rejects with
+   * `DataError` if the record is at fault.
+   */
+  async plan(record: SinkRecord, session: Session): Promise<WritePlan | null> {
+    const fields = fieldsOf(record, this.#values)
+    // An unsupported type is a clearer error than the missing column that it would cause.
+    await this.#encoders.prepare(fields, session)
+    const table = this.#tableOf(record.topic, session)
+    if (this.#values['quote.sql.identifiers'].toLowerCase() === 'never') {
+      await this.#original.checkUnquoted(session, [table.name, ...fields.map(({ name }) => name)])
+    }
+    const definition = await this.#prepareTable(table, fields, record, session)
+    if (definition === null) return null
+    const plan = await this.#compile(table, definition, fields, record, session)
+    if (this.#plans.size === MAX_TOPICS) this.clear()
+    const older = this.#plans.get(record.topic)?.slice(0, MAX_PLANS_PER_TOPIC - 1) ?? []
+    this.#plans.set(record.topic, [plan, ...older])
+    return plan
+  }
+
+  #tableOf(topic: string, session: Session): TableId {
+    const text = this.#values['table.name.format'].split('${topic}').join(topic)
+    const [name = '', schema = session.schema, catalog, ...rest] = splitTableName(text)
+      .map((part) => this.#stored(part))
+      .reverse()
+    const { target } = this.#database
+    const isOwnCatalog = target.kind === 'postgres' && catalog === target.login.database
+    if (rest.length > 0 || (catalog !== undefined && !isOwnCatalog)) {
+      throw new ConnectError(
+        `The table name ${text} has too many parts. Set table.name.format, or rename the topic with RegexRouter.`,
+      )
+    }
+    return { schema, name }
+  }
+
+  async #prepareTable(
+    table: TableId,
+    fields: readonly RecordField[],
+    record: SinkRecord,
+    session: Session,
+  ): Promise<TableDefinition | null> {
+    let definition = await session.describe(table)
+    if (definition === null && record.value === null && this.#values['auto.create']) {
+      const difference = `A tombstone for the missing table ${plainNameOf(table)} is skipped here, but the original creates a table that has only the key`
+      if (!followsOriginal(this.#context, difference)) return null
+    }
+    for (let attempt = 1; ; attempt++) {
+      const before = definition
+      const statements =
+        before === null
+          ? [this.#createSql(table, fields, record)]
+          : this.#alterSql(table, before, fields)
+      if (statements.length === 0) return before
+      if (attempt > fields.length + 1)
+        throw new ConnectError(`The table ${plainNameOf(table)} lacks the columns that were added`)
+      try {
+        for (const sql of statements) await session.execute(sql)
+        definition = await session.describe(table)
+      } catch (error) {
+        // Another task may have made the same change first.
+        definition = await session.describe(table)
+        if (definition?.columns.length === before?.columns.length) throw error
+      }
+    }
+  }
+
+  #createSql(table: TableId, fields: readonly RecordField[], record: SinkRecord): string {
+    if (!this.#values['auto.create']) {
+      throw new ConnectError(
+        `The table ${plainNameOf(table)} does not exist, and auto.create is false`,
+      )
+    }
+    const ordered = inTableOrder(fields, record, this.#values)
+    const keys = ordered.filter(({ isKey }) => isKey).map(({ name }) => this.#quoted(name))
+    const parts = [
+      ...this.#definitionsOf(ordered),
+      ...(keys.length > 0 ? [`PRIMARY KEY(${keys.join()})`] : []),
+    ]
+    return `CREATE TABLE ${quotedNameOf(table, this.#database.dialect)} (${parts.join(', ')})`
+  }
+
+  #alterSql(
+    table: TableId,
+    { type, columns }: TableDefinition,
+    fields: readonly RecordField[],
+  ): readonly string[] {
+    const { dialect } = this.#database
+    const tableName = plainNameOf(table)
+    if (!this.#values['table.types'].some((allowed) => allowed.toUpperCase() === type)) {
+      throw new ConnectError(`${tableName} is a ${type}, which table.types does not include`)
+    }
+    const missing = fields.filter(
+      ({ name }) => findColumn(columns, this.#stored(name)) === undefined,
+    )
+    if (missing.length === 0) return []
+    const reject = (lacking: readonly RecordField[], reason: string): never => {
+      throw new RejectedRowError(
+        `The table ${tableName} has no column for ${lacking.map(({ name }) => name).join(', ')}, and ${reason}`,
+      )
+    }
+    if (!this.#values['auto.evolve']) reject(missing, 'auto.evolve is false')
+    if (type === 'VIEW') reject(missing, 'a view cannot be altered')
+    const required = missing.filter(
+      ({ schema, isKey }) => (isKey || !schema.isOptional) && schema.defaultValue === null,
+    )
+    if (required.length > 0)
+      reject(required, 'only an optional field or one with a default can be added')
+    return dialect.addColumnsSql(quotedNameOf(table, dialect), this.#definitionsOf(missing))
+  }
+
+  #definitionsOf(fields: readonly RecordField[]): readonly string[] {
+    this.#original.checkNewColumns(fields)
+    return fields.map(
+      (field) => `${this.#quoted(field.name)} ${this.#encoders.definitionOf(field)}`,
+    )
+  }
+
+  async #compile(
+    table: TableId,
+    definition: TableDefinition,
+    fields: readonly RecordField[],
+    record: SinkRecord,
+    session: Session,
+  ): Promise<CachedPlan> {
+    const mode = this.#values['insert.mode'].toLowerCase() as WriteStatement['kind']
+    const kind = record.value === null ? 'delete' : mode
+    const quotedTable = quotedNameOf(table, this.#database.dialect)
+    const columns: PlannedColumn[] = []
+    for (const field of fields) {
+      const isCompared = field.isKey && (kind === 'delete' || kind === 'update')
+      const column = this.#columnOf(field, definition)
+      const difference = await this.#differenceOf(column, quotedTable, isCompared, session)
+      columns.push({ ...column, difference })
+    }
+    if (new Set(columns.map(({ name }) => name)).size < columns.length) {
+      throw new DataError(`Two fields map to the same column of the table ${plainNameOf(table)}`)
+    }
+    const statement: WriteStatement = {
+      kind,
+      table: quotedTable,
+      keys: columns.filter(({ isKey }) => isKey),
+      values: columns.filter(({ isKey }) => !isKey),
+    }
+    if (statement.kind === 'update' && statement.values.length === 0) {
+      throw new DataError('insert.mode=update requires a field that is not part of the key')
+    }
+    const rowOf = (each: SinkRecord): Parameter[] => {
+      const row: Parameter[] = []
+      for (const { read, encode, difference } of columns) {
+        const value = read(each)
+        // The original sends a null without a type, which suits every column.
+        if (difference !== null && value !== null) this.#original.reject(difference)
+        row.push(value === null ? null : encode(value))
+      }
+      return row
+    }
+    return { statement, rowOf, keySchema: record.keySchema, valueSchema: record.valueSchema }
+  }
+
+  #columnOf(field: RecordField, { columns }: TableDefinition): PlannedColumn {
+    const { dialect, target } = this.#database
+    const wanted = this.#stored(field.name)
+    const { name = '', typeName = '' } = findColumn(columns, wanted) ?? {}
+    if (name !== wanted && (target.kind === 'postgres' || target.kind === 'oracle')) {
+      this.#original.reject(
+        `The field ${field.name} matches the column ${name} here, but the original's statement fails because their case differs`,
+      )
+    }
+    const encoder = this.#encoders.encoderOf(field, typeName)
+    return { ...field, ...encoder, name: dialect.quote(name), typeName, difference: null }
+  }
+
+  async #differenceOf(
+    column: PlannedColumn,
+    table: string,
+    isCompared: boolean,
+    session: Session,
+  ): Promise<string | null> {
+    const { name, schema, type, typeName, unconverted, complex } = column
+    const { hasComplexTypes } = this.#encoders
+    // With complex types, the original casts to these.
+    if (hasComplexTypes && (complex === 'hstore' || /^_(?:uuid|jsonb?)$/.test(typeName)))
+      return null
+    if (!hasComplexTypes && schema.type === 'ARRAY' && !PRIMITIVE_ELEMENTS.test(type)) {
+      return `An array of ${type} is written to the column ${name} of ${table} here, but the original writes only arrays of numbers, booleans and strings`
+    }
+    // PostgreSQL can parse the string, if the original sends it without a type.
+    const mayBeParsed = unconverted === 'STRING' && this.#database.target.kind === 'postgres'
+    if (unconverted !== undefined && !mayBeParsed) {
+      return `A field of the type ${schema.name} is converted for the column ${name} of ${table} here, but the original does not know that type; use the TimestampConverter transform`
+    }
+    const typed = {
+      ...column,
+      type: unconverted ?? type,
+      isArray: schema.type === 'ARRAY',
+      isCompared,
+    }
+    return await this.#original.findTypeMismatch(session, table, typed)
+  }
+
+  #stored(name: string): string {
+    return storedNameOf(name, this.#database.dialect, this.#values['quote.sql.identifiers'])
+  }
+
+  #quoted(name: string): string {
+    return this.#database.dialect.quote(this.#stored(name))
+  }
+}

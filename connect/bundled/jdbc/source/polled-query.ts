@@ -1,0 +1,252 @@
+import { rejectDifference, warnOnce } from '../../../api/differences.ts'
+import { ConnectError, DataError } from '../../../api/errors.ts'
+import type { SourceMap, SourceRecord, SourceTaskContext } from '../../../api/plugin-types.ts'
+import type { Database } from '../database.ts'
+import type { Cursor, Row, Session, TableId } from '../dialect.ts'
+import { timestampOfMs, type Timestamp } from '../sql-calendar.ts'
+import { findColumn, plainNameOf, quotedNameOf } from '../table-names.ts'
+import type { OffsetColumns } from './offset-columns.ts'
+import { parseInt64, RowMapping } from './row-mapping.ts'
+import { queryOf, type SourceValues } from './source-settings.ts'
+
+/** Text would be sorted differently from its offsets, and a date would skip the rest of its day. */
+const OFFSET_TYPES = { 'an integer': /^(?:INT|DECIMAL|NUMERIC)/, 'a timestamp': /^TIMESTAMP$/ }
+
+interface QueryOptions {
+  /** Null for the connector's own query. */
+  readonly table: TableId | null
+  readonly columns: OffsetColumns
+  readonly values: SourceValues
+  readonly database: Database
+  readonly context: SourceTaskContext
+}
+
+interface Result {
+  readonly cursor: Cursor
+  readonly mapping: RowMapping
+  readonly idIndex: number | null
+  readonly timeIndexes: readonly number[]
+  /** Timestamp mode holds back the last row of a batch until it has seen the next timestamp. */
+  held: readonly Row[]
+}
+
+/** The repeated query of one table, and its position. */
+export class PolledQuery {
+  readonly description: string
+  readonly #options: QueryOptions
+  readonly #topic: string
+  readonly #partition: SourceMap
+  #offset: SourceMap = {}
+  #mapping: RowMapping | null = null
+  #result: Result | null = null
+
+  constructor(options: QueryOptions) {
+    const { table, values } = options
+    this.#options = options
+    this.description = table === null ? 'the query' : `the table ${plainNameOf(table)}`
+    this.#topic = values['topic.prefix'] + (table?.name ?? '')
+    if (table === null) this.#partition = { query: 'query' }
+    else if (values.mode === 'bulk') this.#partition = { table: table.name }
+    else this.#partition = { protocol: '1', table: plainNameOf(table) }
+  }
+
+  /** Whether the current result has more rows. */
+  get isRunning(): boolean {
+    return this.#result !== null
+  }
+
+  async restoreOffset(session: Session): Promise<void> {
+    const { table, values, context } = this.#options
+    if (values.mode === 'bulk') return
+    // Early versions of the connector stored offsets under the unqualified name.
+    const stored =
+      context.offset(this.#partition) ?? (table && context.offset({ table: table.name }))
+    const initial = values.mode.includes('timestamp') ? values['timestamp.initial'] : null
+    // Bulk mode stores an empty offset.
+    if (stored !== null && Object.keys(stored).length > 0)
+      this.#offset = checkOffset(stored, this.description)
+    else if (initial !== null) {
+      const epochMs = initial === -1 ? (await session.currentTime()).epochMs : initial
+      this.#offset = offsetOf(timestampOfMs(epochMs))
+    }
+  }
+
+  /** Returns the next batch, and starts the query if it is not running. */
+  async read(session: Session): Promise<readonly SourceRecord[]> {
+    const result = (this.#result ??= await this.#run(session))
+    const fetched = await result.cursor.read()
+    if (fetched.length === 0) this.#result = null
+    const isByTime = this.#options.values.mode === 'timestamp'
+    const records = isByTime ? this.#convertByTime(result, fetched) : this.#convert(result, fetched)
+    // Only now, so that a retry does not skip the rows of a batch that failed to convert.
+    this.#offset = records.at(-1)?.sourceOffset ?? this.#offset
+    return records
+  }
+
+  /** Abandons the current result. The next one starts from the last record's offset. */
+  reset(): void {
+    this.#result = null
+  }
+
+  #convert(result: Result, rows: readonly Row[]): readonly SourceRecord[] {
+    return rows.map((row) => {
+      if (result.idIndex === null) return this.#recordOf(row, result, this.#offset)
+      const incrementing = this.#idOf(row, result.idIndex)
+      const time = result.timeIndexes.length === 0 ? null : this.#timeOf(row, result)
+      const offset = time === null ? { incrementing } : { incrementing, ...offsetOf(time) }
+      return this.#recordOf(row, result, offset)
+    })
+  }
+
+  /** Rows may share a timestamp, so only the last of them advances the offset. */
+  #convertByTime(result: Result, fetched: readonly Row[]): readonly SourceRecord[] {
+    const rows = [...result.held, ...fetched]
+    const times = rows.map((row) => this.#timeOf(row, result))
+    result.held = fetched.length === 0 ? [] : rows.splice(-1)
+    let offset = this.#offset
+    return rows.map((row, index) => {
+      const time = times[index]
+      const next = times[index + 1]
+      if (time !== undefined && (time.epochMs !== next?.epochMs || time.nanos !== next.nanos)) {
+        offset = offsetOf(time)
+      }
+      return this.#recordOf(row, result, offset)
+    })
+  }
+
+  #recordOf(row: Row, { mapping }: Result, sourceOffset: SourceMap): SourceRecord {
+    return {
+      topic: this.#topic,
+      kafkaPartition: null,
+      keySchema: null,
+      key: null,
+      valueSchema: mapping.schema,
+      value: mapping.structOf(row),
+      timestampMs: null,
+      headers: [],
+      sourcePartition: this.#partition,
+      sourceOffset,
+    }
+  }
+
+  #idOf(row: Row, index: number): number | bigint {
+    const id = parseInt64(row[index] ?? null)
+    if (id !== null) return id
+    throw new DataError(
+      `The incrementing column ${this.#options.columns.incrementing} must contain 64-bit integers`,
+    )
+  }
+
+  #timeOf(row: Row, { timeIndexes, cursor }: Result): Timestamp {
+    const { dialect, calendar } = this.#options.database
+    for (const index of timeIndexes) {
+      const raw = row[index] ?? null
+      const normalize = cursor.columns[index]?.normalize
+      const cell = raw === null || normalize === undefined ? raw : normalize(raw)
+      if (cell !== null) return dialect.readTimestamp(cell, calendar)
+    }
+    throw new DataError('Every timestamp column of a selected row is null')
+  }
+
+  async #run(session: Session): Promise<Result> {
+    const { table, values, database, context, columns } = this.#options
+    const select =
+      table === null ? queryOf(values) : `SELECT * FROM ${quotedNameOf(table, database.dialect)}`
+    const parts = [
+      select.replace(/;\s*$/, ''),
+      await this.#criteria(session),
+      values['query.suffix'],
+    ]
+    // Line breaks end any comment in the user's SQL.
+    const cursor = await session.openCursor(parts.join('\n'), values['batch.max.rows'])
+    if (this.#mapping?.isFor(cursor.columns) !== true) {
+      const describe = (name: string): string => `The column ${name} of ${this.description}`
+      this.#mapping = new RowMapping(
+        table?.name ?? null,
+        cursor.columns,
+        values,
+        database,
+        (name) =>
+          warnOnce(
+            context,
+            `${describe(name)} has a nested array, whose elements are read as null`,
+          ),
+      )
+      for (const { name, difference } of cursor.columns) {
+        const column = describe(name)
+        if (this.#mapping.schema.field(name) === null) {
+          warnOnce(context, `${column} has an unsupported type and is omitted`)
+        }
+        if (difference !== undefined) rejectDifference(context, `${column} ${difference}`)
+      }
+    }
+    return {
+      cursor,
+      mapping: this.#mapping,
+      idIndex:
+        columns.incrementing === null
+          ? null
+          : this.#indexOf(cursor, columns.incrementing, 'an integer'),
+      timeIndexes: columns.timestamps.map((name) => this.#indexOf(cursor, name, 'a timestamp')),
+      held: [],
+    }
+  }
+
+  #indexOf({ columns }: Cursor, name: string, expected: keyof typeof OFFSET_TYPES): number {
+    const column = findColumn(columns, name)
+    if (column === undefined) throw new ConnectError(`The result has no column ${name}`)
+    // SQLite does not enforce a column's type, so each value is checked instead.
+    const isUnchecked = this.#options.database.target.kind === 'sqlite' && column.type !== 'DATE'
+    if (isUnchecked || OFFSET_TYPES[expected].test(column.type ?? ''))
+      return columns.indexOf(column)
+    throw new ConnectError(
+      `The column ${name} must have ${expected} type to track offsets, but its type is ${column.type ?? 'not supported'}`,
+    )
+  }
+
+  /** The bounds are literals, so that placeholder characters in the user's SQL keep their meaning. */
+  async #criteria(session: Session): Promise<string> {
+    const { columns, values, database } = this.#options
+    const { dialect } = database
+    const id = columns.incrementing === null ? null : dialect.quote(columns.incrementing)
+    const afterId = `${id} > ${this.#offset.incrementing ?? -1}`
+    if (columns.timestamps.length === 0)
+      return id === null ? '' : `WHERE ${afterId} ORDER BY ${id} ASC`
+    const names = columns.timestamps.map((name) => dialect.quote(name))
+    const time = dialect.timestampOperand(
+      names.length === 1 ? names.join() : `COALESCE(${names.join()})`,
+    )
+    const nowMs = (await session.currentTime()).epochMs
+    const end = dialect.timestampLiteral(
+      timestampOfMs(nowMs - values['timestamp.delay.interval.ms']),
+    )
+    const begin = dialect.timestampLiteral(timestampOf(this.#offset))
+    if (id === null) return `WHERE ${time} > ${begin} AND ${time} < ${end} ORDER BY ${time} ASC`
+    const isNewer = `(${time} = ${begin} AND ${afterId}) OR ${time} > ${begin}`
+    return `WHERE ${time} < ${end} AND (${isNewer}) ORDER BY ${time},${id} ASC`
+  }
+}
+
+function offsetOf({ epochMs, nanos }: Timestamp): SourceMap {
+  return { timestamp_nanos: nanos, timestamp: epochMs }
+}
+
+function timestampOf({ timestamp, timestamp_nanos: exact }: SourceMap): Timestamp {
+  const rounded = timestampOfMs(Number(timestamp ?? 0))
+  if (typeof exact !== 'number') return rounded
+  // The nanoseconds replace the milliseconds, as in Timestamp.setNanos.
+  const secondMs = rounded.epochMs - rounded.nanos / 1_000_000
+  return { epochMs: secondMs + Math.floor(exact / 1_000_000), nanos: exact }
+}
+
+/** Offsets can be set through the REST API, and they become part of the SQL. */
+function checkOffset(offset: SourceMap, description: string): SourceMap {
+  for (const name of ['incrementing', 'timestamp', 'timestamp_nanos']) {
+    const value = offset[name] ?? 0
+    if (typeof value === 'bigint' || Number.isSafeInteger(value)) continue
+    throw new ConnectError(
+      `The stored offset of ${description} is invalid: ${name} must be an integer`,
+    )
+  }
+  return offset
+}

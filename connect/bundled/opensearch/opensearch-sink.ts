@@ -1,0 +1,16 @@
+import type { SinkConnectorPlugin } from '../../api/plugin-types.ts'
+import { lazySinkPlugin } from '../../api/lazy-plugins.ts'
+import { openSearchSettings } from './opensearch-settings.ts'
+
+/** Aiven changed the spelling of the class name in version 4. */
+export const openSearchSinkPlugins: readonly SinkConnectorPlugin[] = [
+  'io.aiven.kafka.connect.opensearch.OpensearchSinkConnector',
+  'io.aiven.kafka.connect.opensearch.OpenSearchSinkConnector',
+].map((className) =>
+  lazySinkPlugin({
+    className,
+    settings: openSearchSettings,
+    tasks: 'max',
+    loadTask: async () => (await import('./opensearch-task.ts')).createOpenSearchTask(),
+  }),
+)

@@ -1,0 +1,55 @@
+import { Schema, STRING_SCHEMA, structSchema } from '../../api/data/schema.ts'
+import { Struct } from '../../api/data/struct.ts'
+import { DataError } from '../../api/errors.ts'
+import { SimpleHeaderConverter } from '../../converters/simple-header-converter.ts'
+import type { SideFile } from '../storage/file-layout.ts'
+import type { FormatOptions } from '../storage/formats/format-settings.ts'
+import { loadFormat } from '../storage/formats/load-format.ts'
+
+const HEADER = structSchema({ key: STRING_SCHEMA, value: STRING_SCHEMA })
+const HEADER_LIST = new Schema('ARRAY', { valueSchema: HEADER })
+const HEADER_ENVELOPE = structSchema({ headers: HEADER_LIST }, { name: 'RecordHeaders' })
+
+/** A Parquet row must be a struct, so there the key is the field `key`. */
+export async function loadKeyFile(options: FormatOptions): Promise<SideFile> {
+  const format = await loadFormat(options)
+  const hasFileSchema = options.name === 'avro' || options.name === 'parquet'
+  const envelopes = new WeakMap<Schema, Schema>()
+  return {
+    extension: `.keys${format.extension}`,
+    format,
+    schemaOf: (record) => (hasFileSchema ? record.keySchema : null),
+    encode: ({ key, keySchema }) => {
+      if (key === null) throw new DataError('The key must not be null if store.kafka.keys=true')
+      if (options.name !== 'parquet' || keySchema === null) return format.encode(keySchema, key)
+      let envelope = envelopes.get(keySchema)
+      if (envelope === undefined) {
+        envelope = structSchema({ key: keySchema }, { name: 'RecordKey' })
+        envelopes.set(keySchema, envelope)
+      }
+      return format.encode(envelope, new Struct(envelope, { key }))
+    },
+  }
+}
+
+/** Avro files hold a list of headers per record. JSON and Parquet wrap it in a struct. */
+export async function loadHeaderFile(options: FormatOptions): Promise<SideFile> {
+  const format = await loadFormat(options)
+  const converter = new SimpleHeaderConverter()
+  return {
+    extension: `.headers${format.extension}`,
+    format,
+    schemaOf: () => null,
+    encode: (record) => {
+      if (record.headers.length === 0) {
+        throw new DataError('A record must have headers if store.kafka.headers=true')
+      }
+      const headers = record.headers.map(({ key, schema, value }) => {
+        const text = converter.fromConnectHeader(record.topic, key, schema, value)
+        return new Struct(HEADER, { key, value: text?.toString() ?? null })
+      })
+      if (options.name === 'avro') return format.encode(HEADER_LIST, headers)
+      return format.encode(HEADER_ENVELOPE, new Struct(HEADER_ENVELOPE, { headers }))
+    },
+  }
+}

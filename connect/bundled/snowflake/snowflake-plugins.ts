@@ -1,0 +1,27 @@
+import type { AnyPlugin } from '../../api/plugin-types.ts'
+import { lazySinkPlugin } from '../../api/lazy-plugins.ts'
+import { snowflakeConverterPlugins } from './snowflake-converters.ts'
+import {
+  readVersion3,
+  readVersion4,
+  version3Settings,
+  version4Settings,
+} from './snowflake-settings.ts'
+
+const PACKAGE = 'com.snowflake.kafka.connector'
+
+export const snowflakePlugins: readonly AnyPlugin[] = [
+  lazySinkPlugin({
+    className: `${PACKAGE}.SnowflakeSinkConnector`,
+    settings: version3Settings,
+    tasks: 'max',
+    loadTask: async () => (await import('./snowflake-task.ts')).createSnowflakeTask(readVersion3),
+  }),
+  lazySinkPlugin({
+    className: `${PACKAGE}.SnowflakeStreamingSinkConnector`,
+    settings: version4Settings,
+    tasks: 'max',
+    loadTask: async () => (await import('./snowflake-task.ts')).createSnowflakeTask(readVersion4),
+  }),
+  ...snowflakeConverterPlugins,
+]

@@ -1,0 +1,60 @@
+import { rejectDifference } from '../../../api/differences.ts'
+import { javaClassOf, schemaText } from '../../../api/data/java-class.ts'
+import type { Schema } from '../../../api/data/schema.ts'
+import { Struct } from '../../../api/data/struct.ts'
+import type { Value } from '../../../api/data/value.ts'
+import { DataError } from '../../../api/errors.ts'
+import type { PluginContext, SinkRecord } from '../../../api/plugin-types.ts'
+import type { PartitionerValues } from './partitioner-settings.ts'
+import { createEscaper } from './path-escaping.ts'
+
+/** Encodes `name=value` for each field. The `=` keeps a directory from being empty or `..`. */
+export function createFieldEncoder(
+  values: PartitionerValues,
+  reserved: string,
+  context?: PluginContext,
+): (record: SinkRecord) => string {
+  const { 'partition.field.name': names, 'directory.delim': delimiter } = values
+  // A value may contain any other delimiter, so it must not be able to imitate the next field.
+  const escape = createEscaper(delimiter !== '/' && names.length > 1 ? `${reserved}=` : reserved)
+  const fields = names.map((name, index) => ({
+    path: name.split('.'),
+    prefix: `${index === 0 ? '' : delimiter}${escape(name)}=`,
+  }))
+  return ({ value }) => {
+    if (!(value instanceof Struct)) {
+      throw new DataError(`FieldPartitioner needs a struct, found ${javaClassOf(value, null)}`)
+    }
+    let directory = ''
+    for (const { path, prefix } of fields) {
+      const text = readText(value, path)
+      const escaped = escape(text)
+      if (escaped !== text && context !== undefined) {
+        rejectDifference(
+          context,
+          `A value of the partition field "${path.join('.')}" is percent-encoded here. The original uses it unchanged, which gives another path or fails`,
+        )
+      }
+      directory += prefix + escaped
+    }
+    return directory
+  }
+}
+
+function readText(struct: Struct, path: readonly string[]): string {
+  let schema: Schema = struct.schema
+  let value: Value = struct
+  for (const name of path) {
+    const field = schema.field(name)
+    if (field === null) {
+      throw new DataError(`The partition field "${path.join('.')}" is not in the record's schema`)
+    }
+    schema = field.schema
+    value = value instanceof Struct ? value.get(name) : null
+  }
+  if (value === null) return 'null'
+  if (typeof value !== 'object' && !schema.type.startsWith('FLOAT')) return String(value)
+  throw new DataError(
+    `The partition field "${path.join('.')}" must be an integer, a string or a boolean, found ${schemaText(schema)}`,
+  )
+}

@@ -1,0 +1,62 @@
+import { present } from '../../../src/base/assert.ts'
+import { messageOf } from '../../../src/base/errors.ts'
+import { encodeRow, type Trace } from '../../../src/sim/trace.ts'
+import { createKafkajsFactory, type KafkajsFactory } from '../kafkajs/kafkajs-actor.ts'
+import { usesKafkajs } from '../../simulator/plan/client-names.ts'
+import type { Plan } from '../../simulator/plan/plan.ts'
+import { runPlan, runPlanAsync, type RunOptions } from '../../simulator/run/run-plan.ts'
+import type { RunResult } from '../../simulator/run/run-result.ts'
+import { planOfSeed } from '../../simulator/swarm/plan-of-seed.ts'
+import type { Swarm } from '../../simulator/swarm/swarm-profile.ts'
+import type { SeedTrace } from './determinism-messages.ts'
+import { harnessError, needsTurns, outcomeOf, type SeedOutcome } from './seed-outcome.ts'
+import type { SeedRequest } from './worker-process.ts'
+
+let sharedKafkajs: KafkajsFactory | null = null
+
+/** Simulates a plan, asynchronously if its clients use promises. */
+export async function runAnyPlan(plan: Plan, options: RunOptions = {}): Promise<RunResult> {
+  if (!needsTurns(plan)) return runPlan(plan, options)
+  if (!plan.workload.some(usesKafkajs)) return runPlanAsync(plan, options)
+  // kafkajs is optional, so it is compiled on first use and shared within the process.
+  const create = (sharedKafkajs ??= createKafkajsFactory())
+  return runPlanAsync(plan, {
+    createKafkajs: (client, context) => [create(client, context)],
+    ...options,
+  })
+}
+
+/** Runs one seed of a campaign. An exception in the harness becomes its verdict. */
+export async function runSeed({ seed, swarm, keepGoing }: SeedRequest): Promise<SeedOutcome> {
+  const fromMs = performance.now()
+  try {
+    const result = await runAnyPlan(planOfSeed(seed, swarm), { keepGoing })
+    return outcomeOf(result, performance.now() - fromMs)
+  } catch (error) {
+    const text = error instanceof Error ? (error.stack ?? error.message) : messageOf(error)
+    return harnessError(seed, text, performance.now() - fromMs)
+  }
+}
+
+/** Returns a seed's trace with the retained rows in [fromRow, toRow). */
+export async function traceSeed(
+  seed: number,
+  swarm: Swarm,
+  { fromRow, toRow }: { readonly fromRow: number; readonly toRow: number },
+): Promise<SeedTrace> {
+  let trace: Trace | null = null
+  const { verdict, reason } = await runAnyPlan(planOfSeed(seed, swarm), {
+    onTrace: (made) => {
+      trace = made
+    },
+  })
+  const found: Trace = present<Trace>(trace, 'the trace of a simulated run')
+  const rows = found.rows().filter(({ seq }) => seq >= fromRow && seq < toRow)
+  return {
+    // The reason is not part of the trace, but must be deterministic too.
+    hash: `${found.hash()} ${verdict} ${reason ?? ''}`,
+    rowCount: found.rowCount,
+    checkpoints: found.checkpoints(),
+    rows: rows.map((row) => encodeRow(row).trimEnd()),
+  }
+}

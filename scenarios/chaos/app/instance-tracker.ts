@@ -1,0 +1,123 @@
+// Learns from the requests which instance has which group members and transactional IDs.
+import { connect } from 'node:net'
+import type { Cluster, ObservedRequest, ObserverResult } from '../../../fixture/index.ts'
+import type { Instance } from './instance.ts'
+import type { RunClock } from '../run-clock.ts'
+import { findSocketOwner } from './socket-owner.ts'
+
+/** The requests that name a group member or a transactional ID. */
+const APIS = [
+  'JoinGroup',
+  'SyncGroup',
+  'Heartbeat',
+  'OffsetCommit',
+  'TxnOffsetCommit',
+  'ConsumerGroupHeartbeat',
+  'ShareGroupHeartbeat',
+  'StreamsGroupHeartbeat',
+  'InitProducerId',
+  'EndTxn',
+] as const
+
+/** Returns `drop` to reject the InitProducerId request of `claimant`. */
+export type OnSharedId = (id: string, claimant: Instance) => 'drop' | undefined
+
+export class InstanceTracker {
+  readonly #instances: readonly Instance[]
+  readonly #clock: RunClock
+  readonly #onSharedId: OnSharedId
+  #hasMembers = false
+  #hasPort = false
+
+  /** `instances` is the supervisor's list, which changes. */
+  constructor(instances: readonly Instance[], clock: RunClock, onSharedId: OnSharedId) {
+    this.#instances = instances
+    this.#clock = clock
+    this.#onSharedId = onSharedId
+  }
+
+  /** Whether the application joins a group or listens on its `PORT`, so that `isReady` can tell. */
+  get seesReadiness(): boolean {
+    return this.#hasMembers || this.#hasPort
+  }
+
+  watch(cluster: Cluster, clientId: RegExp | undefined): void {
+    cluster.observe({ api: APIS, clientId, onRequest: (request) => this.#identify(request) })
+    cluster.observe({
+      api: 'AddOffsetsToTxn',
+      clientId,
+      onResponse: ({ request, body }) => {
+        if (body.errorCode === 0)
+          this.#noteOffsets(request.body.transactionalId, this.#clock.nowMs())
+      },
+    })
+  }
+
+  /** Call this once the application is running, to find out whether it uses its `PORT`. */
+  async probePorts(): Promise<void> {
+    const results = await Promise.all(this.#instances.map(({ port }) => isListening(port)))
+    this.#hasPort = results.includes(true)
+  }
+
+  async isReady({ app, port, memberIds }: Instance): Promise<boolean> {
+    if (!app.isRunning) return false
+    return this.#hasPort ? isListening(port) : !this.#hasMembers || memberIds.size > 0
+  }
+
+  async areAllReady(): Promise<boolean> {
+    return (await Promise.all(this.#instances.map((each) => this.isReady(each)))).every(Boolean)
+  }
+
+  /** Finds the instance that has the connection from this port. */
+  async ownerOf(clientPort: number): Promise<Instance | undefined> {
+    const running = this.#instances.filter(({ app }) => app.pid !== undefined)
+    if (this.#instances.length === 1) return running[0]
+    const pids = running.map(({ app }) => app.pid ?? 0)
+    const owner = await findSocketOwner(clientPort, pids)
+    return owner === null ? undefined : running[pids.indexOf(owner)]
+  }
+
+  #identify({ api, body, clientPort }: ObservedRequest): ObserverResult {
+    const ids = body as { readonly memberId?: string; readonly transactionalId?: string | null }
+    this.#noteOffsets(ids.transactionalId ?? '', null)
+    const id = (api === 'InitProducerId' ? ids.transactionalId : ids.memberId) ?? ''
+    if (id === '') return undefined
+    const known = this.#instances.find(({ memberIds }) => memberIds.has(id))
+    if (known !== undefined) return this.#note(known, api, id)
+    const [only, ...others] = this.#instances
+    if (others.length === 0) return only && this.#note(only, api, id)
+    return this.ownerOf(clientPort).then((owner) => owner && this.#note(owner, api, id))
+  }
+
+  #noteOffsets(transactionalId: string, atMs: number | null): void {
+    for (const instance of this.#instances) {
+      if (instance.transactionalIds.has(transactionalId)) instance.addedOffsetsMs = atMs
+    }
+  }
+
+  #note(instance: Instance, api: string, id: string): 'drop' | undefined {
+    if (api === 'InitProducerId') {
+      const isShared = this.#instances.some(
+        (each) => each !== instance && each.transactionalIds.has(id),
+      )
+      instance.transactionalIds.add(id)
+      return isShared ? this.#onSharedId(id, instance) : undefined
+    }
+    this.#hasMembers = true
+    instance.memberIds.add(id)
+    instance.lastSeenMs = this.#clock.nowMs()
+    instance.isJoining = api === 'JoinGroup'
+    return undefined
+  }
+}
+
+export function isListening(port: number): Promise<boolean> {
+  return new Promise((resolve) => {
+    const socket = connect(port, '127.0.0.1')
+    socket.once('error', () => resolve(false))
+    socket.once('connect', () => {
+      socket.destroy()
+      resolve(true)
+    })
+  })
+}

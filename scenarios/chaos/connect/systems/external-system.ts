@@ -1,0 +1,106 @@
+// What the runner knows about the system at the other end of a bundled connector.
+import type { Cluster } from '../../../../fixture/index.ts'
+import type { Sink, SinkEntry, Workload } from '../../scenario.ts'
+
+export type Settings = Readonly<Record<string, string>>
+
+/** New values of settings. Null removes a setting. */
+export type Changes = Readonly<Record<string, string | null>>
+
+export interface SystemPlan {
+  /** The connector's config, with config provider references resolved. */
+  readonly settings: Settings
+  /** A random name for the table, index or directory that the runs create. */
+  readonly scratch: string
+  /** The topic between the source and the sinks. */
+  readonly topic: string
+  /** The fields of a generated row apart from `note`, starting with `id`. Each has the ID. */
+  readonly fields: readonly string[]
+  /** Whether the input ends, so that no further records fill a sink's last batch. */
+  readonly isFinite: boolean
+  /** Whether the Java original runs. */
+  readonly isJava: boolean
+  /** The runner's own login for a SQL source. */
+  readonly database?: string
+}
+
+export interface ExternalSystem {
+  /** Shorter timers, and an address in a form that a proxy can replace. */
+  readonly changes?: Changes
+  /** The setting that has the system's address. */
+  readonly address?: string
+  /** Whether the connector claims exactly-once delivery. A source also needs its worker's support. */
+  readonly isExactlyOnce?: boolean
+  /** Whether the connector cannot change or consume existing data, even without a scratch area. */
+  readonly isHarmless?: boolean
+  /** Whether a sink takes columns from the fields of the key. */
+  readonly needsStructKey?: boolean
+  /** Throws `ConfigError` if the runner cannot read or write the system. */
+  scratch(): Scratch
+}
+
+/** The part of an external system that the runs use instead of the user's data. */
+export interface Scratch {
+  /** The settings that confine the connector to it. */
+  readonly changes: Changes
+  /** Continues "Each run creates and then removes". Null if it exists only in the runner. */
+  readonly description: string | null
+  /** The name that a sink must see as the topic, because it has no other setting for its target. */
+  readonly route?: string
+  readonly workload?: Workload
+  readonly sink?: Sink
+  create?(cluster: Cluster): Promise<void> | void
+  /** Also closes the runner's connections. It must succeed if nothing exists. */
+  remove?(): Promise<void> | void
+}
+
+/** The value of `note`. The delimiters keep the ID recognizable in binary formats. */
+export function noteOf(id: string): string {
+  return `#${id}#`
+}
+
+export function findNotedId(text: string): string | undefined {
+  return /#(\d{8,10})#/.exec(text)?.[1]
+}
+
+/** Without a note, the runner searches the stored text for an ID. */
+export function entryOf(text: string): SinkEntry {
+  return { id: findNotedId(text) ?? 'record', value: text }
+}
+
+/** Lowers settings whose defaults are above these limits. */
+export function capped(settings: Settings, limits: Readonly<Record<string, number>>): Changes {
+  const isLow = (name: string, limit: number): boolean => Number(settings[name]) <= limit
+  return Object.fromEntries(
+    Object.entries(limits).flatMap(([name, limit]) =>
+      isLow(name, limit) ? [] : [[name, `${limit}`]],
+    ),
+  )
+}
+
+/** Removes the settings whose names match. */
+export function without(settings: Settings, pattern: RegExp): Changes {
+  const names = Object.keys(settings).filter((name) => pattern.test(name))
+  return Object.fromEntries(names.map((name) => [name, null]))
+}
+
+export function isTrue(value: string | undefined): boolean {
+  return value?.trim().toLowerCase() === 'true'
+}
+
+/** The first database in Debezium's include lists that is a name rather than a pattern. */
+export function findDatabase(settings: Settings, ...lists: readonly string[]): string | undefined {
+  return lists
+    .flatMap((name) => settings[name]?.split(',') ?? [])
+    .map((entry) => /^\s*([\w-]+)(?:\s*$|\\?\.[^*+])/.exec(entry)?.[1])
+    .find((name) => name !== undefined)
+}
+
+/** The settings with which a Debezium source selects, or writes to, the user's tables. */
+export const DEBEZIUM_SCOPE =
+  /^(?:(?:database|schema|table|column|collection|field)\.(?:(?:in|ex)clude\.list|whitelist|blacklist)|signal\..*|heartbeat\.action\.query|message\.key\.columns|replica\.identity\.autoset\.values|snapshot\.(?:select\.statement\.overrides.*|include\.collection\.list|collection\.filter\.overrides.*))$/
+
+export const DEBEZIUM_TIMERS = {
+  'poll.interval.ms': 100,
+  'retriable.restart.connector.wait.ms': 500,
+}

@@ -1,0 +1,187 @@
+import { once } from 'node:events'
+import { connect, type Socket } from 'node:net'
+import { Writable } from 'node:stream'
+import { ConfigError, messageOf } from '../../../src/base/errors.ts'
+import type { Address } from '../../../src/ports/network.ts'
+import { listenError } from '../../../src/real/http-server.ts'
+import { clearTimeout, monotonicMs, setTimeout } from '../../../src/real/system-timers.ts'
+import { within } from '../../../src/real/until.ts'
+import { formatMs } from '../run-clock.ts'
+import { ActiveEffects, type ActiveEffect } from './active-effects.ts'
+import { splitAddress } from './dependency-address.ts'
+import { findSocketInodes } from '../../../src/real/linux-processes.ts'
+import { RelayedConnection, RelayPipe, TcpRelay } from '../../../src/real/tcp-relay.ts'
+
+export type { ActiveEffect }
+
+const HOST = '127.0.0.1'
+const CONNECT_TIMEOUT_MS = 5000
+const DEFAULT_DELAY_MS = 1500
+/** The proxy keeps reading while it holds data, so that it notices when the client goes away. */
+const MAX_HELD_CHUNKS = 128
+
+type Effect = 'refuse' | 'reset-before' | 'reset-after' | 'delay'
+
+interface Chunk {
+  readonly bytes: Buffer
+  /** Null if the chunk is not delayed. */
+  readonly dueMs: number | null
+}
+
+/** Takes `host:port`, a URL or a JDBC URL. Throws `ConfigError`. */
+export function parseDependency(address: string): Address {
+  const { host, port } = splitAddress(address)
+  return { host, port }
+}
+
+/** A TCP proxy between the application and a database or an API. */
+export class DependencyProxy {
+  /** The dependency's address, with the proxy's host and port. */
+  readonly address: string
+  readonly #relay: TcpRelay<DependencyConnection>
+  readonly #effects: ActiveEffects<Effect>
+
+  /** Rejects if the dependency does not accept a connection, or if `port` is in use. */
+  static async start(address: string, port = 0): Promise<DependencyProxy> {
+    const target = parseDependency(address)
+    await checkReachable(target)
+
+    const effects = new ActiveEffects<Effect>()
+    const relay = new TcpRelay((client) => new DependencyConnection(client, target, effects))
+    const boundPort = await relay.listen({ host: HOST, port }).catch((error: unknown) => {
+      throw listenError({ name: 'dependency proxy', code: 'CONFIG' }, { host: HOST, port }, error)
+    })
+
+    const { prefix, suffix } = splitAddress(address)
+    return new DependencyProxy(`${prefix}${HOST}:${boundPort}${suffix}`, relay, effects)
+  }
+
+  private constructor(
+    address: string,
+    relay: TcpRelay<DependencyConnection>,
+    effects: ActiveEffects<Effect>,
+  ) {
+    this.address = address
+    this.#relay = relay
+    this.#effects = effects
+  }
+
+  apply(effect: Effect, delayMs = DEFAULT_DELAY_MS): ActiveEffect {
+    const active = this.#effects.add(effect, delayMs)
+    if (effect === 'refuse') {
+      // Retries of a request that has already had its effect would hide that the client gives up.
+      for (const connection of this.#relay.connections) {
+        if (connection.awaitsResponse) continue
+        if (!connection.client.destroyed) this.#effects.hit(effect)
+        connection.abort()
+      }
+    }
+    return active
+  }
+
+  close(): Promise<void> {
+    return this.#relay.close()
+  }
+}
+
+class DependencyConnection extends RelayedConnection {
+  readonly effects: ActiveEffects<Effect>
+  /** A greeting, such as MySQL's, is not a response. */
+  awaitsResponse = false
+
+  constructor(client: Socket, target: Address, effects: ActiveEffects<Effect>) {
+    super(client, 'reset')
+    this.effects = effects
+
+    if (effects.hit('refuse') !== null) this.abort()
+    else this.connect(target, new RequestPipe(this), new ResponsePipe(this))
+  }
+}
+
+class ResponsePipe extends RelayPipe {
+  readonly #connection: DependencyConnection
+
+  constructor(connection: DependencyConnection) {
+    super(connection.upstream, connection.client)
+    this.#connection = connection
+  }
+
+  protected override receive(bytes: Buffer | null): void {
+    if (bytes !== null && this.#connection.awaitsResponse) {
+      if (this.#connection.effects.hit('reset-after') !== null) return this.#connection.abort()
+      this.#connection.awaitsResponse = false
+    }
+    this.deliver(bytes)
+  }
+}
+
+class RequestPipe extends RelayPipe {
+  readonly #connection: DependencyConnection
+  readonly #clientPort = this.source.remotePort ?? 0
+  readonly #queue = new Writable({
+    objectMode: true,
+    highWaterMark: MAX_HELD_CHUNKS,
+    write: (chunk: Chunk, _, done) => this.#forwardWhenDue(chunk, () => done()),
+    final: (done) => this.target.end(done),
+  })
+  #timer: ReturnType<typeof setTimeout> | undefined
+
+  constructor(connection: DependencyConnection) {
+    super(connection.client, connection.upstream)
+    this.#connection = connection
+
+    this.#queue.on('drain', () => this.pump()).on('error', () => connection.abort())
+    connection.onClose(() => {
+      clearTimeout(this.#timer)
+      this.#queue.destroy()
+    })
+  }
+
+  protected override receive(bytes: Buffer | null): void {
+    if (bytes === null) return void this.#queue.end()
+
+    const { effects } = this.#connection
+    const isReset = (effects.hit('refuse') ?? effects.hit('reset-before')) !== null
+    if (isReset) return this.#connection.abort()
+
+    const delayMs = effects.hit('delay')
+    this.#queue.write({ bytes, dueMs: delayMs === null ? null : monotonicMs() + delayMs })
+  }
+
+  protected override isFull(): boolean {
+    return this.#queue.writableNeedDrain
+  }
+
+  #forwardWhenDue({ bytes, dueMs }: Chunk, done: () => void): void {
+    const forward = (): void => {
+      this.#connection.awaitsResponse = true
+      this.target.write(bytes, done)
+    }
+    if (dueMs === null) return forward()
+    const release = async (): Promise<void> => {
+      if (await this.#isClientGone()) this.#connection.abort()
+      else forward()
+    }
+    this.#timer = setTimeout(() => void release(), Math.max(0, dueMs - monotonicMs()))
+  }
+
+  /**
+   * A killed client sends the same FIN as one that half-closes. Linux shows whether a process still
+   * has the socket. Elsewhere the client counts as gone, because few protocols half-close.
+   */
+  async #isClientGone(): Promise<boolean> {
+    return this.source.readableEnded && (await findSocketInodes(this.#clientPort)).length === 0
+  }
+}
+
+async function checkReachable({ host, port }: Address): Promise<void> {
+  const socket = connect({ host, port })
+  const connecting = once(socket, 'connect').then(() => null, messageOf)
+  const problem = await within({ timeoutMs: CONNECT_TIMEOUT_MS }, connecting)
+  socket.destroy()
+  if (problem === null) return
+  const reason = problem ?? `no response within ${formatMs(CONNECT_TIMEOUT_MS)}`
+  throw new ConfigError(
+    `cannot connect to the dependency on port ${port} of ${host} (${reason}); start it before the run`,
+  )
+}

@@ -1,0 +1,62 @@
+import type { IncomingMessage } from 'node:http'
+import { ConfigError, messageOf } from '../../../src/base/errors.ts'
+import { within } from '../../../src/real/until.ts'
+import { formatMs } from '../run-clock.ts'
+import type { HttpWorkload, WorkloadItem } from './external-types.ts'
+import { hookError, MIB } from './hook-output.ts'
+
+const REQUEST_TIMEOUT_MS = 10_000
+const MAX_RESPONSE_BYTES = MIB
+
+/** Throws `ConfigError`, which does not quote the URL because it may contain a password. */
+export function checkWorkloadUrl(url: string): void {
+  if (/^https?:\/\//i.test(url) && URL.canParse(fillIn(url, { id: '1', port: 1 }))) return
+  throw new ConfigError('expected an http or https URL, such as http://127.0.0.1:{port}/orders')
+}
+
+/** Resolves for a 2xx status. Otherwise the error's message is the status or the socket's error. */
+export async function sendRequest(
+  workload: HttpWorkload,
+  item: WorkloadItem,
+  closed: AbortSignal,
+): Promise<true> {
+  const url = new URL(fillIn(workload.url, { ...item, id: encodeURIComponent(item.id) }))
+  const method = workload.method?.toUpperCase() ?? 'POST'
+  const jsonId = /^(?:0|[1-9]\d*)$/.test(item.id) ? item.id : JSON.stringify(item.id)
+  const defaultBody = method === 'GET' || method === 'HEAD' ? '' : `{"id":${jsonId}}`
+  const body = workload.body === undefined ? defaultBody : fillIn(workload.body, item)
+  const headers: Record<string, string | number> =
+    body === ''
+      ? {}
+      : { 'content-type': 'application/json', 'content-length': Buffer.byteLength(body) }
+  for (const [name, value] of Object.entries(workload.headers ?? {})) {
+    headers[name.toLowerCase()] = fillIn(value, item)
+  }
+  const { request } = process.getBuiltinModule(
+    url.protocol === 'https:' ? 'node:https' : 'node:http',
+  )
+  // Without the global agent, no proxy applies and no connection to a killed instance is reused.
+  const sent = request(url, { method, headers, agent: false })
+  const { promise: ended, resolve: end } = Promise.withResolvers<string>()
+  let status: number | undefined
+  sent.on('error', (error: NodeJS.ErrnoException) => end(error.code ?? messageOf(error)))
+  // Closing the connection at once could make the service cancel its work.
+  sent.on('response', (response: IncomingMessage) => {
+    let bytes = 0
+    status = response.statusCode
+    response.on('data', (chunk: Buffer) => {
+      bytes += chunk.length
+      if (bytes > MAX_RESPONSE_BYTES) sent.destroy()
+    })
+  })
+  sent.on('close', () => end('the connection was closed')).end(body)
+  // A signal for each request avoids Node's warning about too many listeners.
+  const limits = { timeoutMs: REQUEST_TIMEOUT_MS, signal: AbortSignal.any([closed]) }
+  const problem = await within(limits, ended).finally(() => sent.destroy())
+  if (status !== undefined && status >= 200 && status < 300) return true
+  throw hookError(String(status ?? problem ?? `no response within ${formatMs(REQUEST_TIMEOUT_MS)}`))
+}
+
+function fillIn(template: string, { id, port }: WorkloadItem): string {
+  return template.replaceAll('{port}', String(port)).replaceAll('{id}', () => id)
+}

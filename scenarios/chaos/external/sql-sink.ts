@@ -1,0 +1,211 @@
+import { existsSync } from 'node:fs'
+import { resolve } from 'node:path'
+import { hasDriverCode } from '../../../connect/bundled/common/driver-errors.ts'
+import { UTC } from '../../../connect/bundled/common/time-zone.ts'
+import type { Cell, Dialect, ResultColumn, Session } from '../../../connect/bundled/jdbc/dialect.ts'
+import { MysqlDialect } from '../../../connect/bundled/jdbc/dialects/mysql-dialect.ts'
+import { PostgresDialect } from '../../../connect/bundled/jdbc/dialects/postgres-dialect.ts'
+import { isBusy } from '../../../connect/bundled/jdbc/dialects/sqlite-session.ts'
+import {
+  parseJdbcUrl,
+  type JdbcTarget,
+  type MysqlTarget,
+  type PostgresTarget,
+} from '../../../connect/bundled/jdbc/jdbc-url.ts'
+import { SqlCalendar } from '../../../connect/bundled/jdbc/sql-calendar.ts'
+import { ConfigError, isError, messageOf } from '../../../src/base/errors.ts'
+import { rawJson } from '../../../src/base/exact-json.ts'
+import { ChildCalls } from '../../../src/real/child-calls.ts'
+import { poll, within } from '../../../src/real/until.ts'
+import { formatMs } from '../run-clock.ts'
+import type { SqlSink } from './external-types.ts'
+import type { HookContext } from './hook-command.ts'
+import { hookError, NotCreatedYetError, type SinkRow } from './hook-output.ts'
+import { createRowMapper } from './sql-rows.ts'
+import type { SqliteQueryCalls } from './sqlite-query-process.ts'
+
+const BATCH_ROWS = 2000
+/** Even the shortest timeout leaves time for a round trip to the child process. */
+const MIN_QUERY_MS = 1000
+const SQLITE_READONLY_ROLLBACK = 776
+/** A missing table or database in PostgreSQL and in MySQL. */
+const MISSING_CODES = ['42P01', '3D000', 'ER_NO_SUCH_TABLE', 'ER_BAD_DB_ERROR']
+const NUMBER_TYPE = /^(?:INT|FLOAT|NUMERIC|DECIMAL)/
+const JSON_NUMBER = /^-?(?:0|[1-9]\d*)(?:\.\d+)?(?:e[+-]?\d+)?$/i
+const READ_ONLY = {
+  postgres: 'SET SESSION CHARACTERISTICS AS TRANSACTION READ ONLY',
+  mysql: 'SET SESSION TRANSACTION READ ONLY',
+}
+
+type Reader = (name: string, context: HookContext) => Promise<readonly SinkRow[]>
+
+/** Throws `ConfigError` for an invalid URL. Aborting the context's signal closes the connection. */
+export function createSqlReader({ sql, database }: SqlSink): Reader {
+  const target = parseDatabase(database)
+  const query =
+    target.kind === 'sqlite'
+      ? new SqliteQuery(resolve(target.path), sql)
+      : new ServerQuery(target, sql)
+  return (name, context) => query.read(name, context)
+}
+
+/** Throws `ConfigError`, which starts with `subject`. */
+export function parseDatabase(
+  database: string,
+  subject = "the SQL sink's database",
+): Exclude<JdbcTarget, { kind: 'oracle' }> {
+  const url = database.startsWith('jdbc:') ? database : toJdbcUrl(database)
+  if (!/^jdbc:(?:sqlite|postgresql|mysql|mariadb):/.test(url)) {
+    throw new ConfigError(
+      `${subject} must start with sqlite:, postgres://, mysql:// or their jdbc: forms`,
+    )
+  }
+  try {
+    const target = parseJdbcUrl(url, [], 'UTC') as Exclude<JdbcTarget, { kind: 'oracle' }>
+    // Unlike Connector/J, other MySQL clients ask for the server's key by default.
+    const isPlainMysql = target.kind === 'mysql' && url !== database
+    return isPlainMysql ? { ...target, allowPublicKeyRetrieval: true } : target
+  } catch (error) {
+    const problem = messageOf(error).replace('connection.url', 'The URL')
+    throw new ConfigError(`${subject} is invalid. ${problem}`)
+  }
+}
+
+function toJdbcUrl(url: string): string {
+  const rest = url
+    .replace(/^sqlite3?:(?:\/\/)?/, 'sqlite:')
+    .replace(/^postgres(?:ql)?(?:\+\w+)?:/, 'postgresql:')
+    .replace(/^(?:mysql|mariadb)(?:\+\w+)?:/, 'mysql:')
+    .replace(/(?<=[?&])ssl-mode=/, 'sslMode=')
+    // The last @ ends the credentials.
+    .replace(/(?<=^\w+:\/\/)[^/?]*(?=@)/, (login) => login.replaceAll('@', '%40'))
+  return `jdbc:${rest}`
+}
+
+/** Queries in a child process, because Node cannot interrupt a SQLite statement. */
+class SqliteQuery {
+  readonly #path: string
+  readonly #sql: string
+  #child: ChildCalls<SqliteQueryCalls> | null = null
+  #running = new AbortController()
+
+  constructor(path: string, sql: string) {
+    this.#path = path
+    this.#sql = sql
+  }
+
+  async read(name: string, context: HookContext): Promise<readonly SinkRow[]> {
+    const rows = await poll(context, () => this.#query(true, name, context))
+    if (rows !== null) return rows
+    throw hookError(`${name}: ${this.#path} was still locked after ${formatMs(context.timeoutMs)}`)
+  }
+
+  /** Returns null if the database is locked. */
+  async #query(
+    readOnly: boolean,
+    name: string,
+    context: HookContext,
+  ): Promise<readonly SinkRow[] | null> {
+    const path = this.#path
+    if (!existsSync(path)) throw new NotCreatedYetError(`${name}: the file ${path} does not exist`)
+    const timeoutMs = Math.max(context.timeoutMs, MIN_QUERY_MS)
+    try {
+      const child = (this.#child ??= await this.#start(context.signal))
+      const rows = await within({ timeoutMs }, child.call('query', path, readOnly, this.#sql, name))
+      if (rows !== undefined) return rows
+    } catch (error) {
+      if (isBusy(error)) return null
+      // Only a writable connection can roll back the journal that a killed application left.
+      const hasJournal = Reflect.get(error as Error, 'errcode') === SQLITE_READONLY_ROLLBACK
+      if (readOnly && hasJournal) return await this.#query(false, name, context)
+      throw queryError(name, error)
+    }
+    this.#running.abort()
+    this.#child = null
+    throw hookError(`${name} did not finish within ${formatMs(timeoutMs)}`)
+  }
+
+  async #start(closed: AbortSignal): Promise<ChildCalls<SqliteQueryCalls>> {
+    this.#running = new AbortController()
+    const signal = AbortSignal.any([closed, this.#running.signal])
+    const child = new ChildCalls<SqliteQueryCalls>('sqlite-query-process', import.meta.url, signal)
+    await child.call('ready')
+    return child
+  }
+}
+
+/** Keeps one connection to PostgreSQL or MySQL. Each read is a transaction of its own. */
+class ServerQuery {
+  readonly #dialect: Dialect
+  readonly #readOnlySql: string
+  readonly #sql: string
+  #session: Session | null = null
+  #connection = new AbortController()
+  readonly #disconnect = (): void => {
+    this.#session = null
+    this.#connection.abort()
+    this.#connection = new AbortController()
+  }
+
+  constructor(target: PostgresTarget | MysqlTarget, sql: string) {
+    const calendar = new SqlCalendar(UTC, true)
+    this.#dialect =
+      target.kind === 'postgres'
+        ? new PostgresDialect(target, calendar)
+        : new MysqlDialect(target, calendar)
+    this.#readOnlySql = READ_ONLY[target.kind]
+    this.#sql = sql
+  }
+
+  async read(name: string, context: HookContext): Promise<readonly SinkRow[]> {
+    const wasConnected = this.#session !== null
+    context.signal.addEventListener('abort', this.#disconnect)
+    try {
+      const rows = await within(context, this.#query(name))
+      if (rows !== undefined) return rows
+      throw hookError(`${name} did not finish within ${formatMs(context.timeoutMs)}`)
+    } catch (error) {
+      this.#disconnect()
+      context.signal.throwIfAborted()
+      // The server may have closed the connection while it was idle.
+      const isStale = wasConnected && this.#dialect.classify(error) === 'transient'
+      if (isStale) return await this.read(name, context)
+      throw queryError(name, error)
+    }
+  }
+
+  async #query(name: string): Promise<readonly SinkRow[]> {
+    if (this.#session === null) {
+      const session = await this.#dialect.connect(this.#connection.signal)
+      await session.execute(this.#readOnlySql)
+      this.#session = session
+    }
+    const cursor = await this.#session.openCursor(this.#sql, BATCH_ROWS)
+    const toRow = createRowMapper(name, cursor.columns)
+    const rows: SinkRow[] = []
+    for (let batch = await cursor.read(); batch.length > 0; batch = await cursor.read()) {
+      for (const cells of batch) {
+        rows.push(
+          toRow(cells.map((cell, at) => (at === 0 ? cell : typed(cell, cursor.columns[at])))),
+        )
+      }
+    }
+    return rows
+  }
+}
+
+/** The servers send numbers and booleans as text. */
+function typed(cell: Cell, column: ResultColumn | undefined): unknown {
+  if (typeof cell !== 'string') return cell
+  if (column?.type === 'BOOLEAN') return cell !== 'f' && cell !== '0'
+  return NUMBER_TYPE.test(column?.type ?? '') && JSON_NUMBER.test(cell) ? rawJson(cell) : cell
+}
+
+function queryError(name: string, error: unknown): unknown {
+  if (hasDriverCode(error, 'APPLICATION')) return hookError(messageOf(error))
+  const message = `${name} failed: ${messageOf(error)}`
+  const isMissing =
+    hasDriverCode(isError(error) ? (error.cause ?? error) : error, ...MISSING_CODES) ||
+    messageOf(error).startsWith('no such table:')
+  return isMissing ? new NotCreatedYetError(message) : hookError(message)
+}

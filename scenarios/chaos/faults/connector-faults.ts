@@ -1,0 +1,87 @@
+// The schedule for connectors. A `Rerun` line selects faults by their position, so it never changes.
+import type { Duration } from '../../../src/base/duration.ts'
+import { checkOptionNames } from '../../../src/base/option-checks.ts'
+import { SimRandom } from '../../../src/sim/sim-random.ts'
+import { isSink } from '../connect/connector-app.ts'
+import { connectorsOf, dependencyNames, SINK_URL } from '../scenario-fields.ts'
+import type { DependencyFault, FaultGenerator, FaultTiming, ScheduledFault } from '../scenario.ts'
+import { CONNECTOR_KINDS, type FaultKind } from './fault-kinds.ts'
+import { selectFaults, type Entry, type Step } from './production-faults.ts'
+import { kindsNamed, pick, shuffle } from './random-faults.ts'
+
+export interface ConnectorFaultOptions {
+  /** Injects only these kinds. Default: every kind that the scenario supports. */
+  readonly kinds?: readonly FaultKind[]
+  /** Leaves out these kinds. */
+  readonly skip?: readonly FaultKind[]
+  /** How long an external system refuses connections, unless a task fails. Default 2 s. */
+  readonly outage?: Duration
+}
+
+const OUTAGE = '2s'
+const MAX_NTH = 4
+
+/**
+ * The schedule of `kafkette chaos --connector`: faults of the workers, the tasks and the external
+ * systems. The seed decides their order and their triggers. Throws `ConfigError` for an unknown kind.
+ */
+export function connectorFaults(options: ConnectorFaultOptions = {}): FaultGenerator {
+  checkOptionNames('of connectorFaults', options, ['kinds', 'skip', 'outage'])
+  const resolve = (name: string): readonly string[] => kindsNamed(name, CONNECTOR_KINDS)
+  const kinds = new Set(options.kinds?.flatMap(resolve) ?? CONNECTOR_KINDS)
+  for (const kind of options.skip?.flatMap(resolve) ?? []) kinds.delete(kind)
+  return (seed, scenario) => {
+    const random = SimRandom.ofSeed(seed)
+    const connectors = connectorsOf(scenario)
+    const sinks = connectors.filter(isSink).length
+    const [hasSink, hasSource] = [sinks > 0, sinks < connectors.length]
+    const atProduce = (moment: 'before' | 'after'): FaultTiming => ({
+      [moment]: 'Produce',
+      nth: 1 + random.below(MAX_NTH),
+    })
+    /** A moment at which a task has records that it must not lose. */
+    const atWork = (): FaultTiming =>
+      hasSource && (!hasSink || random.below(2) === 0)
+        ? atProduce('before')
+        : { before: 'OffsetCommit' }
+    const onWorker = (fault: 'kill' | 'stop' | 'pause', when: FaultTiming): ScheduledFault => ({
+      fault,
+      target: 'worker',
+      ...when,
+    })
+    const canPause = process.platform !== 'win32'
+    const entries: readonly Entry[] = [
+      ['worker-kill', hasSource && onWorker('kill', atProduce('before'))],
+      ['worker-kill', hasSource && onWorker('kill', atProduce('after'))],
+      ['worker-kill', hasSink && onWorker('kill', { before: 'OffsetCommit' })],
+      ['worker-kill', hasSink && onWorker('kill', { after: 'OffsetCommit' })],
+      ['worker-stop', onWorker('stop', atWork())],
+      ['worker-pause', canPause && onWorker('pause', atWork())],
+      ['task-restart', hasSource && { fault: 'restart-task', ...atProduce('before') }],
+      ['task-restart', hasSink && { fault: 'restart-task', before: 'OffsetCommit' }],
+      ['rebalance', hasSource && { fault: 'rebalance', target: 'workers', ...atProduce('before') }],
+      ['rebalance', hasSink && { fault: 'rebalance', before: 'OffsetCommit' }],
+      ...dependencyNames(scenario).flatMap((target): readonly Entry[] => {
+        const on = (effect: DependencyFault['effect'], duration: Duration): ScheduledFault => ({
+          fault: 'dependency',
+          target,
+          effect,
+          for: duration,
+        })
+        return [
+          ['dependency', on('refuse', options.outage ?? OUTAGE)],
+          ['dependency', on('reset-before', '300ms')],
+          ['dependency', on('reset-after', '300ms')],
+          ['http-error', target === SINK_URL && on(pick(random, [429, 500, 502, 503]), '300ms')],
+        ]
+      }),
+    ]
+    // Only one group's commits show whether it is ahead of its sink.
+    const isLoneSink = connectors.length === 1 && hasSink
+    const steps: readonly Step[] = [
+      [['worker-kill', isLoneSink && { fault: 'kill-if-ahead' }]],
+      ...shuffle(random, entries).map((entry) => [entry]),
+    ]
+    return selectFaults(steps, kinds)
+  }
+}

@@ -1,0 +1,105 @@
+import { describeSelector } from '../../simulator/plan/target.ts'
+import { parseDurationMs } from '../../../src/base/duration.ts'
+import { isMachineFault, MACHINE_EFFECTS } from './machine-faults.ts'
+import { formatMs } from '../run-clock.ts'
+import type { FaultTiming, ScheduledFault } from '../scenario.ts'
+import { requestsOf } from '../scenario-fields.ts'
+
+const VERBS = { kill: 'Kill', stop: 'Stop', pause: 'Pause' }
+const PEERS = { all: 'the network', clients: 'the clients', brokers: 'the other brokers' }
+const DEPENDENCY_EFFECTS = {
+  refuse: 'refuses connections',
+  'reset-before': 'resets connections before it gets a request',
+  'reset-after': 'resets connections instead of replying',
+  delay: 'gets its requests late',
+}
+const ORDINAL_SUFFIXES: Readonly<Record<string, string>> = { one: 'st', two: 'nd', few: 'rd' }
+
+/** One sentence: `Kill the application after the 2nd OffsetCommit request`. */
+export function describeFault(fault: ScheduledFault): string {
+  const { at, for: duration, before }: FaultTiming = fault
+  const trigger = describeTrigger(fault)
+  const parts = [
+    describeEffect(fault),
+    duration !== undefined && `for ${formatMs(parseDurationMs(duration))}`,
+    trigger !== null && `${before === undefined ? 'after' : 'before'} ${trigger}`,
+    at !== undefined && `${trigger === null ? 'at' : 'from'} ${formatMs(parseDurationMs(at))}`,
+  ]
+  return parts.filter((part) => part !== false).join(' ')
+}
+
+/** Names the request or event that a fault waits for; null if it waits for neither. */
+export function describeTrigger(timing: FaultTiming): string | null {
+  const { event, topic, nth = 1 } = timing
+  const requests = requestsOf(timing)
+  if (event === undefined && requests.length === 0) return null
+  const name = event === undefined ? `${requests.join(' or ')} request` : `${event} event`
+  const suffix = ORDINAL_SUFFIXES[new Intl.PluralRules('en', { type: 'ordinal' }).select(nth)]
+  const position = nth === 1 ? 'next' : `${nth}${suffix ?? 'th'}`
+  return `the ${position} ${name}${describeTopic(topic)}`
+}
+
+function describeTopic(topic: string | undefined): string {
+  if (topic === undefined) return ''
+  return topic === '*' ? ' for each output topic' : ` for "${topic}"`
+}
+
+export function describeEffect(fault: ScheduledFault): string {
+  if (isMachineFault(fault)) {
+    return `Give ${describeTarget(fault.target)} ${MACHINE_EFFECTS[fault.fault]}`
+  }
+  switch (fault.fault) {
+    case 'kill':
+    case 'stop':
+    case 'pause': {
+      const action = `${VERBS[fault.fault]} ${describeTarget(fault.target)}`
+      if (fault.unreplicated === true) return `${action} with unreplicated records`
+      return fault.evict === true ? 'Evict and pause the application' : action
+    }
+    case 'cut':
+      return `Cut ${describeTarget(fault.target)} off from ${PEERS[fault.peers ?? 'all']}`
+    case 'lost-request':
+      return 'Drop the connection'
+    case 'lost-response':
+      return 'Drop the response'
+    case 'delay':
+      return 'Stall the connection'
+    case 'rebalance':
+      return `Force a rebalance${fault.target === undefined ? '' : ' of the workers'}`
+    case 'restart-task':
+      return 'Restart the task'
+    case 'aborted-input':
+      return 'Abort a transaction on the input topic'
+    case 'duplicate-input':
+      return 'Write input records again'
+    case 'error':
+      return `Fail ${[fault.api].flat().join(', ')} requests${describeTopic(fault.topic)} with ${fault.error}`
+    case 'slow-brokers':
+      return 'Slow down the brokers'
+    case 'min-isr':
+      return 'Leave too few in-sync replicas'
+    case 'registry-outage':
+      return 'Restart the application while the registry is down'
+    case 'rolling-restart':
+      return `Restart each ${fault.target === 'app' ? 'instance' : 'broker'} in turn`
+    case 'scale-out':
+      return 'Add an instance'
+    case 'scale-in':
+      return 'Remove the added instance'
+    case 'kill-if-ahead':
+      return 'Kill the application if it commits or accepts a record before its output is stored'
+    case 'dependency':
+      return typeof fault.effect === 'number'
+        ? `${fault.target} responds with ${fault.effect}`
+        : `${fault.target} ${DEPENDENCY_EFFECTS[fault.effect]}`
+    default:
+      return fault.name
+  }
+}
+
+function describeTarget(target: string | number | undefined): string {
+  if (typeof target === 'number') return `broker ${target}`
+  if (target === undefined) return 'the receiving broker'
+  if (target === 'worker') return 'the worker'
+  return target === 'app' ? 'the application' : (describeSelector(target) ?? target)
+}

@@ -1,0 +1,51 @@
+// What the injectors of all faults share.
+import { parseDurationMs } from '../../../src/base/duration.ts'
+import type { CatchUp } from '../watch/catch-up.ts'
+import type { RunEnvironment } from '../environment.ts'
+import type { InputFeed, Source } from '../input/input-feed.ts'
+import type { Outputs } from '../watch/outputs.ts'
+import type { Progress } from '../watch/progress.ts'
+import type { FaultStep } from '../report.ts'
+import type { RunClock } from '../run-clock.ts'
+import type { FaultTiming, RunContext, Scenario } from '../scenario.ts'
+import type { Supervisor } from '../app/supervisor.ts'
+import type { HeldRequest, Traffic } from '../watch/traffic.ts'
+
+export const DEFAULT_MS = 1000
+/** How long a fault waits for something to affect. */
+export const TRIGGER_TIMEOUT_MS = 10_000
+/** The extra input with which a fault finds the application busy. */
+export const BURST_RECORDS = 20
+
+export interface InjectorOptions {
+  readonly scenario: Scenario
+  readonly environment: RunEnvironment
+  readonly run: RunContext
+  readonly clock: RunClock
+  readonly traffic: Traffic
+  readonly supervisor: Supervisor
+  readonly outputs: Outputs
+  readonly progress: Progress
+  /** Both are null without an input or a workload. */
+  readonly source: Source | null
+  readonly catchUp: CatchUp | null
+  /** The source, if it is a topic. */
+  readonly feed: InputFeed | null
+  readonly timeoutMs: number
+  readonly warn: (text: string) => void
+}
+
+/** One firing of a fault. */
+export interface Firing {
+  readonly number: number
+  readonly held: HeldRequest | null
+  /** Reports an action. The first call marks the fault as fired. */
+  readonly log: (step: FaultStep, text: string, broker?: number) => void
+}
+
+/** Like `Firing.log`, for a text that continues "Broker 2". */
+export type BrokerLog = (step: FaultStep, text: string) => void
+
+export function durationMs(fault: FaultTiming, defaultMs: number): number {
+  return parseDurationMs(fault.for ?? defaultMs)
+}

@@ -1,0 +1,154 @@
+// The faults that degrade a service on which the application depends: the brokers' APIs, the registry,
+// a database or an HTTP API. Each method resolves when its fault has ended, with null or with the
+// reason why it did not apply.
+import type { Fault } from '../../../fixture/index.ts'
+import { ErrorCode } from '../../../src/wire/error-codes.ts'
+import { describeEffect } from './describe-fault.ts'
+import type { ActiveEffect } from '../external/dependency-proxy.ts'
+import {
+  BURST_RECORDS,
+  DEFAULT_MS,
+  durationMs,
+  type Firing,
+  type InjectorOptions,
+} from './firing.ts'
+import { quote } from '../record-id.ts'
+import { EVIDENCE_APIS } from '../watch/request-evidence.ts'
+import { formatMs } from '../run-clock.ts'
+import { profileOf } from '../app-profile.ts'
+import type { ClusterFault, DependencyFault, ErrorFault, FaultTiming } from '../scenario.ts'
+
+const ERROR_MS = 300
+const DELAY_MS = 300
+const ALWAYS = { times: Infinity, optional: true }
+
+export class ServiceFaults {
+  readonly #options: InjectorOptions
+
+  constructor(options: InjectorOptions) {
+    this.#options = options
+  }
+
+  error(fault: ErrorFault, firing: Firing): Promise<string | null> {
+    const { cluster, appIds: clientId } = this.#options.environment
+    const { error, topic } = fault
+    const all = [fault.api].flat()
+    const used = all.filter((api) => this.#options.traffic.hasSeen([api]))
+    const apis = used.length > 0 ? used : all
+    const effects = apis.map((api): ActiveEffect => {
+      if (api !== 'Fetch') return cluster.fault({ api, error, topic, clientId, ...ALWAYS })
+      return this.#failFetches(fault)
+    })
+    if (apis.includes('Produce')) this.#burst(fault)
+    const what = `${apis.join(' and ')} requests${topic === undefined ? '' : ` for ${quote(topic)}`}`
+    return this.#hold(effects, { for: ERROR_MS, ...fault }, firing, {
+      injected: `${what} fail with ${error}`,
+      undone: `${what} succeed again`,
+      missed: `no ${apis.join(' or ')} request${topic === undefined ? '' : ` for ${quote(topic)}`} arrived`,
+    })
+  }
+
+  slowBrokers(fault: ClusterFault, firing: Firing): Promise<string | null> {
+    const { cluster, appIds: clientId } = this.#options.environment
+    const delayMs = ('delayMs' in fault ? fault.delayMs : undefined) ?? DELAY_MS
+    const effects = EVIDENCE_APIS.map((api) =>
+      cluster.fault({ api, delayMs, applied: true, clientId, ...ALWAYS }),
+    )
+    return this.#hold(effects, fault, firing, {
+      injected: `The brokers respond ${formatMs(delayMs)} late`,
+      undone: 'The brokers respond in time again',
+      missed: 'no request arrived',
+    })
+  }
+
+  /** Clients cache schemas, so only a new process notices the outage. */
+  async registryOutage(
+    fault: ClusterFault,
+    firing: Firing,
+    restart: () => Promise<unknown>,
+  ): Promise<string | null> {
+    const down = this.#options.environment.cluster.registry.fault({ error: 503, ...ALWAYS })
+    let isRestarted = false
+    const restarted = restart().finally(() => (isRestarted = true))
+    // A process that needs the registry to start does not get further until the outage has ended.
+    await Promise.race([
+      restarted,
+      this.#options.clock.until(Infinity, () => isRestarted || down.hits > 0),
+    ])
+    const missed = await this.#hold([down], fault, firing, {
+      injected: 'The schema registry responds with 503',
+      undone: 'The schema registry is available again',
+      missed: 'the application sent the registry no request',
+    })
+    await restarted
+    return missed
+  }
+
+  dependency(fault: DependencyFault, firing: Firing): Promise<string | null> {
+    const { proxies, endpoint } = this.#options.outputs
+    const { target, effect } = fault
+    const active =
+      typeof effect === 'number' ? endpoint?.reject(effect) : proxies.get(target)?.apply(effect)
+    this.#burst(fault)
+    return this.#hold(active === undefined ? [] : [active], fault, firing, {
+      injected: describeEffect(fault),
+      undone: `${target} works again`,
+      missed: `the application did not use ${target}`,
+    })
+  }
+
+  /** A write that fails in the middle of a batch lets later records overtake it. */
+  #burst({ kind }: FaultTiming): void {
+    const { feed, clock } = this.#options
+    if (kind !== undefined) feed?.burst(BURST_RECORDS).catch((error: unknown) => clock.abort(error))
+  }
+
+  /** An incremental Fetch names no partitions, so the errors replace the records of the response. */
+  #failFetches({ error, topic }: ErrorFault): ActiveEffect {
+    const { cluster, appIds: clientId } = this.#options.environment
+    let hits = 0
+    const fault: Fault = cluster.fault({
+      api: 'Fetch',
+      clientId,
+      topic,
+      ...ALWAYS,
+      onResponse: (response) => {
+        for (const partition of response.responses.flatMap(({ partitions }) => partitions)) {
+          Object.assign(partition, { errorCode: ErrorCode[error], records: Buffer.alloc(0) })
+          hits += 1
+        }
+      },
+    })
+    return {
+      get hits() {
+        return hits
+      },
+      remove: () => fault.remove(),
+    }
+  }
+
+  /** Keeps the effects from their first hit until the duration is over or the application crashes. */
+  async #hold(
+    effects: readonly ActiveEffect[],
+    fault: FaultTiming,
+    { held, log }: Firing,
+    texts: Readonly<Record<'injected' | 'undone' | 'missed', string>>,
+  ): Promise<string | null> {
+    const { scenario, clock, supervisor } = this.#options
+    let crashes = supervisor.crashes
+    held?.release()
+    const limitMs = profileOf(scenario).hitTimeoutMs
+    const hasHit = await clock.until(limitMs, () => {
+      if (effects.some(({ hits }) => hits > 0)) return true
+      crashes = supervisor.crashes
+      return false
+    })
+    if (hasHit) {
+      log('injected', texts.injected)
+      await clock.until(durationMs(fault, DEFAULT_MS), () => supervisor.crashes > crashes)
+      log('undone', texts.undone)
+    }
+    for (const effect of effects) effect.remove()
+    return hasHit ? null : `${texts.missed} within ${formatMs(limitMs)}`
+  }
+}

@@ -1,0 +1,190 @@
+// The faults that act on Connect workers and their tasks. Each method resolves when its fault has
+// ended, with null or with the reason why it did not apply.
+import { KafketteError } from '../../../src/base/errors.ts'
+import {
+  connectorPath,
+  nameOf,
+  readStates,
+  tryRequest,
+  type InstanceState,
+  type Worker,
+} from '../connect/task-states.ts'
+import { formatMs } from '../run-clock.ts'
+import type { FaultTiming, ProcessFault } from '../scenario.ts'
+import type { HeldRequest } from '../watch/traffic.ts'
+import {
+  BURST_RECORDS,
+  DEFAULT_MS,
+  durationMs,
+  TRIGGER_TIMEOUT_MS,
+  type Firing,
+  type InjectorOptions,
+} from './firing.ts'
+
+const POLL_MS = 200
+const BURST_MS = 2000
+/** Limits the wait for other workers to take over, which a lock in a database can prevent. */
+const TAKEOVER_MS = 8000
+const ZOMBIE_MS = 2000
+const NO_TASK = 'no task was running'
+
+export class WorkerFaults {
+  readonly #options: InjectorOptions
+  /** One fault at a time acts on the workers. */
+  #isBusy = false
+
+  constructor(options: InjectorOptions) {
+    this.#options = options
+  }
+
+  signal(fault: ProcessFault, firing: Firing): Promise<string | null> {
+    return this.#onTasks(fault, firing, async (tasks) => {
+      const worker = tasks[0]?.worker as Worker
+      const names = tasks.filter((each) => each.worker === worker).map(nameOf)
+      const detail = `, while it runs ${names.join(' and ')}`
+      if (fault.fault === 'pause') await this.#pause(worker, fault, firing, detail)
+      else await this.#restart([worker], fault, firing, detail)
+    })
+  }
+
+  restartTasks(fault: FaultTiming, firing: Firing): Promise<string | null> {
+    const { environment, clock, supervisor, timeoutMs } = this.#options
+    return this.#onTasks(fault, firing, async (tasks) => {
+      firing.log('injected', `The REST API restarts ${tasks.map(nameOf).join(' and ')}`)
+      firing.held?.release()
+      for (const each of tasks) {
+        const path = `${connectorPath(each.connector)}/tasks/${each.task}/restart`
+        const restart = async (): Promise<boolean> =>
+          (await tryRequest(environment.cluster, clock, 'POST', path)) !== undefined
+        if (await clock.until(timeoutMs, restart, POLL_MS)) continue
+        // The fault has been logged, and would count as tested.
+        const text = `no worker accepted the restart of ${nameOf(each)} within ${formatMs(timeoutMs)}`
+        throw new KafketteError('APPLICATION', text)
+      }
+      supervisor.exits += 1
+    })
+  }
+
+  rebalance(fault: FaultTiming, firing: Firing): Promise<string | null> {
+    const { environment, clock } = this.#options
+    const { groups } = environment.cluster.admin
+    return this.#onTasks(fault, firing, async () => {
+      const { groupId = '' } =
+        (await groups.list()).find(({ protocolType }) => protocolType === 'connect') ?? {}
+      const { members } = await groups.describe(groupId)
+      firing.log('injected', 'The workers are removed from their group')
+      for (const { memberId } of members) {
+        await groups.removeMember(groupId, memberId, 'evicted by a scenario')
+      }
+      firing.held?.release()
+      const hasRejoined = async (): Promise<boolean> => {
+        const group = await groups.describe(groupId)
+        return group.state === 'Stable' && group.members.length >= members.length
+      }
+      await clock.until(TRIGGER_TIMEOUT_MS, hasRejoined, POLL_MS)
+    })
+  }
+
+  /** Kills every worker. Returns false if another fault is acting on them. */
+  async killAll(firing: Firing, reason: string): Promise<boolean> {
+    if (this.#isBusy) return false
+    this.#isBusy = true
+    const { workers } = this.#options.environment.cluster.connect
+    await this.#restart(workers, { fault: 'kill' }, firing, reason)
+    await this.#awaitAssignment(this.#options.timeoutMs)
+    this.#isBusy = false
+    return true
+  }
+
+  /** Calls `act` with the task that sent the held request, or else with all running tasks. */
+  async #onTasks(
+    fault: FaultTiming,
+    { held }: Firing,
+    act: (tasks: readonly InstanceState[]) => Promise<void>,
+  ): Promise<string | null> {
+    const { environment, clock, timeoutMs } = this.#options
+    await clock.until(Infinity, () => !this.#isBusy && (this.#isBusy = true))
+    let tasks: readonly InstanceState[] = []
+    const findTasks = async (): Promise<boolean> => {
+      const running = ((await readStates(environment.cluster, clock)) ?? []).filter(
+        ({ task, state, worker }) => task !== null && state === 'RUNNING' && worker !== undefined,
+      )
+      const senders = running.filter((each) => hasSent(each, held))
+      tasks = senders.length > 0 ? senders : running
+      return tasks.length > 0
+    }
+    const isFound = await clock.until(TRIGGER_TIMEOUT_MS, findTasks, POLL_MS)
+    if (isFound) {
+      if (fault.kind !== undefined) await this.#load(held)
+      await act(tasks)
+      await this.#awaitAssignment(timeoutMs)
+    }
+    this.#isBusy = false
+    return isFound ? null : NO_TASK
+  }
+
+  /** Gives the tasks records to work on when the fault fires. */
+  async #load(held: HeldRequest | null): Promise<void> {
+    const { source, progress, clock } = this.#options
+    const isLoaded = (): boolean => progress.countInFlight(source?.items ?? [], held?.api) > 0
+    if (source === null || isLoaded()) return
+    await source.burst(BURST_RECORDS)
+    await clock.until(BURST_MS, isLoaded)
+  }
+
+  async #restart(
+    workers: readonly Worker[],
+    fault: ProcessFault,
+    { held, log }: Firing,
+    detail: string,
+  ): Promise<void> {
+    const { supervisor, clock } = this.#options
+    const [first, second] = workers
+    const name = second === undefined ? `Worker ${first?.number}` : 'Every worker'
+    const isKill = fault.fault === 'kill'
+    log('injected', `${name} ${isKill ? 'is killed' : 'shuts down'}${detail}`)
+    const shutdown = { isGraceful: !isKill, fromMs: clock.nowMs(), toMs: Infinity }
+    supervisor.shutdowns.push(shutdown)
+    if (!isKill) held?.release()
+    await Promise.all(workers.map((worker) => (isKill ? worker.kill() : worker.stop())))
+    held?.drop()
+    shutdown.toMs = clock.nowMs()
+    supervisor.exits += 1
+    await clock.sleep(durationMs(fault, 0))
+    log('undone', `${name} restarts`)
+    await Promise.all(workers.map((worker) => worker.start()))
+  }
+
+  async #pause(
+    worker: Worker,
+    fault: ProcessFault,
+    { held, log }: Firing,
+    detail: string,
+  ): Promise<void> {
+    const { environment, clock, catchUp } = this.#options
+    log('injected', `Worker ${worker.number} is paused${detail}`)
+    await worker.pause()
+    if (fault.for !== undefined || environment.cluster.connect.workers.length === 1) {
+      await clock.sleep(durationMs(fault, DEFAULT_MS))
+    } else if (await this.#awaitAssignment(TAKEOVER_MS)) await catchUp?.waitAtMost(ZOMBIE_MS)
+    log('undone', `Worker ${worker.number} resumes`)
+    await worker.resume()
+    held?.release()
+  }
+
+  /** Waits until every task has started on a worker that responds, or has failed. */
+  #awaitAssignment(limitMs: number): Promise<boolean> {
+    const { environment, clock } = this.#options
+    const isAssigned = ({ state, worker }: InstanceState): boolean =>
+      state === 'FAILED' || (worker !== undefined && state !== 'UNASSIGNED')
+    const areAssigned = async (): Promise<boolean> =>
+      (await readStates(environment.cluster, clock))?.every(isAssigned) ?? false
+    return clock.until(limitMs, areAssigned, POLL_MS)
+  }
+}
+
+/** Connect names a task's clients after the task. */
+function hasSent({ connector, task }: InstanceState, held: HeldRequest | null): boolean {
+  const names = ['consumer', 'producer'].map((role) => `connector-${role}-${connector}-${task}`)
+  return names.includes(held?.clientId ?? '')
+}

@@ -1,0 +1,32 @@
+/**
+ * Runs your application against a cluster under faults, and checks what it delivers.
+ *
+ * @module kafkette/scenario
+ */
+export { defineScenario } from './validate.ts'
+export { assertScenario, runScenario, type RunOptions } from './run-scenario.ts'
+export { productionFaults, type ProductionFaultOptions } from './faults/production-faults.ts'
+export { connectorFaults, type ConnectorFaultOptions } from './faults/connector-faults.ts'
+export { connectorScenario, type ConnectorScenarioOptions } from './connect/connector-scenario.ts'
+export type { FaultKind } from './faults/fault-kinds.ts'
+export { randomFaults, type RandomFaultKind } from './faults/random-faults.ts'
+export { readRecordsFile } from './input/records-file.ts'
+export { formatReport } from './report-text.ts'
+export { formatJUnit } from './report-junit.ts'
+export {
+  CONTROLLER,
+  coordinatorOf,
+  followerOf,
+  leaderOf,
+  otherController,
+} from '../simulator/plan/selectors.ts'
+export type { KafketteErrorCode } from '../../src/base/code-table.ts'
+export { compareRecords } from '../../src/base/compare-records.ts'
+export type {
+  CompareOptions,
+  RecordComparison,
+  RecordGroup,
+} from '../../src/base/compare-records.ts'
+export type { Cluster } from '../../fixture/index.ts'
+export type * from './scenario.ts'
+export type * from './report.ts'

@@ -1,0 +1,237 @@
+import { encodingOf, OWN_CLIENT_ID, producerRecords } from '../../../fixture/internal.ts'
+import type { Cluster } from '../../../fixture/index.ts'
+import { realPorts } from '../../../fixture/launch/real-ports.ts'
+import { Producer } from '../../../src/client/index.ts'
+import { describePosition } from '../verdict/delivery.ts'
+import { InputRecords, isUndecodable, type InputPlan, type InputRecord } from './input-records.ts'
+import { MAX_RECORDS } from '../limits.ts'
+import { headerTexts, type Item } from '../record-id.ts'
+import type { RecordPosition } from '../report.ts'
+import type { RunClock } from '../run-clock.ts'
+import type { Input } from '../scenario.ts'
+import { HeldRecords } from '../watch/held-records.ts'
+
+export const DEFAULT_RATE = 50
+/** Records arrive in small batches, which gives concurrent workers something to reorder. */
+const TICK_MS = 100
+/** After a stall, such as a failover, the feed makes up for at most this much time. */
+const CATCH_UP_MS = 200
+/** A slow application would otherwise build a backlog that takes minutes to process at the end. */
+export const BACKLOG = { limitMs: 400, slowdown: 10 }
+const CHUNK = 1000
+/** Generated records per partition that follow the last fault. */
+const FINAL_RECORDS = 3
+/** As many as a baseline has, so that no filter that it has learned drops them all. */
+const ABORTED_RECORDS = 120
+const DUPLICATED_RECORDS = 3
+
+/** Where the inputs of a run come from: a topic or a workload. */
+export interface Source {
+  /** The inputs that have been written or accepted, in that order. */
+  readonly items: readonly Item[]
+  /** Feeds inputs at a steady rate until `finish` is called. */
+  run(): Promise<void>
+  /** Makes the next share of a list available. */
+  advance(): void
+  /** Adds up to `count` inputs at once. A list gives at most one. */
+  burst(count: number): Promise<void>
+  /** Feeds the remaining inputs. */
+  finish(): Promise<void>
+  /** Returns the inputs to compare the outputs with. */
+  read(timeoutMs: number): Promise<readonly Item[]>
+}
+
+/** A record that a fault wrote in addition to the input. */
+export interface ExtraRecord {
+  readonly item: Item
+  /** The input that it is a copy of; null if it has its own ID. */
+  readonly original: RecordPosition | null
+  readonly isAborted: boolean
+  /** The number of that fault. */
+  readonly fault: number
+}
+
+export interface FeedOptions {
+  readonly cluster: Cluster
+  readonly clock: RunClock
+  readonly input: Input
+  readonly plan: InputPlan
+  readonly partitions: number
+  /** The number of calls to `advance` that will follow. */
+  readonly steps: number
+  /** Counts the inputs that the application has not processed yet; 0 if that is unknown. */
+  readonly countBacklog: () => number
+}
+
+/**
+ * Writes the input records at a steady rate. A list of records is divided into equal shares for the
+ * steps of the run and for its end, so that every fault has traffic to act on.
+ */
+export class InputFeed implements Source {
+  readonly items: Item[] = []
+  readonly extras: ExtraRecord[] = []
+  hasUndecodable = false
+  readonly #options: FeedOptions
+  readonly #records: InputRecords
+  #step = 0
+  #isFinishing = false
+  /** Writes happen one after another, so that the log has the records in order. */
+  #writing: Promise<unknown> = Promise.resolve()
+
+  constructor(options: FeedOptions) {
+    this.#options = options
+    this.#records = new InputRecords(options.input, options.plan, options.partitions)
+  }
+
+  async run(): Promise<void> {
+    const { clock, input, countBacklog } = this.#options
+    const perMs = (input.rate ?? DEFAULT_RATE) / 1000
+    let due = 1
+    for (let lastMs = clock.nowMs(); !this.#isFinishing;) {
+      const nowMs = clock.nowMs()
+      const slowdown = countBacklog() > BACKLOG.limitMs * perMs ? BACKLOG.slowdown : 1
+      due += (Math.min(CATCH_UP_MS, nowMs - lastMs) * perMs) / slowdown
+      lastMs = nowMs
+      const count = Math.floor(due)
+      due -= count
+      await this.#enqueue(() => this.#write(Math.min(count, this.#available())))
+      await clock.sleep(TICK_MS)
+    }
+  }
+
+  advance(): void {
+    this.#step += 1
+  }
+
+  burst(count: number): Promise<void> {
+    return this.#enqueue(() => this.#write(this.#records.count === null ? count : 1))
+  }
+
+  async finish(): Promise<void> {
+    this.#isFinishing = true
+    const count = this.#records.count ?? FINAL_RECORDS * this.#options.partitions
+    await this.#enqueue(() => this.#write(count))
+  }
+
+  /** The topic may also have records that the scenario's own code wrote. */
+  read(timeoutMs: number): Promise<readonly Item[]> {
+    const { cluster, input } = this.#options
+    return this.#enqueue(async () => {
+      const extras = new Set(this.extras.map(({ item }) => describePosition(item)))
+      const records = await new HeldRecords().read(cluster, input.topic, timeoutMs)
+      return records.filter((each) => !extras.has(describePosition(each)))
+    })
+  }
+
+  /** Writes records in a transaction that aborts. Returns the first, or null if none is left. */
+  abort(fault: number): Promise<Item | null> {
+    return this.#enqueue(async () => {
+      const records = this.#records
+      const index = this.items.length
+      if (!records.isGenerated && index >= (records.count ?? MAX_RECORDS)) return null
+      const indexes = records.isGenerated
+        ? Array.from({ length: ABORTED_RECORDS }, (_, at) => MAX_RECORDS + this.extras.length + at)
+        : [index]
+      const items = await this.#writeAborted(indexes.map((each) => records.at(each)))
+      if (!records.isGenerated) await this.#write(1)
+      const original = records.isGenerated ? null : (this.items[index] ?? null)
+      this.extras.push(...items.map((item) => ({ item, original, isAborted: true, fault })))
+      return items[0] ?? null
+    })
+  }
+
+  /** Writes the last records again, and returns the first copy. */
+  duplicate(fault: number): Promise<Item | null> {
+    return this.#enqueue(async () => {
+      const first = Math.max(0, this.items.length - DUPLICATED_RECORDS)
+      const originals = this.items.slice(first)
+      const records = originals.map(({ partition }, at) => {
+        const record = this.#records.at(first + at)
+        return { ...(typeof record === 'string' ? { value: record } : record), partition }
+      })
+      const items = await this.#produce(records)
+      for (const [at, item] of items.entries()) {
+        this.extras.push({ item, original: originals[at] ?? null, isAborted: false, fault })
+      }
+      return items[0] ?? null
+    })
+  }
+
+  #available(): number {
+    const { count } = this.#records
+    if (count === null) return Infinity
+    return Math.ceil((count * this.#step) / (this.#options.steps + 1)) - this.items.length
+  }
+
+  #enqueue<T>(write: () => Promise<T>): Promise<T> {
+    const result = this.#writing.then(write)
+    this.#writing = result
+    return result
+  }
+
+  async #write(count: number): Promise<void> {
+    const end = Math.min(this.items.length + count, this.#records.count ?? MAX_RECORDS)
+    while (this.items.length < end) {
+      const first = this.items.length
+      const length = Math.min(CHUNK, end - first)
+      const records = Array.from({ length }, (_, at) => this.#records.at(first + at))
+      this.hasUndecodable ||= records.some(isUndecodable)
+      this.items.push(...(await this.#produce(records)))
+    }
+  }
+
+  async #produce(records: readonly InputRecord[]): Promise<readonly Item[]> {
+    const { cluster, input } = this.#options
+    const { topic, keySchema, valueSchema } = input
+    const positions: RecordPosition[] = []
+    // A record that is undecodable on purpose bypasses the schema.
+    for (let from = 0, to = 1; from < records.length; to += 1) {
+      const isRaw = (at: number): boolean =>
+        valueSchema !== undefined && isUndecodable(records[at] ?? '')
+      if (to < records.length && isRaw(to) === isRaw(from)) continue
+      const schemas = { keySchema, valueSchema: isRaw(from) ? undefined : valueSchema }
+      positions.push(...(await cluster.produce(topic, records.slice(from, to), schemas)))
+      from = to
+    }
+    return this.#itemsOf(records, positions)
+  }
+
+  #itemsOf(records: readonly InputRecord[], positions: readonly RecordPosition[]): readonly Item[] {
+    const bytesOf = (data: string | Uint8Array | null | undefined): Buffer | null =>
+      data === undefined || data === null ? null : Buffer.from(data)
+    return producerRecords(this.#options.input.topic, records).map((record, at) => {
+      const { topic, partition, offset } = positions[at] as RecordPosition
+      const content = { keyBytes: bytesOf(record.key), bytes: bytesOf(record.value) }
+      return { topic, partition, offset, ...content, headers: headerTexts(record.headers ?? []) }
+    })
+  }
+
+  async #writeAborted(records: readonly InputRecord[]): Promise<readonly Item[]> {
+    const { cluster, clock, input } = this.#options
+    const producer = new Producer(
+      {
+        ...cluster.ownConnection,
+        // Faults and the request log ignore this client.
+        'client.id': OWN_CLIENT_ID,
+        'transactional.id': OWN_CLIENT_ID,
+      },
+      realPorts(),
+    )
+    const write = async (): Promise<readonly Item[]> => {
+      const { topic, keySchema, valueSchema } = input
+      const valid = records.filter((each) => !isUndecodable(each))
+      const encoded = await encodingOf(cluster, topic, valid, { keySchema, valueSchema })?.()
+      await producer.initTransactions()
+      producer.beginTransaction()
+      const sends = producerRecords(topic, encoded ?? valid).map((each) => producer.send(each))
+      const positions = await Promise.all(sends)
+      await producer.abortTransaction()
+      return this.#itemsOf(valid, positions)
+    }
+    try {
+      return await clock.unlessAborted(write())
+    } finally {
+      await producer.close({ timeoutMs: 0 })
+    }
+  }
+}

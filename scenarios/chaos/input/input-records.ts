@@ -1,0 +1,96 @@
+// Decides which records a run feeds to the application, and which IDs they have.
+import { randomInt } from 'node:crypto'
+import type { RecordToProduce } from '../../../fixture/index.ts'
+import { MAX_RECORDS } from '../limits.ts'
+import type { Input } from '../scenario.ts'
+
+export type InputRecord = string | RecordToProduce
+
+/** A run's IDs are followed by those of its aborted records. */
+export const IDS_PER_RUN = 2 * MAX_RECORDS
+const PLACEHOLDER = '{id}'
+const UNDECODABLE_EVERY = 10
+/** The ID follows, so that a dead letter with only the original value can be recognized. */
+const UNDECODABLE = '\xff{"truncated":'
+
+/**
+ * The IDs have 8 to 10 digits, so that they can be recognized anywhere in an output. They fit in an
+ * int32, and are below any current timestamp in seconds. The hundredth is a round number, so that a
+ * short baseline also meets a filter such as `id % 1000`.
+ */
+export function randomFirstId(): number {
+  return randomInt(51, 8000) * IDS_PER_RUN - 99
+}
+
+export interface InputPlan {
+  /** Null for the IDs 1 to N, which are the same in every run. */
+  readonly firstId: number | null
+  /** The number of generated records; null to generate them until the faults have ended. */
+  readonly count: number | null
+}
+
+/** Whether the records are a function of their ID, as opposed to the user's own. */
+export function isGenerated({ records }: Input): boolean {
+  return records === undefined || (typeof records === 'object' && records.every(hasPlaceholder))
+}
+
+/** After how many IDs the generated records repeat, apart from the ID itself. */
+export function periodOf({ records, keys = 1 }: Input): number {
+  return typeof records === 'object' ? records.length : keys
+}
+
+export class InputRecords {
+  /** The number of records, or null if there are as many as the run needs. */
+  readonly count: number | null
+  readonly isGenerated: boolean
+  readonly #input: Input
+  readonly #firstId: number
+  readonly #partitions: number
+
+  constructor(input: Input, { firstId, count }: InputPlan, partitions: number) {
+    const { records } = input
+    this.isGenerated = firstId === null ? records === undefined : isGenerated(input)
+    this.count = this.isGenerated || typeof records !== 'object' ? count : records.length
+    this.#input = input
+    this.#firstId = firstId ?? 1
+    this.#partitions = partitions
+  }
+
+  at(index: number): InputRecord {
+    const { records, keys, undecodable } = this.#input
+    const id = this.#firstId + index
+    if (typeof records === 'function') return records(index)
+    if (records !== undefined) {
+      const record = records[this.isGenerated ? id % records.length : index]
+      return (this.isGenerated ? withId(record, id) : record) as InputRecord
+    }
+    const isInvalid = undecodable === true && id % UNDECODABLE_EVERY === 0
+    return {
+      key: keys === undefined ? `${id}` : `key-${id % keys}`,
+      value: isInvalid ? Buffer.from(`${UNDECODABLE}${id}`, 'latin1') : { id },
+      headers: { id: `${id}` },
+      partition: (keys === undefined ? id - 1 : id % keys) % this.#partitions,
+    }
+  }
+}
+
+export function isUndecodable(record: InputRecord): boolean {
+  const value = typeof record === 'object' ? record.value : null
+  return Buffer.isBuffer(value) && value.toString('latin1', 0, UNDECODABLE.length) === UNDECODABLE
+}
+
+function hasPlaceholder(value: unknown): boolean {
+  if (typeof value === 'string') return value.includes(PLACEHOLDER)
+  return isContainer(value) && Object.values(value).some(hasPlaceholder)
+}
+
+function withId(value: unknown, id: number): unknown {
+  if (typeof value === 'string') return value.replaceAll(PLACEHOLDER, `${id}`)
+  if (!isContainer(value) || !hasPlaceholder(value)) return value
+  if (Array.isArray(value)) return value.map((each) => withId(each, id))
+  return Object.fromEntries(Object.entries(value).map(([name, each]) => [name, withId(each, id)]))
+}
+
+function isContainer(value: unknown): value is object {
+  return typeof value === 'object' && value !== null && !ArrayBuffer.isView(value)
+}

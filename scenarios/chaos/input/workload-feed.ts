@@ -1,0 +1,104 @@
+import { KafketteError } from '../../../src/base/errors.ts'
+import type { HookContext } from '../external/hook-command.ts'
+import { openWorkload, type OpenWorkload } from '../external/workload.ts'
+import { BACKLOG, DEFAULT_RATE, type Source } from './input-feed.ts'
+import type { InputPlan } from './input-records.ts'
+import { MAX_RECORDS } from '../limits.ts'
+import { externalItem, type Item } from '../record-id.ts'
+import { formatMs, type RunClock } from '../run-clock.ts'
+import type { Workload } from '../scenario.ts'
+
+export interface WorkloadFeedOptions {
+  readonly clock: RunClock
+  readonly plan: InputPlan
+  readonly ports: () => readonly number[]
+  /** Called if the service gives an ID of its own to an input. */
+  readonly onAssigned: (id: string, assignedId: string) => void
+  /** Whether the application lags, so that the rate should drop. */
+  readonly isBehind?: () => boolean
+}
+
+/** Offers IDs to a service at a steady rate. The IDs that it accepts are the run's inputs. */
+export class WorkloadFeed implements Source {
+  readonly items: Item[] = []
+  /** When each ID was accepted. */
+  readonly acceptedMs = new Map<string, number>()
+  readonly #workload: OpenWorkload
+  readonly #clock: RunClock
+  readonly #plan: InputPlan
+  readonly #timeoutMs: number
+  readonly #isBehind: WorkloadFeedOptions['isBehind']
+  #offered = 0
+  #isFinishing = false
+
+  constructor(workload: Workload, context: HookContext, options: WorkloadFeedOptions) {
+    const { clock, plan, ports, onAssigned } = options
+    this.#clock = clock
+    this.#plan = plan
+    this.#isBehind = options.isBehind
+    this.#timeoutMs = context.timeoutMs
+    this.#workload = openWorkload(workload, context, {
+      ports,
+      onAccepted: (id, assignedId) => {
+        if (assignedId !== id) onAssigned(id, assignedId)
+        this.acceptedMs.set(id, clock.nowMs())
+        this.items.push(externalItem('the workload', this.items.length, { id, value: null }))
+      },
+      onError: (error) => clock.abort(error),
+    })
+  }
+
+  /** Why the service last rejected an ID, as the end of a message. */
+  get problem(): string {
+    const { lastProblem } = this.#workload
+    return lastProblem === null ? '' : `; the last failure was: ${lastProblem}`
+  }
+
+  async run(): Promise<void> {
+    while (!this.#isFinishing) {
+      this.#offer(1)
+      await this.#clock.sleep(
+        (1000 / DEFAULT_RATE) * (this.#isBehind?.() === true ? BACKLOG.slowdown : 1),
+      )
+    }
+  }
+
+  advance(): void {
+    // A workload has no list to divide.
+  }
+
+  burst(count: number): Promise<void> {
+    return Promise.resolve(this.#offer(count))
+  }
+
+  /** Waits until the service has accepted this many IDs. */
+  async awaitAccepted(count: number): Promise<void> {
+    for (let last = -1; this.items.length < count;) {
+      last = this.items.length
+      if (await this.#clock.until(this.#timeoutMs, () => this.items.length > last)) continue
+      const text = `the service accepted no ID of the workload for ${formatMs(this.#timeoutMs)}`
+      throw new KafketteError('APPLICATION', text + this.problem)
+    }
+  }
+
+  async finish(): Promise<void> {
+    await this.awaitAccepted(this.#plan.count ?? 1)
+    this.#isFinishing = true
+    await this.#workload.finish()
+  }
+
+  read(): Promise<readonly Item[]> {
+    return Promise.resolve([...this.items])
+  }
+
+  close(): Promise<void> {
+    return this.#workload.close()
+  }
+
+  #offer(count: number): void {
+    const end = Math.min(MAX_RECORDS, this.#offered + count)
+    for (; this.#offered < end && !this.#workload.isBusy; this.#offered += 1) {
+      this.#workload.offer(`${(this.#plan.firstId ?? 1) + this.#offered}`)
+    }
+  }
+}

@@ -1,0 +1,125 @@
+import { isUtf8 } from 'node:buffer'
+import { types } from 'node:util'
+import type { ReadRecord } from '../../fixture/index.ts'
+import { tolerateLoss } from '../../src/base/data-loss.ts'
+import { rawJson } from '../../src/base/exact-json.ts'
+import { fitsDouble } from '../../src/base/record-json.ts'
+import type { ProducerHeader } from '../../src/client/index.ts'
+import type { RecordPosition } from './report.ts'
+import type { RecordMatch } from './scenario.ts'
+
+/** The parts of a record that can hold its ID. `ReadRecord` has these fields. */
+export interface RecordContent {
+  readonly keyBytes: Buffer | null
+  readonly bytes: Buffer | null
+  readonly headers: Readonly<Record<string, string | null>>
+}
+
+/** An input or an output. Outside Kafka, `topic` names its source or sink, and `partition` is -1. */
+export interface Item extends RecordContent, RecordPosition {}
+
+const SHOWN_LENGTH = 60
+const SCHEMA_MAGIC_BYTE = 0
+
+export function externalItem(
+  place: string,
+  offset: number,
+  entry: { id: string; value: string | null; headers?: Readonly<Record<string, string>> },
+): Item {
+  const { id, value, headers = {} } = entry
+  const bytes = value === null ? null : Buffer.from(value)
+  return { topic: place, partition: -1, offset, keyBytes: Buffer.from(id), bytes, headers }
+}
+
+/** Replaces a key or a value that has a registered schema by its JSON. */
+export function decodeItem(record: ReadRecord): Item {
+  const { topic, partition, offset, rawHeaders } = record
+  const headers = headerTexts(rawHeaders)
+  const decode = (bytes: Buffer | null, part: 'decoded' | 'decodedKey'): Buffer | null => {
+    if (bytes?.[0] !== SCHEMA_MAGIC_BYTE) return bytes
+    try {
+      const value = tolerateLoss(() => record[part])
+      return Buffer.from(typeof value === 'string' ? value : (comparableJson(value) ?? ''))
+    } catch {
+      // Other binary data can start with the same byte.
+      return bytes
+    }
+  }
+  const keyBytes = decode(record.keyBytes, 'decodedKey')
+  return { topic, partition, offset, headers, keyBytes, bytes: decode(record.bytes, 'decoded') }
+}
+
+export function isRecordMatch(value: unknown): value is RecordMatch {
+  return typeof value === 'string' && /^(key|value|(header|json):.+)$/.test(value)
+}
+
+/** Returns null if the record has no ID. IDs are text, so the JSON number 7 matches the key "7". */
+export function idOf(record: RecordContent, match: RecordMatch): string | null {
+  if (match === 'key') return textOf(record.keyBytes)
+  if (match === 'value') return textOf(record.bytes)
+  const name = match.slice(match.indexOf(':') + 1)
+  if (match.startsWith('json:')) return jsonField(record.bytes, name)
+  return Object.hasOwn(record.headers, name) ? (record.headers[name] ?? null) : null
+}
+
+/** For messages: `key`, `header "id"` or `JSON field "order.id"`. */
+export function describeMatch(match: RecordMatch): string {
+  const name = JSON.stringify(match.slice(match.indexOf(':') + 1))
+  if (match.startsWith('json:')) return `JSON field ${name}`
+  return match.startsWith('header:') ? `header ${name}` : match
+}
+
+/** Quotes user data for a message. */
+export function quote(text: string): string {
+  return JSON.stringify(text.length > SHOWN_LENGTH ? `${text.slice(0, SHOWN_LENGTH)}...` : text)
+}
+
+export function textOf(bytes: Buffer | null): string | null {
+  if (bytes === null) return null
+  return isUtf8(bytes) ? bytes.toString() : `0x${bytes.toString('hex')}`
+}
+
+export function headerTexts(headers: readonly ProducerHeader[]): RecordContent['headers'] {
+  return Object.fromEntries(
+    headers.map(({ key, value }) => [key, typeof value === 'string' ? value : textOf(value)]),
+  )
+}
+
+/** Like `JSON.stringify`, which would give every `Set` or `Map`, and NaN and null, the same text. */
+export function comparableJson(value: unknown): string | undefined {
+  return JSON.stringify(value, (_, part: unknown) => {
+    if (typeof part === 'bigint') return rawJson(String(part))
+    if (typeof part === 'number' && !Number.isFinite(part)) return String(part)
+    return types.isSet(part) || types.isMap(part) ? [...part] : part
+  })
+}
+
+/** Returns null if the bytes are not JSON. */
+export function parseJson(bytes: Buffer | null): unknown {
+  if (bytes === null || !isUtf8(bytes)) return null
+  try {
+    return JSON.parse(bytes.toString(), keepLongNumbers)
+  } catch {
+    return null
+  }
+}
+
+function jsonField(bytes: Buffer | null, path: string): string | null {
+  let value = parseJson(bytes)
+  for (const name of path.split('.')) {
+    if (typeof value !== 'object' || value === null || !Object.hasOwn(value, name)) return null
+    value = (value as Record<string, unknown>)[name]
+  }
+  if (value === null) return null
+  return typeof value === 'string' ? value : JSON.stringify(value)
+}
+
+/** Different int64 IDs above 2^53, or long decimals, would otherwise become the same number. */
+function keepLongNumbers(
+  _key: string,
+  value: unknown,
+  { source = '' }: { source?: string } = {},
+): unknown {
+  if (typeof value !== 'number') return value
+  return Math.abs(value) > Number.MAX_SAFE_INTEGER || !fitsDouble(source) ? source : value
+}

@@ -1,0 +1,286 @@
+import * as v from 'valibot'
+import {
+  array,
+  assertValid,
+  boolean,
+  expected,
+  integer,
+  nonEmptyString,
+  object,
+} from '../simulator/plan/schema.ts'
+import { lazy, type RunViewer } from '../../fixture/internal.ts'
+import { parseDurationMs, type Duration } from '../../src/base/duration.ts'
+import { ConfigError, KafketteError } from '../../src/base/errors.ts'
+import { outcomeOf, type RunOutcome } from './app-outcome.ts'
+import { runApp } from './app-run.ts'
+import { learnBaseline, type Baseline } from './verdict/baseline.ts'
+import { judgeFailures } from './verdict/judge.ts'
+import { MAX_RUNS, MAX_SEED } from './limits.ts'
+import { formatReport } from './report-text.ts'
+import type {
+  NegativeControlReport,
+  RunReport,
+  ScenarioEvent,
+  ScenarioReport,
+  Verdict,
+} from './report.ts'
+import type { NegativeControl, Scenario } from './scenario.ts'
+import { connectorAppOf, needsBaseline } from './scenario-fields.ts'
+import { numberFaults } from './faults/schedule.ts'
+import { listFaults, shrinkSchedule } from './shrink-schedule.ts'
+import { duration, fn, scheduleOf } from './validate-faults.ts'
+import { applyControl, defineScenario } from './validate.ts'
+
+const RUN_DEFAULTS = { seed: 1, runs: 1, shrink: '15s', repeats: 3 } as const
+
+export interface RunOptions {
+  /** Fixes the schedule and the brokers' random choices, but not the application's timing. Default 1. */
+  readonly seed?: number
+  /** The number of consecutive seeds to try. The first run that does not pass ends them. Default 1. */
+  readonly runs?: number
+  /** Injects only the faults with these numbers, which a report lists. Default: all. */
+  readonly only?: readonly number[]
+  /**
+   * After a violation, the time in which to start runs with fewer faults; 0 disables shrinking.
+   * Default 15 s, or 0 with `only` and in `assertScenario`.
+   */
+  readonly shrink?: Duration
+  /** How often to run the shrunk schedule, to measure how reliably it reproduces. Default 3, or 0 for a stall. */
+  readonly repeats?: number
+  /**
+   * Runs the scenario's negative controls instead of the scenario. Each tries up to `runs` seeds to
+   * fail as expected. It cannot be combined with `shrink` or `repeats`.
+   */
+  readonly negativeControls?: boolean
+  /** Stops the run. The call then rejects with the reason, and leaves nothing running. */
+  readonly signal?: AbortSignal
+  /** Receives each step as a typed event. */
+  readonly onProgress?: (event: ScenarioEvent) => void
+  /** Receives the standard output and standard error of an application that is a command. */
+  readonly onOutput?: (text: string) => void
+  /**
+   * Writes a replay to this file, as one HTML page. It shows the last seed, with the shrunk schedule
+   * if there is one. Throws `ConfigError` before the first run if the file cannot be written.
+   */
+  readonly html?: string
+  /** @internal Records the runs instead of `html`. The caller publishes the replay. */
+  readonly viewer?: RunViewer
+  /** @internal Formats the command that repeats a run. `only` is null for the full schedule. */
+  readonly rerun?: (seed: number, only: readonly number[] | null) => string
+}
+
+const optionsSchema = object({
+  seed: v.optional(integer(0, MAX_SEED)),
+  runs: v.optional(integer(1, MAX_RUNS)),
+  only: v.optional(array(integer(1))),
+  shrink: v.optional(duration),
+  repeats: v.optional(integer(0, MAX_RUNS)),
+  negativeControls: v.optional(boolean),
+  signal: v.optional(v.custom((value) => typeof value === 'object', expected('an AbortSignal'))),
+  onProgress: v.optional(fn),
+  onOutput: v.optional(fn),
+  html: v.optional(nonEmptyString),
+  viewer: v.optional(v.unknown()),
+  rerun: v.optional(fn),
+})
+
+/**
+ * Runs a scenario on a new cluster for each seed, and resolves with the report whatever its verdict.
+ * Throws `ConfigError` for an invalid scenario or option.
+ */
+export async function runScenario<State = unknown>(
+  scenario: Scenario<State>,
+  options: RunOptions = {},
+): Promise<ScenarioReport> {
+  defineScenario(scenario)
+  assertValid(optionsSchema, options as unknown, 'options')
+  const own = options.html === undefined ? undefined : await createViewer(options.html)
+  for (const text of connectorAppOf(scenario)?.notes ?? []) {
+    options.onProgress?.({ kind: 'log', text, atMs: null })
+  }
+  const run = options.negativeControls === true ? runControls : runSeeds
+  const { verdict, runs } = await run(scenario, { ...options, viewer: own ?? options.viewer })
+  await own?.publish()
+  return { format: 1, scenario: scenario.name ?? 'scenario', verdict, runs }
+}
+
+/**
+ * For test runners: like `runScenario`, but throws `KafketteError` SCENARIO_FAILED with the text
+ * report unless the scenario passes.
+ */
+export async function assertScenario<State = unknown>(
+  scenario: Scenario<State>,
+  options: RunOptions = {},
+): Promise<ScenarioReport> {
+  const shrink = options.shrink ?? (options.repeats === undefined ? 0 : undefined)
+  const report = await runScenario(scenario, { ...options, shrink })
+  if (report.verdict === 'pass') return report
+  throw new KafketteError('SCENARIO_FAILED', formatReport(report))
+}
+
+async function createViewer(path: string): Promise<RunViewer> {
+  const { RunViewer } = await lazy.runViewer()
+  return new RunViewer({ file: { path, option: 'options.html' } })
+}
+
+type Result = Pick<ScenarioReport, 'verdict' | 'runs'>
+
+async function runSeeds(scenario: Scenario, options: RunOptions): Promise<Result> {
+  const runs: RunReport[] = []
+  const subject = subjectOf(scenario)
+  for (const seed of seedsOf(options)) {
+    const text = `Seed ${seed}`
+    options.onProgress?.({ kind: 'run-started', seed, negativeControl: null, text, atMs: null })
+    runs.push(await runSeed(subject, seed, options))
+    if (runs.at(-1)?.verdict !== 'pass') break
+  }
+  return { verdict: runs.at(-1)?.verdict ?? 'error', runs }
+}
+
+async function runControls(scenario: Scenario, options: RunOptions): Promise<Result> {
+  const { negativeControls = [] } = scenario
+  const { viewer, shrink = 0, repeats = 0 } = options
+  if (negativeControls.length === 0) throw new ConfigError('the scenario has no negative controls')
+  if (parseDurationMs(shrink) > 0 || repeats > 0) {
+    throw new ConfigError('negative controls are not shrunk or repeated')
+  }
+  const runs: RunReport[] = []
+  let verdict: Verdict = 'pass'
+  for (const control of negativeControls) {
+    const run = await runControl(scenario, control, options)
+    const { name, isDetected, detail } = run.negativeControl
+    // The replay shows the first control that did not fail as expected, or else the first of all.
+    if (verdict === 'pass' && (runs.length === 0 || !isDetected)) {
+      viewer?.keep(`This is the negative control "${name}".`, detail)
+    }
+    if (!isDetected && verdict !== 'fail') verdict = run.error === null ? 'fail' : run.verdict
+    runs.push(run)
+  }
+  return { verdict, runs }
+}
+
+/** Returns the first run that failed as expected, or else the last one. */
+async function runControl(
+  scenario: Scenario,
+  control: NegativeControl,
+  options: RunOptions,
+): Promise<RunReport & { readonly negativeControl: NegativeControlReport }> {
+  const { name } = control
+  const { only = null, rerun = rerunControls, onProgress } = options
+  const seeds = seedsOf(options)
+  const subject = subjectOf(applyControl(scenario, control))
+  for (let seed = options.seed ?? RUN_DEFAULTS.seed; ; seed += 1) {
+    const text = `Negative control "${name}", seed ${seed}`
+    onProgress?.({ kind: 'run-started', seed, negativeControl: name, text, atMs: null })
+    const outcome = await runFaults(subject, seed, only, options)
+    const negativeControl = judgeControl(control, outcome)
+    if (negativeControl.isDetected || outcome.error !== null || seed === seeds.at(-1)) {
+      return { ...outcome, negativeControl, shrunk: null, rerun: rerun(seed, only) }
+    }
+  }
+}
+
+function judgeControl(
+  { name, description = '', mustFail }: NegativeControl,
+  { checks, violation, error }: RunOutcome,
+): NegativeControlReport {
+  const failed = checks.filter(({ passed }) => !passed).map((check) => check.name)
+  if (violation !== null && violation.kind !== 'check') failed.push(violation.kind)
+  return { name, description, ...judgeFailures(mustFail, failed, (each) => `"${each}"`, error) }
+}
+
+function seedsOf({ seed = RUN_DEFAULTS.seed, runs = RUN_DEFAULTS.runs }: RunOptions): number[] {
+  return Array.from({ length: runs }, (_, index) => seed + index)
+}
+
+/** A scenario, with the baseline that all of its runs share once it has been learned. */
+interface Subject {
+  readonly scenario: Scenario
+  baseline: Baseline | undefined
+}
+
+function subjectOf(scenario: Scenario): Subject {
+  return { scenario, baseline: undefined }
+}
+
+/** Runs the faults with these numbers, or all of them, on new clusters. */
+async function runFaults(
+  subject: Subject,
+  seed: number,
+  numbers: readonly number[] | null,
+  { signal, viewer, onOutput, onProgress }: RunOptions,
+): Promise<RunOutcome> {
+  const { scenario } = subject
+  const schedule = numberFaults(scheduleOf(scenario, seed))
+  const unknown = numbers?.find((number) => number > schedule.length)
+  if (unknown !== undefined) {
+    throw new ConfigError(`there is no fault ${unknown}; the schedule has ${schedule.length}`)
+  }
+  const faults = schedule.filter(({ number }) => numbers?.includes(number) ?? true)
+  const selection = numbers === null ? '' : `, ${listFaults(numbers)}`
+  const name = scenario.name ?? 'scenario'
+  const common = { scenario, seed, signal, viewer, onOutput, onProgress }
+  if (needsBaseline(scenario) && subject.baseline === undefined) {
+    const report = (text: string): void => onProgress?.({ kind: 'baseline', text, atMs: null })
+    const learned = await learnBaseline(scenario, (plan) => {
+      report('Baseline: running the application without faults')
+      viewer?.begin(`${name} (baseline)`)
+      return runApp({ ...common, faults: [], baseline: 'learning', plan })
+    })
+    if (!('models' in learned)) return learned
+    subject.baseline = learned
+    for (const { summary } of learned.models) report(`Baseline: ${summary}`)
+  }
+  const { baseline } = subject
+  viewer?.begin(`${name} (seed ${seed}${selection})`)
+  return (await runApp({ ...common, faults, baseline, plan: baseline?.replay ?? {} })).outcome
+}
+
+async function runSeed(subject: Subject, seed: number, options: RunOptions): Promise<RunReport> {
+  const { scenario } = subject
+  const { only = null, signal, onProgress, viewer, rerun = rerunCall } = options
+  const report = (text: string): void => onProgress?.({ kind: 'shrinking', text, atMs: null })
+  let outcome = await runFaults(subject, seed, only, options)
+  if (outcome.verdict === 'pass' && only?.length === 0) {
+    outcome = { ...outcome, verdict: 'error', error: 'no fault fired, because none was selected' }
+    viewer?.conclude(outcomeOf(outcome, outcome.tookMs))
+  }
+  viewer?.keep(...describeSeed(outcome, options))
+  const { violation } = outcome
+  const limitMs = parseDurationMs(options.shrink ?? (only === null ? RUN_DEFAULTS.shrink : 0))
+  // Every repeat of a stall would wait for the timeout again.
+  const { repeats = limitMs === 0 || violation?.kind === 'stalled' ? 0 : RUN_DEFAULTS.repeats } =
+    options
+  const isBaseline = needsBaseline(scenario) && subject.baseline === undefined
+  if (violation === null || isBaseline || (limitMs === 0 && repeats === 0)) {
+    return { ...outcome, shrunk: null, rerun: rerun(seed, only) }
+  }
+  report(`${violation.summary.split('\n')[0]}\nLooking for the faults that matter`)
+  const shrunk = await shrinkSchedule(outcome, violation, {
+    run: (numbers) => runFaults(subject, seed, numbers, { signal, viewer }),
+    limitMs,
+    repeats,
+    onStep: (text) => report(`  ${text}`),
+    onSmaller: (numbers) => {
+      const note = `This run has the shrunk schedule, with ${numbers.length} of the ${scheduleOf(scenario, seed).length} faults.`
+      viewer?.keep(...describeSeed(outcome, options), note)
+    },
+  })
+  const numbers = shrunk.faults.map(({ number }) => number)
+  return { ...outcome, shrunk, rerun: rerun(seed, numbers) }
+}
+
+/** Tells the reader of a replay why it shows this seed. */
+function describeSeed({ seed, verdict }: RunOutcome, { runs = 1 }: RunOptions): readonly string[] {
+  if (runs === 1) return []
+  if (verdict === 'pass') return [`All ${runs} seeds passed, and seed ${seed} is the last.`]
+  return [`Seed ${seed} is the first seed that did not pass.`]
+}
+
+function rerunCall(seed: number, only: readonly number[] | null, more = ''): string {
+  return `runScenario(scenario, { seed: ${seed}${only === null ? '' : `, only: [${only.join(', ')}]`}${more} })`
+}
+
+function rerunControls(seed: number, only: readonly number[] | null): string {
+  return rerunCall(seed, only, ', negativeControls: true')
+}

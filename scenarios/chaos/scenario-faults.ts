@@ -1,0 +1,185 @@
+// The public types that describe a fault. `validate-faults.ts` checks them at run time.
+import type { Duration, EventKind, FaultOptions } from '../../fixture/index.ts'
+import type { Cleanup, Hook } from './scenario-hooks.ts'
+
+export type RequestName = FaultOptions['api']
+
+/**
+ * When a fault fires and how long it lasts. A fault is armed at `at`, or else when the previous
+ * fault has ended. It then fires at once, or waits for one of `before`, `after` and `event`.
+ */
+export interface FaultTiming {
+  /** Counted from the moment at which the application is running. */
+  readonly at?: Duration
+  /** Fires when such a request arrives, before the broker processes it. */
+  readonly before?: RequestName | readonly RequestName[]
+  /** Fires when such a request has succeeded, before the application receives the response. */
+  readonly after?: RequestName | readonly RequestName[]
+  /** Fires when a broker emits this event. */
+  readonly event?: EventKind
+  /**
+   * Counts only the requests or events that name this topic. With `*`, the fault is repeated for each
+   * topic that the application has written to, and an `error` then also for all topics at once.
+   */
+  readonly topic?: string
+  /** Fires at the n-th request or event since the fault was armed. Default 1. */
+  readonly nth?: number
+  /** How long to wait for the request or event. Default 10 s. */
+  readonly timeout?: Duration
+  /** How long the fault lasts. The default depends on the fault. */
+  readonly for?: Duration
+  /** Allows the fault not to fire. Default false: the run then ends with an error. */
+  readonly optional?: boolean
+  /** Arms the next fault together with this one. The fault after that waits for both. */
+  readonly overlaps?: boolean
+  /**
+   * Groups faults in the report. After a fault with a kind, the schedule waits until the application
+   * has caught up with its input, so that a later restart cannot hide a stall. If such a fault is
+   * optional and aimed at the application, it fires during a burst of input when its trigger does not occur.
+   */
+  readonly kind?: string
+}
+
+/**
+ * Kills a broker, the application or a Connect worker, stops it gracefully, or pauses it, and then
+ * brings it back. By default a broker stays away until its leaderships have moved, and a worker stays
+ * paused until its tasks have.
+ */
+export interface ProcessFault extends FaultTiming {
+  readonly fault: 'kill' | 'stop' | 'pause'
+  /**
+   * `app`, `worker`, a broker ID, or a selector such as `leaderOf('orders', 0)` or `CONTROLLER`.
+   * Default: the broker that received the triggering request. `app` is the instance that sent that
+   * request, or else the first. `worker` is the worker whose task sent it, or else one with a task.
+   */
+  readonly target?: string | number
+  /** For killing a broker: blocks its replication first, so that its last writes are lost. */
+  readonly unreplicated?: boolean
+  /** For pausing the application: removes it from its groups, as a session timeout would. */
+  readonly evict?: boolean
+}
+
+/** Partitions the network between a broker and its peers. The default duration is 2 s. */
+export interface NetworkFault extends FaultTiming {
+  readonly fault: 'cut'
+  /** A broker ID or a selector. Default: the broker that received the triggering request. */
+  readonly target?: string | number
+  /** Default `all`. */
+  readonly peers?: 'all' | 'clients' | 'brokers'
+}
+
+/**
+ * Breaks a broker's disk or clock, under the names and with the `params` that plans use. A disk fault
+ * fires when it first affects an operation. The default duration is 1 s. Afterwards, a broker whose
+ * disk has failed is restarted.
+ */
+export type MachineFault = FaultTiming & {
+  /** A broker ID or a selector. Default: the broker that received the triggering request. */
+  readonly target?: string | number
+} & (
+    | { readonly fault: 'disk-full' | 'failing-read' | 'failing-write' | 'failing-sync' }
+    | { readonly fault: 'disk-delay'; readonly params?: { readonly stallMs?: number } }
+    | { readonly fault: 'log-dir-failure'; readonly params?: { readonly index?: number } }
+    | {
+        readonly fault: 'corrupt'
+        readonly params: { readonly topic: string; readonly partition?: number }
+      }
+    | { readonly fault: 'clock-skew'; readonly params: { readonly ms: number } }
+  )
+
+/**
+ * Affects the triggering request. `lost-request` (with `before`) and `lost-response` (with `after`)
+ * close its connection. `delay` holds it, for 1 s by default, while the schedule continues; the
+ * request is lost if the application is killed in that time.
+ */
+export interface RequestFault extends FaultTiming {
+  readonly fault: 'lost-request' | 'lost-response' | 'delay'
+}
+
+/**
+ * `rebalance` removes the application's members from their groups. `aborted-input` writes input in a
+ * transaction that is aborted: generated records with their own IDs, or else a copy of the next
+ * record. `duplicate-input` writes the last input records again.
+ */
+export interface WorkloadFault extends Omit<FaultTiming, 'for'> {
+  readonly fault: 'rebalance' | 'aborted-input' | 'duplicate-input'
+  /** For `rebalance`: removes the Connect workers from their group instead. */
+  readonly target?: 'workers'
+}
+
+/** Restarts the Connect task that sent the triggering request, or else every task. */
+export interface TaskFault extends Omit<FaultTiming, 'for'> {
+  readonly fault: 'restart-task'
+}
+
+/**
+ * Rejects the application's requests for 300 ms by default, counted from the first one. It ends early
+ * if the application exits.
+ */
+export interface ErrorFault extends FaultTiming {
+  readonly fault: 'error'
+  readonly api: RequestName | readonly RequestName[]
+  readonly error: NonNullable<FaultOptions['error']>
+}
+
+/**
+ * `slow-brokers` delays every Produce, Fetch and commit response by `delayMs` (default 300).
+ * `min-isr` stops a broker while the application's topics require all of their replicas.
+ * `registry-outage` restarts the application while the schema registry responds with 503. The default duration is 1 s.
+ */
+export type ClusterFault = FaultTiming &
+  (
+    | { readonly fault: 'slow-brokers'; readonly delayMs?: number }
+    | { readonly fault: 'min-isr' | 'registry-outage' }
+  )
+
+/** Stops and restarts each broker, or each instance of the application, in turn. */
+export interface RollingRestart extends Omit<FaultTiming, 'for'> {
+  readonly fault: 'rolling-restart'
+  readonly target: 'brokers' | 'app'
+}
+
+/**
+ * `scale-out` starts another instance of the application, and `scale-in` sends SIGTERM to the newest.
+ * `kill-if-ahead` stays armed until the other faults have ended, or for `timeout` if there are none. It kills
+ * the application if that has committed or accepted a record whose output is not stored yet.
+ */
+export interface InstanceFault extends Omit<FaultTiming, 'for'> {
+  readonly fault: 'scale-out' | 'scale-in' | 'kill-if-ahead'
+}
+
+/**
+ * Affects the connections to one of `dependencies`, or to `SINK_URL`, the HTTP sink. It fires when it
+ * first affects the application, and then lasts for 1 s by default.
+ */
+export interface DependencyFault extends FaultTiming {
+  readonly fault: 'dependency'
+  /** The name of the environment variable. */
+  readonly target: string
+  /**
+   * `reset-before` resets a connection instead of forwarding a request, and `reset-after` instead of
+   * forwarding the reply. A number is a status with which the HTTP sink rejects requests.
+   */
+  readonly effect: 'refuse' | 'reset-before' | 'reset-after' | 'delay' | number
+}
+
+/** Runs your own code. If it returns a function, that is called after `for` (default 1 s). */
+export interface CustomFault<State = unknown> extends FaultTiming {
+  readonly fault: Hook<State, Promise<Cleanup | void> | Cleanup | void>
+  /** Describes the fault in reports. */
+  readonly name: string
+}
+
+export type ScheduledFault<State = unknown> =
+  | ProcessFault
+  | NetworkFault
+  | MachineFault
+  | RequestFault
+  | WorkloadFault
+  | TaskFault
+  | ErrorFault
+  | ClusterFault
+  | RollingRestart
+  | InstanceFault
+  | DependencyFault
+  | CustomFault<State>

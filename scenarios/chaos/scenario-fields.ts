@@ -1,0 +1,106 @@
+// Reads the fields of a scenario that can be given in several forms.
+import type { ConnectorSettings } from '../../fixture/index.ts'
+import type {
+  AppCommand,
+  AppConnectors,
+  CustomFault,
+  DeliveryExpectation,
+  Expectation,
+  FaultTiming,
+  Input,
+  RequestName,
+  Scenario,
+  ScheduledFault,
+  SinkExpectation,
+} from './scenario.ts'
+
+export function inputOf({ input }: Scenario): Input | null {
+  return typeof input === 'string' ? { topic: input } : (input ?? null)
+}
+
+export function commandOf({ app }: Scenario): AppCommand | null {
+  if (app === undefined || typeof app === 'function' || 'connectors' in app) return null
+  return 'command' in app ? app : { command: app }
+}
+
+/** Null unless the application under test consists of connectors. */
+export function connectorAppOf({ app }: Scenario): AppConnectors | null {
+  return typeof app === 'object' && 'connectors' in app ? app : null
+}
+
+/** The connectors under test, or else those that run beside the application. */
+export function connectorsOf(scenario: Scenario): readonly ConnectorSettings[] {
+  return connectorAppOf(scenario)?.connectors ?? scenario.connectors ?? []
+}
+
+export function expectationsOf({ expect }: Scenario): readonly Expectation[] {
+  return [expect].flat()
+}
+
+export function deliveriesOf(scenario: Scenario): readonly DeliveryExpectation[] {
+  return expectationsOf(scenario).filter((each) => 'output' in each)
+}
+
+/** The requests that trigger a fault; empty if it has another trigger. */
+export function requestsOf({ before, after }: FaultTiming): readonly RequestName[] {
+  return [before ?? after ?? []].flat()
+}
+
+/** Request hooks, which triggers and explanations need, work only with brokers in this process. */
+export function isInline({ cluster }: Scenario): boolean {
+  return cluster?.isolation !== 'process'
+}
+
+/** The first alias is that of the scenario's `cluster`. */
+export function aliasesOf({ alias = 'primary', clusters = {} }: Scenario): [string, ...string[]] {
+  return [alias, ...Object.keys(clusters)]
+}
+
+/** Whether the output is on another cluster than the input. */
+export function isRemote({ cluster }: DeliveryExpectation, scenario: Scenario): boolean {
+  return cluster !== undefined && cluster !== aliasesOf(scenario)[0]
+}
+
+export function isCustom(fault: ScheduledFault): fault is CustomFault {
+  return typeof fault.fault === 'function'
+}
+
+/** The expectations that compare outputs with the input. */
+export function comparisonsOf(
+  scenario: Scenario,
+): readonly (DeliveryExpectation | SinkExpectation)[] {
+  return expectationsOf(scenario).filter((each) => 'guarantee' in each)
+}
+
+export function needsBaseline(scenario: Scenario): boolean {
+  return scenario.baseline ?? comparisonsOf(scenario).some(requiresBaseline)
+}
+
+export function requiresBaseline(each: DeliveryExpectation | SinkExpectation): boolean {
+  const isAnyTopic = 'output' in each && each.output === '*'
+  return isAnyTopic || each.guarantee === 'final-value' || each.values === 'baseline'
+}
+
+/** The variable that has the URL of the HTTP sink. */
+export const SINK_URL = 'SINK_URL'
+
+export function isHttpSink(each: Expectation): boolean {
+  return 'sink' in each && 'http' in each.sink
+}
+
+/** The variables that lead to a proxy. */
+export function dependencyNames(scenario: Scenario): readonly string[] {
+  const names = Object.keys(scenario.dependencies ?? {})
+  return expectationsOf(scenario).some(isHttpSink) ? [...names, SINK_URL] : names
+}
+
+export function actsOnWorkers(fault: ScheduledFault): boolean {
+  const target = 'target' in fault && fault.fault !== 'dependency' ? fault.target : undefined
+  return fault.fault === 'restart-task' || target === 'worker' || target === 'workers'
+}
+
+/** Whether the fault signals or starts the application's processes. */
+export function actsOnApp(fault: ScheduledFault): boolean {
+  const isOwn = ['kill-if-ahead', 'scale-out', 'scale-in'].some((name) => name === fault.fault)
+  return isOwn || ('target' in fault && fault.target === 'app')
+}

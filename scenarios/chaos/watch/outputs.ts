@@ -1,0 +1,130 @@
+// Opens the sinks and the proxies of a run, and reads the application's outputs.
+import { ConfigError, messageOf } from '../../../src/base/errors.ts'
+import type { RunEnvironment } from '../environment.ts'
+import { DependencyProxy } from '../external/dependency-proxy.ts'
+import type { HookContext } from '../external/hook-command.ts'
+import { isNotCreatedYet, openSink, type OpenSink, type SinkRow } from '../external/sink.ts'
+import { externalItem, quote, type Item } from '../record-id.ts'
+import { comparisonsOf, inputOf, SINK_URL } from '../scenario-fields.ts'
+import type { DeliveryExpectation, Scenario } from '../scenario.ts'
+import { Target, type TargetOptions } from '../verdict/target.ts'
+import { HeldRecords } from './held-records.ts'
+
+export interface OutputsOptions {
+  readonly scenario: Scenario
+  readonly environment: RunEnvironment
+  readonly timeoutMs: number
+  /** The topics that the application has written to so far. */
+  readonly written: ReadonlySet<string>
+}
+
+export class Outputs {
+  readonly targets: Target[] = []
+  /** By the name of the variable that has their address. */
+  readonly proxies = new Map<string, DependencyProxy>()
+  /** The HTTP sink, if there is one. */
+  endpoint: OpenSink['http'] = null
+  readonly #options: OutputsOptions
+  readonly #sinks = new Map<Target, OpenSink>()
+  /** The IDs that each sink had before the run. */
+  readonly #earlier = new Map<Target, ReadonlySet<string | null>>()
+  /** Why a sink has been read as empty. */
+  readonly #problems = new Map<Target, string>()
+  #isClosed = false
+
+  /** The caller must call `close`, even if `open` fails. */
+  constructor(options: OutputsOptions) {
+    this.#options = options
+  }
+
+  /** The variables that lead the application to the proxies. */
+  get env(): Readonly<Record<string, string>> {
+    return Object.fromEntries([...this.proxies].map(([name, { address }]) => [name, address]))
+  }
+
+  async open(context: HookContext, optionsOf: (index: number) => TargetOptions): Promise<void> {
+    const { scenario } = this.#options
+    const addProxy = async (name: string, address: string, port?: number): Promise<void> => {
+      this.proxies.set(name, await DependencyProxy.start(address, port))
+    }
+    try {
+      for (const [name, address] of Object.entries(scenario.dependencies ?? {})) {
+        await addProxy(name, address)
+      }
+      for (const [index, expectation] of comparisonsOf(scenario).entries()) {
+        const sink = 'sink' in expectation ? await openSink(expectation.sink, context) : undefined
+        const target = new Target(expectation, { ...optionsOf(index), sinkName: sink?.name })
+        this.targets.push(target)
+        if (sink === undefined || !('sink' in expectation)) continue
+        this.#sinks.set(target, sink)
+        const rows = await this.#readRows(target, sink)
+        this.#earlier.set(target, new Set(rows.map(({ id }) => id)))
+        if (sink.http === null || !('http' in expectation.sink)) continue
+        this.endpoint = sink.http
+        await addProxy(SINK_URL, `http://127.0.0.1:${sink.http.port}`, expectation.sink.http)
+      }
+    } finally {
+      // The run may have been aborted in the meantime.
+      if (this.#isClosed) await this.close()
+    }
+  }
+
+  async close(): Promise<void> {
+    this.#isClosed = true
+    const all = [...this.proxies.values(), ...this.#sinks.values()]
+    await Promise.all(all.map((each) => each.close()))
+  }
+
+  /** Throws `ConfigError` if a row from before the run could hide the loss of one of these inputs. */
+  assertFresh(target: Target, inputs: readonly Item[]): void {
+    const earlier = this.#earlier.get(target)
+    if (earlier === undefined || earlier.size === 0) return
+    const ids = inputs.map((item) => target.inputId(item) ?? '')
+    const stale = ids.find((id) => earlier.has(id) || earlier.has(target.aliasOf(id)))
+    if (stale === undefined && !target.isFinal) return
+    const what = stale === undefined ? 'rows' : `the ID ${quote(stale)}`
+    throw new ConfigError(
+      `${target.name} already had ${what} before the run, which could hide a loss; empty it with --setup`,
+    )
+  }
+
+  /** Says why a sink may seem empty although the application has written to it. */
+  explainEmpty(target: Target): string | null {
+    const hasEarlier = (this.#earlier.get(target)?.size ?? 0) > 0
+    const stale = 'the IDs that it had before the run are ignored; empty it with --setup'
+    return this.#problems.get(target) ?? (hasEarlier ? stale : null)
+  }
+
+  /** Reads the sink or the topic of a target, and the other topics that it covers. */
+  async read(target: Target, held: HeldRecords): Promise<readonly Item[]> {
+    const { scenario, environment, timeoutMs, written } = this.#options
+    const named = target.isSink || target.place === '*' ? [] : [target.place]
+    const others = [...written].filter((topic) => topic !== inputOf(scenario)?.topic)
+    const topics = new Set([...named, ...others.filter((topic) => target.covers(topic))])
+    const { cluster } = target.comparison as DeliveryExpectation
+    const records = await Promise.all(
+      [...topics].map((topic) => environment.readOutput(topic, cluster, timeoutMs, held)),
+    )
+    return [...(await this.readSink(target, held)), ...records.flat()]
+  }
+
+  /** Leaves out the rows that are older than the run. */
+  async readSink(target: Target, held = new HeldRecords()): Promise<readonly Item[]> {
+    const sink = this.#sinks.get(target)
+    if (sink === undefined) return []
+    const earlier = this.#earlier.get(target)
+    return (await this.#readRows(target, sink)).flatMap((row, index) =>
+      earlier?.has(row.id) === true ? [] : held.add(externalItem(sink.name, index, row)),
+    )
+  }
+
+  async #readRows(target: Target, sink: OpenSink): Promise<readonly SinkRow[]> {
+    const rows = await sink.read().catch((error: unknown) => {
+      if (!isNotCreatedYet(error)) throw error
+      this.#problems.set(target, messageOf(error))
+      return []
+    })
+    if (rows.length > 0) this.#problems.delete(target)
+    return rows
+  }
+}

@@ -1,0 +1,378 @@
+import { assert } from '../../../src/base/assert.ts'
+import type { Address } from '../../../src/ports/network.ts'
+import type { EventField, NodeEvent } from '../../../src/ports/events.ts'
+import type { NodePorts } from '../../../src/ports/ports.ts'
+import type { SimWorld } from '../../../src/sim/sim-world.ts'
+import type { History } from '../history/history.ts'
+import { FAULTS, type Fault, type FaultKind } from '../plan/fault.ts'
+import type { Plan } from '../plan/plan.ts'
+import { FaultSchedule } from '../run/fault-schedule.ts'
+import { problemOf, type Problem } from '../run/problem.ts'
+import type { FiredFault } from '../run/run-result.ts'
+import type { Actor, Backend } from '../run/backend.ts'
+import { ADMIN_FAULTS } from './admin-faults.ts'
+import { ClusterAdmin } from './cluster-admin.ts'
+import { CorruptionTracker } from './corruption-tracker.ts'
+import { DISK_FAULTS } from './disk-faults.ts'
+import type { FaultContext, Injected, Injectors } from './fault-context.ts'
+import { Holds } from './holds.ts'
+import { clog, NETWORK_FAULTS } from './network-faults.ts'
+import { PROCESS_FAULTS } from './process-faults.ts'
+import { resolveTarget } from '../plan/resolve-target.ts'
+import { activeController, metadataOf } from './cluster-metadata.ts'
+import { SimCluster } from './sim-cluster.ts'
+import { TIME_FAULTS } from './time-faults.ts'
+import { openTransaction, convergenceProblem, healthProblem } from './cluster-health.ts'
+
+export const ADMIN_MACHINE = 'harness'
+/** These faults fire inside the step that hit their probe, to interrupt it as early as possible. */
+const IMMEDIATE: ReadonlySet<string> = new Set(['crash', 'power-cut', 'power-cut-all'])
+const OFFLINE: ReadonlySet<string> = new Set(['partition.offline', 'log-directory.offline'])
+const BACKUP_AGE_MS = 1000
+/** Maximum number of restarts of a node that exits on its own after healing. */
+const REVIVALS = 10
+const REVIVAL_MS = 500
+/** A node that cannot start because of its disk gets a new disk after this many attempts. */
+const REVIVALS_BEFORE_NEW_DISK = 2
+
+const INJECTORS: Injectors = {
+  ...PROCESS_FAULTS,
+  ...DISK_FAULTS,
+  ...NETWORK_FAULTS,
+  ...TIME_FAULTS,
+  ...ADMIN_FAULTS,
+}
+
+/** Injects a plan's faults into a simulated cluster. */
+export class SimBackend implements Backend {
+  readonly mode = 'sim'
+  readonly world: SimWorld
+  readonly cluster: SimCluster
+  readonly admin: ClusterAdmin
+  readonly fired: FiredFault[] = []
+  readonly schedule: FaultSchedule
+  readonly #context: FaultContext
+  readonly #actors = new Map<string, Actor>()
+  readonly #removed = new Set<string>()
+  readonly #begun = new Set<string>()
+  /** The active faults by their undo functions, oldest first. */
+  readonly #undos = new Map<() => void, Fault>()
+  readonly #undone = new WeakSet<Fault>()
+  readonly #revivals = new Map<string, number>()
+  /** Nodes with a log directory or replica that stays offline until they restart. */
+  readonly #withOffline = new Set<string>()
+  #isHealed = false
+
+  constructor(plan: Plan, world: SimWorld, history: History) {
+    this.world = world
+    this.cluster = new SimCluster(world, plan.cluster)
+    const { cluster } = this
+    this.admin = new ClusterAdmin(world.node(ADMIN_MACHINE).ports, cluster.bootstrap)
+    const random = world.random('faults')
+    this.#context = {
+      plan,
+      world,
+      cluster,
+      history,
+      admin: this.admin,
+      random,
+      holds: new Holds(world),
+      corruption: new CorruptionTracker(cluster, random.fork('atlas')),
+      actors: this.#actors,
+      backups: new Map(),
+      reviveClient: (name) => this.#reviveClient(name),
+    }
+    this.schedule = new FaultSchedule({
+      after: (delayMs, fn) => {
+        world.scheduler.after(delayMs * 1000, 'fault', fn)
+      },
+      fire: (fault, isInStep) => this.#fire(fault, isInStep),
+    })
+    world.onEvent(({ kind, node }) => {
+      if (OFFLINE.has(kind)) this.#withOffline.add(node)
+      if (kind === 'log-directory.offline' && this.#isHealed) this.#replaceDiskLater(node)
+    })
+    cluster.onStop(({ name }) => {
+      this.#withOffline.delete(name)
+      if (this.#isHealed) this.#reviveLater(name)
+    })
+  }
+
+  get bootstrap(): readonly Address[] {
+    return this.cluster.bootstrap
+  }
+
+  get plan(): Plan {
+    return this.#context.plan
+  }
+
+  get history(): History {
+    return this.#context.history
+  }
+
+  /** The names of the clients that are fault targets. */
+  get clients(): readonly string[] {
+    return [...this.#actors.keys()]
+  }
+
+  /** The faults that have an effect now and can be undone, oldest first. */
+  get activeFaults(): readonly FiredFault[] {
+    const active = new Set(this.#undos.values())
+    return this.fired.filter(({ row, isIdle }) => !isIdle && active.has(row))
+  }
+
+  /** The clients that are fault targets. */
+  get actors(): readonly Actor[] {
+    return [...this.#actors.values()]
+  }
+
+  get isHealed(): boolean {
+    return this.#isHealed
+  }
+
+  nowMs(): number {
+    return this.world.scheduler.nowMs
+  }
+
+  onEvent(listener: (event: NodeEvent) => void): void {
+    this.world.onEvent(listener)
+  }
+
+  /** Registers a client as a fault target and starts it. */
+  startClient(actor: Actor): void {
+    this.#actors.set(actor.name, actor)
+    actor.start(this.clientPorts(actor.name))
+  }
+
+  /** Ends a client's process and its faults. It is no longer a fault target. */
+  removeClient(name: string): void {
+    this.#actors.delete(name)
+    this.#removed.add(name)
+    for (const { row, node } of this.activeFaults) if (node === name) this.undo(row)
+    const machine = this.world.node(name)
+    if (machine.isUp) machine.crash()
+  }
+
+  isRemoved(client: string): boolean {
+    return this.#removed.has(client)
+  }
+
+  clientPorts(name: string): NodePorts {
+    const machine = this.world.node(name)
+    if (!this.#begun.has(name)) {
+      this.#begun.add(name)
+      return machine.ports
+    }
+    if (machine.isUp) machine.crash()
+    return machine.restart()
+  }
+
+  /** Schedules the faults relative to now, along with the backups that they need. */
+  begin(faults: readonly Fault[]): void {
+    this.schedule.begin(faults)
+    for (const fault of faults) {
+      if (fault.kind === 'stale-disk') this.#planBackup(fault)
+    }
+  }
+
+  inject(fault: Fault): void {
+    this.#fire(fault, false)
+  }
+
+  /** Ends an injected fault now, on all of its targets. Does nothing if it has already ended. */
+  undo(fault: Fault): void {
+    for (const [undo, row] of [...this.#undos]) if (row === fault) undo()
+  }
+
+  isUndone(fault: Fault): boolean {
+    return this.#undone.has(fault)
+  }
+
+  heal(): void {
+    this.schedule.end()
+    for (const undo of this.#undos.keys()) undo()
+    this.#undos.clear()
+    this.world.network.healAll()
+    for (const { name } of this.cluster.nodes) {
+      const { disk } = this.cluster.machine(name)
+      disk.repairAll()
+      disk.clearFaults()
+    }
+    this.#context.corruption.clear()
+    this.#isHealed = true
+    for (const { name } of this.cluster.nodes) {
+      const machine = this.cluster.machine(name)
+      if (machine.isUp && machine.isPaused) machine.resume()
+      // A repaired log directory is only reopened by a restart.
+      if (this.#withOffline.has(name)) this.cluster.crash(name)
+      if (!this.cluster.restart(name)) continue
+      if (this.cluster.startFailure(name) !== null) this.#reviveLater(name)
+    }
+    for (const name of this.#actors.keys()) {
+      const machine = this.world.node(name)
+      if (machine.isUp && machine.isPaused) machine.resume()
+      if (!machine.isUp) this.#reviveClient(name)
+    }
+    this.#trace('cluster', 'fault.healed', {})
+  }
+
+  /** Lets new faults last, although the cluster has been healed. */
+  endHealing(): void {
+    this.#isHealed = false
+  }
+
+  pending(): Problem | null {
+    const [topic] = this.lostTopics
+    const lost = topic === undefined ? null : `topic ${topic} is no longer in the metadata`
+    return healthProblem(this.cluster) ?? problemOf('partitions-recover', lost)
+  }
+
+  /** Returns why the selected topics have not converged although the clients are idle. */
+  convergenceProblem(isSelected?: (topic: string) => boolean): Problem | null {
+    return (
+      this.pending() ??
+      problemOf('cluster-goes-idle', convergenceProblem(this.cluster, isSelected)) ??
+      openTransaction(this.cluster)
+    )
+  }
+
+  /** Nodes that only a new disk could bring back. */
+  get unrecoverable(): readonly string[] {
+    return this.cluster.nodes
+      .filter(
+        ({ name }) => !this.cluster.isRunning(name) && this.cluster.startFailure(name) !== null,
+      )
+      .map(({ name }) => name)
+  }
+
+  /** Topics of the plan that are missing from the metadata after healing. */
+  get lostTopics(): readonly string[] {
+    const image = this.#isHealed ? activeController(this.cluster)?.image : undefined
+    if (image === undefined) return []
+    const { topics } = this.#context.plan
+    return topics.map(({ name }) => name).filter((name) => !image.topicsByName.has(name))
+  }
+
+  #fire(fault: Fault, isInStep: boolean): void {
+    if (!isInStep || IMMEDIATE.has(fault.kind)) return this.#injectNow(fault)
+    // Never re-enter a node in the middle of its step.
+    this.world.scheduler.after(0, 'fault', () => this.#injectNow(fault))
+  }
+
+  #injectNow(fault: Fault): void {
+    const undos: (() => void)[] = []
+    const note = (name: string, injected: Injected): void => {
+      this.#noteFired(fault, name, injected === 'idle')
+      if (typeof injected === 'function') undos.push(injected)
+    }
+    if (FAULTS[fault.kind].targets === 'topic') {
+      note('cluster', this.#injectOn(fault, 'cluster'))
+    } else {
+      const names = this.#resolve(fault)
+      if (names.length === 0) note('', 'idle')
+      else if (fault.kind === 'clog') note(names.join(), clog(this.#context, fault, names))
+      else if (fault.kind === 'power-cut-all') note('all', this.#injectOn(fault, 'all'))
+      else for (const name of names) note(name, this.#injectOn(fault, name))
+    }
+    if (undos.length > 0) this.#undoLater(fault, undos)
+  }
+
+  #injectOn<K extends FaultKind>(fault: Fault<K>, name: string): Injected {
+    const kind: K = fault.kind
+    const inject = INJECTORS[kind]
+    assert(inject !== undefined, `no injector for ${kind}`)
+    return inject(this.#context, fault, name)
+  }
+
+  #resolve({ kind, target }: Fault): readonly string[] {
+    const clients = [...this.#actors.keys()]
+    if (target === 'all' && FAULTS[kind].targets === 'client') return clients
+    return resolveTarget(target, metadataOf(this.cluster), clients)
+  }
+
+  #undoLater(fault: Fault, undos: readonly (() => void)[]): void {
+    const { kind, target, atMs, untilMs } = fault
+    const undo = (): void => {
+      if (!this.#undos.delete(undo)) return
+      this.#undone.add(fault)
+      this.#trace('cluster', 'fault.undone', { fault: kind, target })
+      for (const each of undos) each()
+    }
+    this.#undos.set(undo, fault)
+    if (untilMs === undefined) return
+    this.world.scheduler.after((untilMs - atMs) * 1000, 'fault.undo', undo)
+  }
+
+  #noteFired(row: Fault, node: string, isIdle: boolean): void {
+    this.fired.push({ row, node, atMs: this.nowMs(), isIdle })
+    this.#trace(node === '' ? 'cluster' : node, 'fault.fired', {
+      fault: row.kind,
+      target: row.target,
+      isIdle,
+      ...row.params,
+    })
+  }
+
+  #reviveClient(name: string): void {
+    this.#actors.get(name)?.start(this.clientPorts(name))
+    // Promises settle only after an event of their own node, so schedule one.
+    const { mayAwait, ports } = this.world.node(name)
+    if (mayAwait) ports.clock.after(0, 'client.revived', () => undefined)
+  }
+
+  #reviveLater(name: string): void {
+    const revivals = this.#revivals.get(name) ?? 0
+    if (revivals >= REVIVALS) return
+    this.#revivals.set(name, revivals + 1)
+    this.world.scheduler.after(REVIVAL_MS * 1000, 'fault.revive', () => {
+      const { cluster } = this
+      if (cluster.isRunning(name)) return
+      if (cluster.startFailure(name) !== null && revivals >= REVIVALS_BEFORE_NEW_DISK) {
+        if (!this.#mayReplaceDisk()) return
+        this.#replaceDisk(name)
+      }
+      if (cluster.restart(name) && cluster.startFailure(name) !== null) this.#reviveLater(name)
+    })
+  }
+
+  /** A node keeps running without a failed log directory, so it is stopped to replace the disk. */
+  #replaceDiskLater(name: string): void {
+    if (!this.#mayReplaceDisk()) return
+    this.world.scheduler.after(REVIVAL_MS * 1000, 'fault.replace-disk', () => {
+      if (!this.#withOffline.has(name) || !this.cluster.isRunning(name)) return
+      this.cluster.crash(name)
+      this.#replaceDisk(name)
+    })
+  }
+
+  #replaceDisk(name: string): void {
+    this.#trace(name, 'fault.disk-replaced', {})
+    this.cluster.wipe(name)
+  }
+
+  /** Unless a fault can have corrupted a disk, a node that rejects its disk has a bug. */
+  #mayReplaceDisk(): boolean {
+    return this.#context.plan.faults.some(
+      ({ kind }) =>
+        kind === 'lying-fsync' ||
+        kind === 'lose-write' ||
+        kind === 'misdirect-write' ||
+        kind === 'bit-flip' ||
+        kind === 'stale-disk',
+    )
+  }
+
+  #planBackup(fault: Fault<'stale-disk'>): void {
+    const ageMs = fault.params?.ageMs ?? BACKUP_AGE_MS
+    this.world.scheduler.after(Math.max(0, fault.atMs - ageMs) * 1000, 'fault.backup', () => {
+      const backups = this.cluster.nodes.map(
+        ({ name }) => [name, this.cluster.machine(name).backup()] as const,
+      )
+      this.#context.backups.set(fault, new Map(backups))
+    })
+  }
+
+  #trace(node: string, kind: string, fields: Readonly<Record<string, EventField>>): void {
+    this.world.trace.add(this.world.scheduler.nowUs, node, kind, fields)
+  }
+}

@@ -1,0 +1,55 @@
+import { invariantLabel } from '../invariants.ts'
+import type { Outcome } from '../../../fixture/observer/model/recording.ts'
+import type { Recorder } from '../../../fixture/observer/recorder.ts'
+import type { RunObserver } from '../run/run-plan.ts'
+import type { RunResult } from '../run/run-result.ts'
+import type { SimRun } from '../run/sim-run.ts'
+import { SimObserver } from './sim-observer.ts'
+
+/** Keeps the recordings of runs. */
+export interface RecordingSink {
+  begin(title: string): Recorder
+  conclude(outcome: Outcome): void
+}
+
+/**
+ * Records simulated runs. It reads the nodes between two scheduler events, and neither schedules an
+ * event nor consumes a random number, so the trace stays the same.
+ */
+export class SimRecording implements RunObserver {
+  readonly #viewer: RecordingSink
+  #sample: () => void = () => undefined
+
+  constructor(viewer: RecordingSink) {
+    this.#viewer = viewer
+  }
+
+  onStart({ plan, world, backend }: SimRun): void {
+    const recorder = this.#viewer.begin(`${plan.name} (mode sim, seed ${plan.seed})`)
+    const observer = new SimObserver(backend, recorder.feed)
+    this.#sample = () => recorder.add(observer.frame(), (id) => observer.inspect(id))
+    let hasTruncated = false
+    observer.beforeTruncation = this.#sample
+    world.onEvent(({ kind }) => (hasTruncated ||= kind === 'replica.truncated'))
+    world.afterStep(() => {
+      if (hasTruncated || recorder.isDue(backend.nowMs())) this.#sample()
+      hasTruncated = false
+    })
+  }
+
+  onEnd(result: RunResult): void {
+    this.#sample()
+    this.#viewer.conclude(outcomeOf(result))
+  }
+}
+
+function outcomeOf({ verdict, invariant, reason, atMs, traceHash }: RunResult): Outcome {
+  const label = invariant === null ? '' : `${invariantLabel(invariant)}: `
+  return {
+    verdict,
+    summary: reason === null ? 'No invariant was violated.' : label + reason,
+    details: [`Trace: ${traceHash}`],
+    violationMs: invariant === null ? null : atMs,
+    timeline: [],
+  }
+}

@@ -1,0 +1,44 @@
+import { render, type JSX } from 'preact'
+import { NO_RUN, PAGE_DATA_ID, type PageData } from '../../fixture/observer/model/page-data.ts'
+import { followRuns, WaitingPage } from './replay/follow-runs.tsx'
+import { ReplayApp } from './replay/replay-app.tsx'
+import { unpackRecording } from './replay/unpack-recording.ts'
+import { Badge } from './components/badge.tsx'
+import { DemoApp } from './lessons/demo-app.tsx'
+import { PlaygroundApp } from './playground/playground-app.tsx'
+import { Shell } from './shell.tsx'
+import { useStream } from './state/stream.ts'
+import type { MessageDetail } from '../../fixture/observer/model/traffic.ts'
+import { useInspector } from './messages/use-inspector.tsx'
+import { request } from './state/requests.ts'
+
+const page = JSON.parse(document.getElementById(PAGE_DATA_ID)?.textContent ?? '') as PageData
+const { packedRecording } = page
+const recording = packedRecording === undefined ? null : await unpackRecording(packedRecording)
+
+function App(): JSX.Element {
+  if (page.isPlayground === true) return <PlaygroundApp page={page} />
+  if (recording !== null) return <ReplayApp page={page} recording={recording} />
+  return page.runId === NO_RUN ? <WaitingPage /> : <LiveApp page={page} />
+}
+
+render(<App />, document.getElementById('app') ?? document.body)
+if (page.runId !== undefined) void followRuns(page.runId)
+
+/** The page of a running cluster. */
+function LiveApp({ page }: { readonly page: PageData }): JSX.Element {
+  const { connection, ...state } = useStream()
+  const inspection = useInspector(state.frame, fetchDetail)
+  const status = {
+    connecting: <Badge>Connecting</Badge>,
+    live: <Badge tone="good">Live</Badge>,
+    lost: <Badge tone="bad">Disconnected: showing the last state</Badge>,
+  }
+  const Layout = page.features?.hasLessons === true ? DemoApp : Shell
+  return <Layout page={page} {...state} {...inspection} status={status[connection]} />
+}
+
+async function fetchDetail(id: number): Promise<MessageDetail | null> {
+  const call = { method: 'GET', path: `api/message?id=${id}` } as const
+  return (await request<{ readonly detail: MessageDetail | null }>(call)).detail
+}

@@ -1,0 +1,74 @@
+import { useEffect, useLayoutEffect, useState } from 'preact/hooks'
+import type { Catalogue, Setup } from '../../../fixture/observer/model/playground.ts'
+import { messageOf } from '../format.ts'
+import { AddressBar } from './address-bar.ts'
+import { Player, type PlayerState } from './player.ts'
+import { DEFAULT_SEED } from './run-request.ts'
+import { startWorker } from './start-worker.ts'
+import { connectWorker } from './worker-client.ts'
+
+/** A message may quote a link, which can be of any length. */
+const MAX_MESSAGE_LENGTH = 400
+const NO_CATALOGUE: Catalogue = { lessons: [], challenges: [], scenarios: [] }
+
+/** The parts of the page that never change. */
+export interface Controls {
+  readonly player: Player
+  readonly addressBar: AddressBar
+  /** Shows the message if the command rejects. */
+  readonly attempt: (command: Promise<unknown>) => void
+  readonly dismiss: () => void
+}
+
+export interface Playground {
+  readonly controls: Controls
+  readonly state: PlayerState
+  readonly catalogue: Catalogue
+  /** Why the last link or command was rejected. */
+  readonly problem: string | null
+  /** Set if the worker has ended, after which nothing works until the page is reloaded. */
+  readonly failure: string | null
+}
+
+/** Starts the worker, and plays the run that the URL names, or else `startLesson` or the first lesson. */
+export function usePlayground(startLesson: string | undefined): Playground {
+  const [catalogue, setCatalogue] = useState(NO_CATALOGUE)
+  const [problem, setProblem] = useState<string | null>(null)
+  const [failure, setFailure] = useState<string | null>(null)
+  const [controls] = useState<Controls>(() => {
+    const api = connectWorker(startWorker, setFailure)
+    const player = new Player(api)
+    const addressBar = new AddressBar(player, (reason) =>
+      setProblem(reason && shorten(`This link was refused. ${reason}`)),
+    )
+    const attempt = (command: Promise<unknown>): void =>
+      void command.catch((error: unknown) => setProblem(shorten(messageOf(error))))
+    attempt(
+      api.catalogue().then((loaded) => {
+        setCatalogue(loaded)
+        const name = startLesson ?? loaded.lessons[0]?.name
+        const setup: Setup = name === undefined ? { kind: 'sandbox' } : { kind: 'lesson', name }
+        return addressBar.follow({ setup, seed: DEFAULT_SEED })
+      }),
+    )
+    return { player, addressBar, attempt, dismiss: () => setProblem(null) }
+  })
+  const { player, attempt } = controls
+  const [state, setState] = useState(player.state)
+  useLayoutEffect(() => player.subscribe(() => setState(player.state)), [player])
+  const isMoving = failure === null && (state.mode !== 'paused' || state.run?.phase === 'seeking')
+  useEffect(() => {
+    if (!isMoving) return undefined
+    const tick = (nowMs: number): void => {
+      request = requestAnimationFrame(tick)
+      attempt(player.tick(nowMs))
+    }
+    let request = requestAnimationFrame(tick)
+    return () => cancelAnimationFrame(request)
+  }, [isMoving, player, attempt])
+  return { controls, state, catalogue, problem, failure }
+}
+
+function shorten(text: string): string {
+  return text.length > MAX_MESSAGE_LENGTH ? `${text.slice(0, MAX_MESSAGE_LENGTH)}…` : text
+}

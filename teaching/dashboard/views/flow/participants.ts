@@ -1,0 +1,152 @@
+import type {
+  Frame,
+  GroupState,
+  MemberState,
+  ProcessState,
+  WorkerState,
+} from '../../../../fixture/observer/model/frame.ts'
+import type { ClientState } from '../../../../fixture/observer/model/traffic.ts'
+import { topicOf, topicsOf, type Subject } from './subject.ts'
+
+/** A client in one role. A client that consumes and produces appears once in each role. */
+export interface Participant {
+  readonly key: string
+  /** The endpoint of its messages; null for a worker whose traffic has no single client. */
+  readonly client: string | null
+  readonly name: string
+  readonly notes: readonly string[]
+  readonly process: ProcessState
+  /** It exchanges records with all partitions of these topics, and with these partitions. */
+  readonly topics: readonly string[]
+  readonly partitions: readonly string[]
+}
+
+/** A group's members, or the consumers without a group. */
+export interface Team {
+  readonly group: GroupState | null
+  readonly members: readonly Participant[]
+}
+
+export interface Participants {
+  /** Producers, then Connect workers. */
+  readonly producers: readonly Participant[]
+  readonly teams: readonly Team[]
+}
+
+/** The clients that use `topics`. */
+export function participantsOf(
+  frame: Frame,
+  subject: Subject,
+  topics: ReadonlySet<string>,
+): Participants {
+  const { clients, workers } = frame
+  const usesTopics = (used: Iterable<string>): boolean => [...used].some((each) => topics.has(each))
+  const isWorker = (id: string): boolean => workers.some(({ client }) => client === id)
+  const groups = frame.groups.filter((group) => {
+    if (subject.kind === 'group') return group.id === subject.name
+    const used = topicsOf(group, frame)
+    if (used.size > 0) return usesTopics(used)
+    // A new group has no assignments yet. The group of Connect's workers never has any.
+    return !group.isConnect && (group.assignments ?? []).some(({ client }) => !isWorker(client))
+  })
+  const members = new Set(
+    frame.groups.flatMap(({ assignments = [] }) => assignments.map(({ client }) => client)),
+  )
+  const readers = clients.filter(
+    ({ id, consumes }) => subject.kind !== 'group' && !members.has(id) && usesTopics(consumes),
+  )
+  const grouped = new Set(groups.flatMap((group) => [...topicsOf(group, frame)]))
+  const writers = clients.filter(({ id, produces }) => !isWorker(id) && usesTopics(produces))
+  // The demo's workers also run during the lessons that have no connector.
+  const isIdle = workers.every(
+    ({ process, tasks = [] }) => process === 'running' && tasks.length === 0,
+  )
+  const busy = isIdle ? workers.filter(({ client }) => client !== undefined) : workers
+  return {
+    producers: [...writers.map(toProducer), ...busy.map((worker) => toWorker(worker, frame))],
+    teams: [
+      ...groups.map((group) => ({
+        group,
+        members: (group.assignments ?? [])
+          .map((member) => toMember(member, group, frame, topics.size === 1))
+          .sort((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true })),
+      })),
+      ...(readers.length > 0
+        ? [{ group: null, members: readers.map((each) => toReader(each, grouped)) }]
+        : []),
+    ],
+  }
+}
+
+function toProducer({ id, process, produces, consumes, acks }: ClientState): Participant {
+  const notes = [
+    ...(acks === undefined ? [] : [`acks=${acks < 0 ? 'all' : acks}`]),
+    ...(consumes.length > 0 ? ['also consumes'] : []),
+  ]
+  return { key: `p:${id}`, client: id, name: id, notes, process, topics: produces, partitions: [] }
+}
+
+function toWorker({ id, process, client, tasks = [] }: WorkerState, frame: Frame): Participant {
+  return {
+    key: `w:${id}`,
+    client: client ?? null,
+    name: `Worker ${id}`,
+    notes: describeTasks(tasks),
+    process,
+    topics: frame.clients.find((each) => each.id === client)?.produces ?? [],
+    partitions: [],
+  }
+}
+
+/** It gets no link to a topic in `grouped`, because it may be a former member that has stopped. */
+function toReader(
+  { id, process, produces, consumes }: ClientState,
+  grouped: ReadonlySet<string>,
+): Participant {
+  const notes = produces.length > 0 ? ['also produces'] : []
+  const topics = consumes.filter((topic) => !grouped.has(topic))
+  return { key: `c:${id}`, client: id, name: id, notes, process, topics, partitions: [] }
+}
+
+function toMember(
+  { memberId, client, partitions }: MemberState,
+  group: GroupState,
+  { clients, workers }: Frame,
+  hasOneTopic: boolean,
+): Participant {
+  const state = clients.find(({ id }) => id === client)
+  const worker = workers.find((each) => each.client === client)
+  const producesToo = worker === undefined && (state?.produces.length ?? 0) > 0
+  return {
+    key: `m:${group.id}:${memberId}`,
+    client,
+    name: worker === undefined ? client : `Worker ${worker.id}`,
+    notes: [describeAssignment(partitions, hasOneTopic), ...(producesToo ? ['also produces'] : [])],
+    process: worker?.process ?? state?.process ?? 'running',
+    topics: [],
+    partitions,
+  }
+}
+
+/** A box has room for three notes, so the tasks of a single connector share one. */
+function describeTasks(tasks: readonly string[]): readonly string[] {
+  if (tasks.length === 0) return ['no tasks']
+  // A task's ID has the same form as a partition's.
+  const [connector, other] = new Set(tasks.map(topicOf))
+  if (connector === undefined || other !== undefined || tasks.length === 1) {
+    return tasks.map((task) => `task ${task}`)
+  }
+  return [connector, `tasks ${tasks.map((task) => task.slice(connector.length + 1)).join(', ')}`]
+}
+
+function describeAssignment(partitions: readonly string[], omitsTopic: boolean): string {
+  if (partitions.length === 0) return 'no partitions'
+  const byTopic = [...Map.groupBy(partitions, topicOf)]
+  const label = (topic: string): string =>
+    omitsTopic && byTopic.length === 1
+      ? `partition${partitions.length > 1 ? 's' : ''} `
+      : `${topic}-`
+  return byTopic
+    .map(([topic, ids]) => label(topic) + ids.map((id) => id.slice(topic.length + 1)).join(', '))
+    .join('; ')
+}

@@ -1,0 +1,161 @@
+import type { CountedWindow, WindowRun } from '../../../fixture/observer/model/windows-state.ts'
+import {
+  KafkaStreams,
+  StreamsBuilder,
+  Suppressed,
+  TimeWindows,
+  type Topology,
+} from '../../../platform/streams/index.ts'
+import type { LessonEnvironment } from '../api/environment.ts'
+import { fixtureOf } from '../runner/fixture-host.ts'
+
+export const WINDOW_MS = 1000
+const PAGE = 'home'
+/** The demo prints nothing. A fatal error fails the round instead. */
+const SILENT = { warn: () => undefined, error: () => undefined }
+
+export interface ClickCountOptions {
+  /** The suffix of the application ID and of the topic names. */
+  readonly name: string
+  readonly title: string
+  readonly commitIntervalMs: number
+  readonly graceMs: number
+  readonly isCached?: boolean
+  readonly isSuppressed?: boolean
+}
+
+interface Emitted {
+  readonly windowStartMs: number
+  readonly atMs: number
+  readonly count: number
+}
+
+/** Runs a Kafka Streams application that counts clicks per window, and records what it does. */
+export class ClickCount {
+  readonly #env: LessonEnvironment
+  readonly #options: ClickCountOptions
+  readonly #applicationId: string
+  readonly #input: string
+  readonly #output: string
+  readonly #commitsMs: number[] = []
+  readonly #emitted: Emitted[] = []
+  /** Includes the clicks that are still to be sent. */
+  readonly #plannedMs: number[] = []
+  #sentCount = 0
+  /** The timestamp at which the first window starts. */
+  readonly #originMs = Math.floor(Date.now() / WINDOW_MS) * WINDOW_MS
+  #startedMs: number | null = null
+  #endedMs: number | null = null
+
+  constructor(env: LessonEnvironment, options: ClickCountOptions) {
+    this.#env = env
+    this.#options = options
+    this.#applicationId = `click-count-${options.name}`
+    this.#input = `clicks-${options.name}`
+    this.#output = `counts-${options.name}`
+  }
+
+  get elapsedMs(): number {
+    const nowMs = this.#endedMs ?? performance.now()
+    return Math.round(nowMs - (this.#startedMs ?? nowMs))
+  }
+
+  state(): WindowRun {
+    const sent = Map.groupBy(this.#plannedMs.slice(0, this.#sentCount), windowStartOf)
+    return {
+      title: this.#options.title,
+      elapsedMs: this.elapsedMs,
+      commitsMs: [...this.#commitsMs],
+      windows: [...sent].map(([startMs, inputsMs]) => this.#describeWindow(startMs, inputsMs)),
+    }
+  }
+
+  /** Runs the application until `work` has finished. Rejects if the application fails. */
+  async run(work: () => Promise<void>): Promise<void> {
+    const env = this.#env
+    const host = fixtureOf(env)
+    await Promise.all([env.createTopic(this.#input), env.createTopic(this.#output)])
+    const streams = new KafkaStreams(this.#topology(), {
+      applicationId: this.#applicationId,
+      bootstrapServers: host.k.bootstrapServers,
+      clientId: 'counter',
+      commitIntervalMs: this.#options.commitIntervalMs,
+      logger: SILENT,
+    })
+    // A clean shutdown would wait for brokers that the student may have broken.
+    const abandon = (): void => {
+      this.#endedMs ??= performance.now()
+      streams.kill()
+    }
+    host.signal.addEventListener('abort', abandon, { once: true })
+    await env.during('the application to start', () => host.change(streams.start()))
+    host.note(`The application starts: ${this.#options.title}`)
+    this.#startedMs = performance.now()
+    streams.on('commit', () => {
+      if (this.#endedMs === null) this.#commitsMs.push(this.elapsedMs)
+    })
+    await Promise.race([work(), streams.closed])
+    this.#endedMs ??= performance.now()
+    await env.during('the application to close', () => streams.close())
+    host.signal.removeEventListener('abort', abandon)
+  }
+
+  /** Sends each click when the run reaches its time, and waits until the last one is committed. */
+  async send(timesMs: readonly number[]): Promise<void> {
+    const env = this.#env
+    this.#plannedMs.push(...timesMs)
+    await env.during('the clicks to be sent', async () => {
+      for (const timeMs of timesMs) {
+        await env.sleep(Math.max(0, timeMs - this.elapsedMs))
+        this.#sentCount += 1
+        const click = { key: PAGE, value: 'click', timestampMs: this.#originMs + timeMs }
+        await fixtureOf(env).k.produce(this.#input, [click])
+      }
+    })
+    const { highWatermark } = (await env.partition(this.#input)).log
+    await env.until('the application to commit the last click', async () => {
+      const offsets = await env.admin.groups.offsets(this.#applicationId)
+      return (offsets.get(`${this.#input}-0`)?.offset ?? 0) >= highWatermark
+    })
+  }
+
+  /** The number of records in the output topic. */
+  async countOutput(): Promise<number> {
+    return (await this.#env.read(this.#output)).length
+  }
+
+  #topology(): Topology {
+    const { graceMs, isCached = true, isSuppressed = false } = this.#options
+    const builder = new StreamsBuilder()
+    const counts = builder
+      .stream(this.#input)
+      .groupByKey()
+      .windowedBy(TimeWindows.of({ sizeMs: WINDOW_MS, graceMs }))
+      .count({ materialized: { name: 'counts', storeType: 'inMemory', caching: isCached } })
+    const results = isSuppressed ? counts.suppress(Suppressed.untilWindowCloses()) : counts
+    results
+      .toStream()
+      .peek(({ window }, count) => {
+        const windowStartMs = window.startMs - this.#originMs
+        this.#emitted.push({ windowStartMs, atMs: this.elapsedMs, count })
+      })
+      .map(({ key, window }, count) => [
+        `${key}@${new Date(window.startMs).toISOString()}`,
+        String(count),
+      ])
+      .to(this.#output)
+    return builder.build()
+  }
+
+  #describeWindow(startMs: number, inputsMs: readonly number[]): CountedWindow {
+    const total = this.#plannedMs.filter((timeMs) => windowStartOf(timeMs) === startMs).length
+    const results = this.#emitted
+      .filter(({ windowStartMs }) => windowStartMs === startMs)
+      .map(({ atMs, count }) => ({ atMs, count, isFinal: count >= total }))
+    return { startMs, endMs: startMs + WINDOW_MS, inputsMs, results }
+  }
+}
+
+function windowStartOf(timeMs: number): number {
+  return timeMs - (timeMs % WINDOW_MS)
+}

@@ -1,0 +1,29 @@
+import type { Action, ActivityState } from '../../fixture/observer/model/playground.ts'
+import type { SimBackend } from '../../scenarios/simulator/cluster/sim-backend.ts'
+import type { SimObserver } from '../../scenarios/simulator/replay/sim-observer.ts'
+import type { Wait } from '../../scenarios/simulator/run/sim-run.ts'
+
+/** A simulated cluster and its observer. */
+export interface Stage {
+  readonly backend: SimBackend
+  readonly observer: SimObserver
+}
+
+/**
+ * A lesson, a sandbox, a challenge or a scenario. Its trace may depend only on its setup, its seed
+ * and the simulated times of its actions. It therefore works in scheduler events and in `apply`, and
+ * marks every machine whose code uses promises with `mayAwait`.
+ */
+export interface Activity {
+  readonly stage: Stage
+  /** Read after every event. The time before the first other phase is skipped. */
+  readonly phase: 'preparing' | 'running' | 'waiting'
+  /** Set while the activity itself waits for a condition. `resume` is called when the wait ends. */
+  readonly waits?: { readonly current: Wait | null; resume(isMet: boolean): void }
+  /** A recording has no messages. It calls this instead wherever a single step should stop. */
+  onStep?: (() => void) | null
+  /** Throws `ConfigError`, and changes nothing, if the action is not possible now. */
+  apply(action: Action): void
+  /** Must not affect the simulation, and must not modify an earlier result. */
+  state(): ActivityState
+}

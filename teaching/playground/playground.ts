@@ -1,0 +1,131 @@
+import { diffFrames, EMPTY_FRAME } from '../../fixture/observer/model/frame-patch.ts'
+import type {
+  Action,
+  Catalogue,
+  PlaygroundApi,
+  Setup,
+  Update,
+} from '../../fixture/observer/model/playground.ts'
+import type { MessageDetail } from '../../fixture/observer/model/traffic.ts'
+import { ConfigError } from '../../src/base/errors.ts'
+import { activityFactory, listActivities, type PlaygroundOptions } from './activities.ts'
+import { assertLinkable, decodeLink, encodeLink, MAX_TIME_US, type RunSpec } from './link.ts'
+import { Player } from './player.ts'
+import type { Snapshot } from './timeline.ts'
+
+const DIVERGED =
+  'This run differs from the one that the link was made of. The link probably comes from another version of this page.'
+
+/** Serves the page's calls, one at a time. It runs in a Web Worker, and equally in Node. */
+export class Playground implements PlaygroundApi {
+  readonly #options: PlaygroundOptions
+  #player: Player | null = null
+  /** The content of the last update. */
+  #shown: Snapshot | null = null
+  #link: { readonly of: RunSpec; readonly text: string } | null = null
+
+  constructor(options: PlaygroundOptions = {}) {
+    this.#options = options
+  }
+
+  catalogue(): Promise<Catalogue> {
+    return listActivities(this.#options)
+  }
+
+  async start(setup: Setup, seed: number): Promise<Update> {
+    const spec = { setup, seed, actions: [] }
+    assertLinkable(spec)
+    return this.#begin(spec, 0)
+  }
+
+  async open(link: string, atMs?: number): Promise<Update> {
+    const spec = decodeLink(link)
+    return this.#begin(spec, atMs === undefined ? (spec.actions.at(-1)?.[0] ?? 0) : toUs(atMs))
+  }
+
+  advance(ms: number): Promise<Update> {
+    return this.#move((player) => player.advance(toUs(Math.min(ms, MAX_TIME_US / 1000))))
+  }
+
+  step(includesRoutine: boolean): Promise<Update> {
+    return this.#move((player) => player.step(includesRoutine))
+  }
+
+  back(includesRoutine: boolean): Promise<Update> {
+    return this.#move((player) => player.back(includesRoutine))
+  }
+
+  seek(atMs: number): Promise<Update> {
+    return this.#move((player) => player.seek(toUs(atMs)))
+  }
+
+  act(action: Action): Promise<Update> {
+    return this.#move((player) => player.act(action))
+  }
+
+  async inspect(message: number): Promise<MessageDetail | null> {
+    return this.#current().run.activity.stage.observer.inspect(message)
+  }
+
+  async traceHash(): Promise<string> {
+    return this.#current().traceHash()
+  }
+
+  /** A setup that is rejected leaves the current run as it is. */
+  async #begin(spec: RunSpec, targetUs: number): Promise<Update> {
+    const create = await activityFactory(spec.setup, spec.seed, this.#options)
+    this.#player = new Player(create, spec, targetUs)
+    return this.advance(0)
+  }
+
+  async #move(move: (player: Player) => Promise<void>): Promise<Update> {
+    const player = this.#current()
+    await move(player)
+    return this.#update(player)
+  }
+
+  #update(player: Player): Update {
+    const { run, playheadUs, targetUs } = player
+    const { spec } = run
+    const [before, snapshot] = [this.#shown, player.snapshot()]
+    const atMs = playheadUs / 1000
+    const error = player.isAtHead ? run.error : null
+    this.#shown = snapshot
+    if (this.#link?.of !== spec) this.#link = { of: spec, text: encodeLink(spec) }
+    return {
+      setup: spec.setup,
+      seed: spec.seed,
+      link: this.#link.text,
+      atMs,
+      startMs: (run.startUs ?? playheadUs) / 1000,
+      endMs: player.endUs / 1000,
+      phase: error === null ? phaseOf(player, snapshot) : 'failed',
+      targetMs: targetUs === null ? null : targetUs / 1000,
+      error,
+      warning: run.hasDiverged ? DIVERGED : null,
+      patch: { ...diffFrames(before?.frame ?? EMPTY_FRAME, snapshot.frame), atMs },
+      feed: snapshot.feed === before?.feed ? null : snapshot.feed,
+      activity: snapshot.activity === before?.activity ? null : snapshot.activity,
+      message: player.message,
+    }
+  }
+
+  #current(): Player {
+    if (this.#player === null) throw new ConfigError('No run has been started')
+    return this.#player
+  }
+}
+
+function phaseOf({ targetUs, run, playheadUs }: Player, { phase }: Snapshot): Update['phase'] {
+  if (targetUs !== null || phase === 'preparing') return 'seeking'
+  // A run that is being repeated does not wait for an action that it already has.
+  const hasLaterActions = (run.spec.actions.at(-1)?.[0] ?? 0) > playheadUs
+  return hasLaterActions ? 'running' : phase
+}
+
+function toUs(ms: number): number {
+  if (!(ms >= 0 && ms * 1000 <= MAX_TIME_US)) {
+    throw new ConfigError(`Expected a time from 0 to ${MAX_TIME_US / 1000} ms, found ${ms}`)
+  }
+  return Math.round(ms * 1000)
+}

@@ -1,0 +1,148 @@
+import type { ProcessState } from '../../../fixture/observer/model/frame.ts'
+import { CUT_PEERS, type MachineAction } from '../../../fixture/observer/model/sandbox.ts'
+import type { SimBackend } from '../../../scenarios/simulator/cluster/sim-backend.ts'
+import type { Fault, FaultKind } from '../../../scenarios/simulator/plan/fault.ts'
+import { ConfigError } from '../../../src/base/errors.ts'
+
+const PAUSES: readonly FaultKind[] = ['pause', 'client-pause']
+const OUTAGES: readonly FaultKind[] = [
+  'crash',
+  'client-crash',
+  'shutdown',
+  'power-cut',
+  'power-cut-all',
+  'wipe-disk',
+  'stale-disk',
+  'corrupt-index',
+]
+const NETWORK_PARTITIONS: readonly FaultKind[] = ['cut', 'hold']
+
+/** Breaks and repairs machines with the backend's faults. It also ends those of a scenario. */
+export class SandboxFaults {
+  readonly #backend: SimBackend
+
+  constructor(backend: SimBackend) {
+    this.#backend = backend
+  }
+
+  processOf(name: string): ProcessState {
+    const { isUp, isPaused } = this.#backend.world.node(name)
+    if (isUp) return isPaused ? 'paused' : 'running'
+    const last = this.#active(name, OUTAGES).at(-1)
+    return last?.kind === 'shutdown' ? 'stopped' : 'killed'
+  }
+
+  cutsOf(name: string): readonly string[] {
+    return this.#active(name, NETWORK_PARTITIONS).map(({ params }) =>
+      params !== undefined && 'peers' in params ? (params.peers ?? 'all') : 'all',
+    )
+  }
+
+  /** Throws `ConfigError` if the action does not apply to the machine as it is now. */
+  apply(action: MachineAction, target: string): void {
+    const isNode = this.#assertMachine(target)
+    const at = { target, atMs: 0 }
+    if (action === 'start') return this.#start(target, isNode)
+    if (action === 'heal') return this.#heal(target)
+    if (!isNode && action !== 'kill' && action !== 'pause') {
+      throw new ConfigError(`"${action}" applies only to brokers and controllers`)
+    }
+    if (action === 'wipe') return this.#wipe(target)
+    const process = this.processOf(target)
+    const isFatal = action === 'kill' || action === 'power-cut'
+    if (process !== 'running' && !(process === 'paused' && isFatal)) {
+      throw new ConfigError(`${target} is ${process}`)
+    }
+    if (action === 'stop' && this.#active(target, ['shutdown']).length > 0) {
+      throw new ConfigError(`${target} is already shutting down`)
+    }
+    if (action === 'lose-responses' && !this.#backend.cluster.planned(target).isBroker) {
+      throw new ConfigError(`${target} is not a broker, so it sends no responses to clients`)
+    }
+    const kinds = {
+      kill: isNode ? 'crash' : 'client-crash',
+      pause: isNode ? 'pause' : 'client-pause',
+      stop: 'shutdown',
+      'power-cut': 'power-cut',
+      'lose-responses': 'lose-responses',
+    } as const
+    this.#inject({ kind: kinds[action], ...at })
+    if (isFatal) this.#undo(target, PAUSES)
+  }
+
+  cut(target: string, peers: string): void {
+    this.#assertMachine(target)
+    const { cluster, clients } = this.#backend
+    if (!CUT_PEERS.some((each) => each === peers)) this.#assertMachine(peers)
+    if (this.cutsOf(target).includes(peers)) {
+      throw new ConfigError(`${target} is already cut off from ${peers}`)
+    }
+    const groups: ReadonlyMap<string, readonly string[]> = new Map([
+      ['clients', clients],
+      ['brokers', cluster.nodes.filter((node) => node.isBroker).map(({ name }) => name)],
+      ['controllers', cluster.nodes.filter((node) => node.isController).map(({ name }) => name)],
+    ])
+    if ((groups.get(peers) ?? [peers]).every((name) => name === target)) {
+      throw new ConfigError(`There is no other machine to cut ${target} off from`)
+    }
+    this.#inject({ kind: 'cut', target, atMs: 0, params: { peers } })
+  }
+
+  /** Ends every fault, and starts every node that is down. */
+  repair(): void {
+    const { activeFaults, cluster } = this.#backend
+    for (const { row } of activeFaults) this.#backend.undo(row)
+    for (const { name } of cluster.nodes) cluster.restart(name)
+  }
+
+  #start(name: string, isNode: boolean): void {
+    const faults = [...PAUSES, ...OUTAGES]
+    if (this.#active(name, faults).length === 0) {
+      if (this.processOf(name) === 'running') throw new ConfigError(`${name} is already running`)
+      if (!isNode) throw new ConfigError(`Only the scenario can start ${name} again`)
+    }
+    this.#undo(name, faults)
+    // A node that has exited by itself has no fault to undo.
+    if (isNode) this.#backend.cluster.restart(name)
+  }
+
+  #heal(name: string): void {
+    if (this.cutsOf(name).length === 0) throw new ConfigError(`${name} has not been cut off`)
+    this.#undo(name, NETWORK_PARTITIONS)
+  }
+
+  #wipe(name: string): void {
+    const { cluster } = this.#backend
+    if (cluster.planned(name).isController) {
+      throw new ConfigError(`${name} is a controller, whose disk holds the cluster's metadata`)
+    }
+    // The fault applies only to a running node.
+    if (!cluster.machine(name).isUp) this.#start(name, true)
+    if (!cluster.machine(name).isUp) return cluster.wipe(name)
+    this.#inject({ kind: 'wipe-disk', target: name, atMs: 0 })
+    this.#undo(name, PAUSES)
+  }
+
+  /** After a scenario's last fault, the backend would restart a killed node at once. */
+  #inject(fault: Fault): void {
+    this.#backend.endHealing()
+    this.#backend.inject(fault)
+  }
+
+  #undo(name: string, kinds: readonly FaultKind[]): void {
+    for (const fault of this.#active(name, kinds)) this.#backend.undo(fault)
+  }
+
+  #active(name: string, kinds: readonly FaultKind[]): readonly Fault[] {
+    return this.#backend.activeFaults
+      .filter(({ row, node }) => (node === name || node === 'all') && kinds.includes(row.kind))
+      .map(({ row }) => row)
+  }
+
+  /** Returns whether the machine is a node. */
+  #assertMachine(name: string): boolean {
+    if (this.#backend.cluster.has(name)) return true
+    if (this.#backend.clients.includes(name)) return false
+    throw new ConfigError(`There is no broker, controller or client "${name}"`)
+  }
+}

@@ -1,0 +1,15 @@
+import type { Plan } from '../../../scenarios/simulator/plan/plan.ts'
+import type { WorkloadPlan } from '../../../scenarios/simulator/plan/workload-plan.ts'
+
+/** Whether the client compresses with a codec that a browser lacks. */
+export function needsNativeCodec(client: WorkloadPlan): boolean {
+  return client.kind === 'producer' && !['none', 'gzip'].includes(client.compression)
+}
+
+/** Applies in Node too, so that a link gives the same run on both platforms. */
+export function withGzip(plan: Plan): Plan {
+  const workload = plan.workload.map((client) =>
+    needsNativeCodec(client) ? { ...client, compression: 'gzip' as const } : client,
+  )
+  return { ...plan, workload }
+}

@@ -1,0 +1,110 @@
+import type { FeedItem } from '../../fixture/observer/model/feed-item.ts'
+import { applyPatch, diffFrames, EMPTY_FRAME } from '../../fixture/observer/model/frame-patch.ts'
+import type { Frame } from '../../fixture/observer/model/frame.ts'
+import type { ActivityState } from '../../fixture/observer/model/playground.ts'
+import type { Activity } from './activity.ts'
+import type { Run, Stop } from './run.ts'
+
+const MAX_SNAPSHOTS = 2000
+const MAX_ARRIVALS = 4000
+
+/** Everything that the page shows at one time. */
+export interface Snapshot {
+  readonly atUs: number
+  readonly frame: Frame
+  readonly feed: readonly FeedItem[]
+  readonly activity: ActivityState
+  readonly phase: Activity['phase']
+}
+
+export interface Arrival {
+  readonly atUs: number
+  readonly message: number | null
+  readonly isRoutine: boolean
+}
+
+/**
+ * The recent past of a run, so that stepping back rarely has to repeat the run. It has a snapshot of
+ * every arrival since its first snapshot, and the times of some earlier arrivals.
+ */
+export class Timeline {
+  #snapshots: Snapshot[] = []
+  #arrivals: Arrival[] = []
+  #last: Snapshot | null = null
+  #feedVersion = -1
+  #activityJson = ''
+
+  /** Adds the arrivals after which the run rests. */
+  addArrivals(atUs: number, messages: readonly Stop[]): void {
+    // Messages of the same microsecond are one step.
+    const message = messages.find(({ kind }) => kind !== 'routine') ?? messages[0]
+    if (message === undefined) return
+    if (atUs === this.#arrivals.at(-1)?.atUs) this.#arrivals.pop()
+    this.#arrivals.push({ atUs, message: message.id, isRoutine: message.kind === 'routine' })
+    if (this.#arrivals.length > 2 * MAX_ARRIVALS) this.#arrivals.splice(0, MAX_ARRIVALS)
+  }
+
+  /** Adds the run's current state. Unchanged parts are shared with the previous snapshot. */
+  capture({ activity, nowUs }: Run): Snapshot {
+    const { observer } = activity.stage
+    const last = this.#last
+    const before = last?.frame ?? EMPTY_FRAME
+    const frame = applyPatch(before, diffFrames(before, observer.frame()))
+    const state = activity.state()
+    const json = JSON.stringify(state)
+    const hasSameFeed = last !== null && observer.feed.version === this.#feedVersion
+    const snapshot: Snapshot = {
+      atUs: nowUs,
+      frame,
+      feed: hasSameFeed ? last.feed : observer.feed.since(0),
+      activity: last !== null && json === this.#activityJson ? last.activity : state,
+      phase: activity.phase,
+    }
+    this.#last = snapshot
+    this.#feedVersion = observer.feed.version
+    this.#activityJson = json
+    if (this.#snapshots.at(-1)?.atUs === nowUs) this.#snapshots.pop()
+    if (this.#snapshots.push(snapshot) > MAX_SNAPSHOTS) this.#snapshots.shift()
+    return snapshot
+  }
+
+  /** Call when the run has passed an arrival without a snapshot. */
+  forgetSnapshots(): void {
+    if (this.#snapshots.length > 0) this.#snapshots = []
+  }
+
+  /** The latest snapshot that is not after the time. */
+  snapshotAt(atUs: number): Snapshot | undefined {
+    return this.#snapshots.findLast((snapshot) => snapshot.atUs <= atUs)
+  }
+
+  /** The first snapshot in the period at which the activity began to wait. */
+  waitBetween(afterUs: number, untilUs: number): Snapshot | undefined {
+    return this.#snapshots.find(
+      ({ atUs, phase }, index, all) =>
+        atUs > afterUs &&
+        atUs <= untilUs &&
+        phase === 'waiting' &&
+        all[index - 1]?.phase !== 'waiting',
+    )
+  }
+
+  arrivalBefore(beforeUs: number, includesRoutine: boolean): Arrival | undefined {
+    return this.#arrivals.findLast(
+      ({ atUs, isRoutine }) => atUs < beforeUs && (includesRoutine || !isRoutine),
+    )
+  }
+
+  arrivalAfter(afterUs: number, includesRoutine: boolean): Arrival | undefined {
+    return this.#arrivals.find(
+      ({ atUs, isRoutine }) => atUs > afterUs && (includesRoutine || !isRoutine),
+    )
+  }
+
+  /** The time of the `count`-th arrival before `beforeUs`, or of the earliest one that is known. */
+  timeBefore(beforeUs: number, count: number): number | undefined {
+    const index = this.#arrivals.findLastIndex(({ atUs }) => atUs < beforeUs)
+    if (index < 0 || beforeUs > (this.#last?.atUs ?? 0)) return undefined
+    return this.#arrivals[Math.max(0, index - count)]?.atUs
+  }
+}

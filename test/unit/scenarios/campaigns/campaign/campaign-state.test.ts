@@ -1,0 +1,64 @@
+import { appendFileSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { afterEach, beforeEach, describe, expect, it } from 'vitest'
+import { CampaignState } from '../../../../../scenarios/campaigns/campaign/campaign-state.ts'
+import { outcome } from '../../../../support/simulator/fake-seed-runner.ts'
+
+const HEADER = { profile: 'data', size: 'full', commit: 'abc' } as const
+let folder = ''
+
+beforeEach(() => {
+  folder = mkdtempSync(join(tmpdir(), 'campaign-'))
+})
+afterEach(() => rmSync(folder, { recursive: true }))
+
+describe('CampaignState', () => {
+  it('resumes with the stored outcomes', () => {
+    const state = CampaignState.create(folder, HEADER)
+    state.add(outcome(1))
+    state.add(outcome(2, { verdict: 'fail', invariant: 'log-matching' }))
+    const { done } = CampaignState.resume(folder, HEADER)
+    expect(done).toEqual([outcome(1), outcome(2, { verdict: 'fail', invariant: 'log-matching' })])
+  })
+
+  it('drops a partially written line, and appends after the complete ones', () => {
+    const state = CampaignState.create(folder, HEADER)
+    state.add(outcome(1))
+    appendFileSync(state.path, '{"seed":2,"verd')
+    const resumed = CampaignState.resume(folder, HEADER)
+    expect(resumed.done.map(({ seed }) => seed)).toEqual([1])
+    resumed.state.add(outcome(3))
+    expect(readFileSync(state.path, 'utf8').split('\n')).toHaveLength(4)
+    expect(CampaignState.resume(folder, HEADER).done.map(({ seed }) => seed)).toEqual([1, 3])
+  })
+
+  it('reads lines that are longer than its buffer', () => {
+    const state = CampaignState.create(folder, HEADER)
+    const long = outcome(1, { verdict: 'fail', reason: 'ä'.repeat(1_500_000) })
+    state.add(long)
+    state.add(outcome(2))
+    expect(CampaignState.resume(folder, HEADER).done).toEqual([long, outcome(2)])
+    expect(CampaignState.resume(folder, HEADER).done).toHaveLength(2)
+  })
+
+  it('starts empty without a state file, or without --resume', () => {
+    expect(CampaignState.resume(join(folder, 'new'), HEADER).done).toEqual([])
+    CampaignState.create(folder, HEADER).add(outcome(1))
+    CampaignState.create(folder, HEADER)
+    expect(CampaignState.resume(folder, HEADER).done).toEqual([])
+  })
+
+  it('rejects the state of another profile, size or commit', () => {
+    CampaignState.create(folder, HEADER)
+    expect(() => CampaignState.resume(folder, { ...HEADER, commit: 'def' })).toThrow(
+      /contains profile data at commit abc, not profile data at commit def/,
+    )
+    expect(() => CampaignState.resume(folder, { ...HEADER, profile: 'all' })).toThrow(
+      /not profile all at/,
+    )
+    expect(() => CampaignState.resume(folder, { ...HEADER, size: 'small' })).toThrow(
+      /contains profile data at commit abc, not profile data \(small\) at commit abc/,
+    )
+  })
+})

@@ -1,0 +1,234 @@
+import { describe, expect, it, vi } from 'vitest'
+import {
+  hasMatches,
+  learn,
+  type Observation,
+} from '../../../../scenarios/chaos/verdict/baseline-model.ts'
+import { compareDelivery, definiteViolation } from '../../../../scenarios/chaos/verdict/delivery.ts'
+import type { Comparison } from '../../../../scenarios/chaos/index.ts'
+import { InputRecords, isUndecodable } from '../../../../scenarios/chaos/input/input-records.ts'
+import { Judge } from '../../../../scenarios/chaos/verdict/judge.ts'
+import { externalItem, type Item } from '../../../../scenarios/chaos/record-id.ts'
+import { findIds, Target, type OutputModel } from '../../../../scenarios/chaos/verdict/target.ts'
+
+type Content = readonly [topic: string, key: string | number | null, value: unknown]
+/** Returns the outputs of one input. */
+type App = (id: number, index: number) => readonly Content[]
+type Options = Partial<Comparison> & { readonly output?: string; readonly keys?: number }
+
+const [BASELINE_ID, RUN_ID] = [10_000_001, 20_000_001]
+const INPUTS = 120
+const copy: App = (id) => [['out', id, { id }]]
+const except =
+  (app: App, at: number, other: App): App =>
+  (id, index) =>
+    (index === at ? other : app)(id, index)
+
+function itemOf([topic, key, value]: Content, offset: number): Item {
+  const keyBytes = key === null ? null : Buffer.from(`${key}`)
+  const bytes = value === null ? null : Buffer.from(JSON.stringify(value))
+  return { topic, partition: 0, offset, keyBytes, bytes, headers: {} }
+}
+
+function observe(
+  app: App,
+  { keys, ...comparison }: Options = {},
+  firstId = BASELINE_ID,
+  model: OutputModel | null = null,
+): Observation {
+  const ids = Array.from({ length: INPUTS }, (_, index) => firstId + index)
+  const expectation = { output: '*', guarantee: 'at-least-once', ...comparison } as const
+  const target = new Target(expectation, { firstId, model, isBaseline: model === null })
+  const keyOf = (id: number) => (keys === undefined ? id : `key-${id % keys}`)
+  const outputs = ids.flatMap(app).map(itemOf)
+  return {
+    target,
+    inputs: ids.map((id, index) => itemOf(['in', keyOf(id), { id }], index)),
+    outputs: outputs.filter(({ topic }) => target.covers(topic)),
+  }
+}
+
+/** With a null period, both runs have the same input. */
+function compare(baseline: App, app: App, options: Options = {}, period: number | null = 1) {
+  const model = learn([observe(baseline, options)], period)
+  if ('problem' in model) throw new Error(model.problem)
+  const run = observe(app, options, period === null ? BASELINE_ID : RUN_ID, model)
+  return compareDelivery(run.target, run.inputs, run.outputs)
+}
+
+function judge(...args: Parameters<typeof compare>): Judge {
+  const result = new Judge(() => ({ evidence: [], faults: [], hasRequests: false }))
+  result.checkDeliveries([compare(...args)])
+  return result
+}
+
+const problem = (text: string) => ({ problem: expect.stringContaining(text) as string })
+
+describe('a filter', () => {
+  const filter: App = (id, index) => (id % 10 === 0 ? [] : copy(id, index))
+
+  it('extends to other IDs, and does not excuse a loss', () => {
+    expect(compare(filter, filter).lost).toEqual([])
+    const lossy = except(filter, 3, () => [])
+    expect(compare(filter, lossy).lost).toMatchObject([{ id: `${RUN_ID + 3}` }])
+  })
+
+  it('makes a run inconclusive if a filtered input has an output', () => {
+    expect(judge(filter, copy).doubt).toContain('the baseline predicted none')
+  })
+
+  it('without a cycle is learned only for the same input', () => {
+    const rare = except(copy, 7, () => [])
+    expect(learn([observe(rare)], 1)).toEqual(problem('1 had no output'))
+    expect(compare(rare, rare, {}, null).lost).toEqual([])
+  })
+
+  it('must drop the same inputs in every run', () => {
+    expect(learn([observe(filter), observe(copy)], null)).toEqual(
+      problem('record "10000010" had no output in one run, and 1 output in "out" in the next'),
+    )
+  })
+})
+
+describe('fan-out and routing', () => {
+  const parts =
+    (...names: string[]): App =>
+    (id) =>
+      names.map((part) => ['out', id, { part, at: Math.random() }])
+  const route: App = (id) => [[id % 3 === 0 ? 'large' : 'out', id, {}]]
+
+  it('do not let a duplicate hide the loss of its sibling', () => {
+    const both = parts('a', 'b')
+    expect(compare(both, both)).toMatchObject({ lost: [], duplicated: [] })
+    expect(compare(both, except(both, 5, parts('a', 'a'))).lost).toHaveLength(1)
+  })
+
+  it.each(['*', 'out'])('find a misrouted record with the output %s', (output) => {
+    expect(compare(route, route, { output }).lost).toEqual([])
+    expect(compare(route, copy, { output }).lost[0]?.missing).toEqual(['large'])
+  })
+
+  it('are not confused with a redelivery in the baseline', () => {
+    const observation = observe(except(copy, 5, (id) => [...copy(id, 0), ...copy(id, 0)]))
+    expect(learn([observation], 1)).toEqual(problem('not repeatable'))
+    expect(learn([{ ...observation, hasRedelivery: true }], 1)).toMatchObject({
+      summary: 'Of 120 inputs, 120 had 1 output in "out"',
+    })
+  })
+
+  it('name the topics that cannot be checked', () => {
+    const app: App = (id) => [...copy(id, 0), ['metrics', null, 1]]
+    expect(learn([observe(app)], 1)).toHaveProperty(
+      'summary',
+      expect.stringContaining(`"metrics" have no input's ID, and are not checked`),
+    )
+  })
+})
+
+describe('a dead letter', () => {
+  const reject: App = (id) => [['in.DLT', id, 'invalid']]
+
+  it('counts in place of the outputs, but not in addition to them', () => {
+    expect(compare(copy, except(copy, 1, reject))).toMatchObject({ lost: [], deadLettered: 1 })
+    const both = except(copy, 1, (id) => [...copy(id, 0), ...reject(id, 0)])
+    expect(definiteViolation(compare(copy, both, { guarantee: 'exactly-once' }))).toBe('duplicated')
+  })
+
+  it('must be declared if the name of its topic is unusual', () => {
+    const app = except(copy, 1, (id) => [['parked', id, {}]])
+    expect(compare(copy, app).lost).toHaveLength(1)
+    expect(compare(copy, app, { deadLetters: ['parked'] }).lost).toEqual([])
+  })
+
+  it('for every input is no baseline', () => {
+    expect(learn([observe(reject)], 1)).toEqual(problem('only dead letters'))
+  })
+
+  it('is recognized by its undecodable value alone', () => {
+    const plan = { firstId: RUN_ID, count: null }
+    const record = new InputRecords({ topic: 'in', undecodable: true }, plan, 1).at(9)
+    const bytes = (record as { value: Buffer }).value
+    expect(isUndecodable(record)).toBe(true)
+    expect(findIds({ keyBytes: null, bytes, headers: {} }, RUN_ID)).toEqual([`${RUN_ID + 9}`])
+  })
+})
+
+describe('values', () => {
+  const priced =
+    (price: number): App =>
+    (id) => [['out', id, { id, price, meta: { at: Math.random() } }]]
+
+  it('are compared without the ignored fields', () => {
+    const options = { values: 'baseline', ignoreFields: ['meta.at'] } as const
+    expect(compare(priced(5), except(priced(5), 1, priced(0)), options).wrong).toMatchObject([
+      { problem: 'the field "price" is 0, but it was 5 in the baseline' },
+    ])
+  })
+
+  it('that vary are named', () => {
+    expect(learn([observe(priced(5), { values: 'baseline' })], 1)).toEqual(problem('"meta.at"'))
+  })
+
+  it('that are all tombstones are compared with the input', () => {
+    const erase: App = (id) => [['out', id, null]]
+    expect(definiteViolation(compare(erase, erase, { values: 'baseline' }))).toBe('wrong-value')
+  })
+})
+
+describe('an aggregate', () => {
+  const count: App = (id, index) => [['out', `key-${id % 2}`, { count: (index >> 1) + 1 }]]
+  const gap = except(count, 5, () => [])
+
+  it('is compared by the last value of each key', () => {
+    const overcount = except(count, INPUTS - 1, () => [['out', 'key-0', { count: 61 }]])
+    expect(judge(count, count, { keys: 2 }, null)).toMatchObject({ violation: null, doubt: null })
+    expect(judge(count, overcount, { keys: 2 }, null).violation?.summary).toBe(
+      'The final value of key "key-0" in "out" is wrong: the field "count" is 61, but it was 60 in the baseline',
+    )
+  })
+
+  it('may skip an update only if it is declared', () => {
+    expect(judge(count, gap, {}, null).doubt).toContain('119 records, but it had 120')
+    expect(judge(count, gap, { guarantee: 'final-value' }, null).doubt).toBeNull()
+  })
+
+  it('is not assumed for outputs without a key or an ID', () => {
+    expect(learn([observe(() => [['out', null, 'ok']])], null)).toEqual(problem('neither a key'))
+  })
+
+  it('is not assumed for a relay of records whose keys repeat', () => {
+    const { inputs, outputs } = observe((id) => [['out', `key-${id % 2}`, { id }]], { keys: 2 })
+    const target = new Target({ output: 'out', guarantee: 'at-least-once' })
+    expect(learn([{ target, inputs, outputs }], null)).toEqual(problem('the field "id" of one'))
+  })
+
+  it('is not assumed for a sink that lists other IDs', () => {
+    const expectation = { sink: () => [], guarantee: 'at-least-once' } as const
+    const target = new Target(expectation, { firstId: BASELINE_ID })
+    const outputs = [externalItem(target.place, 0, { id: '1', value: null })]
+    expect(hasMatches({ ...observe(copy), target, outputs })).toBe(false)
+  })
+})
+
+describe('the order of records whose keys repeat', () => {
+  const keyed: App = (id) => [['out', `key-${id % 2}`, { id }]]
+  const swap = (distance: number) => {
+    const early = except(keyed, 0, (id) => keyed(id + distance, 0))
+    const app = except(early, distance, (id) => keyed(id - distance, 0))
+    return definiteViolation(compare(keyed, app, { guarantee: 'ordered', keys: 2 }, 2))
+  }
+
+  it('matters only within a key', () => {
+    expect([swap(1), swap(2)]).toEqual([null, 'reordered'])
+  })
+})
+
+it('does not flatten values that it will not compare, which could exhaust the heap', () => {
+  const target = new Target({ output: 'out', guarantee: 'at-least-once', match: 'key' })
+  const items = ['a', 'b'].map((id, at) => externalItem('out', at, { id, value: '{"n":1}' }))
+  using parse = vi.spyOn(JSON, 'parse')
+  expect(learn([{ target, inputs: items, outputs: items }], null)).toMatchObject({
+    topics: ['out'],
+  })
+  expect(parse).not.toHaveBeenCalled()
+})
