@@ -17,7 +17,7 @@ it('gives each step of .ci/run a job in the hosted workflow', () => {
   execFileSync('bash', ['-eo', 'pipefail', '-c', script], options)
 
   const jobs = JSON.parse(readFileSync(output, 'utf8').replace(/^steps=/, '')) as string[]
-  const listed = execFileSync('.ci/run', ['--list'], options).toString()
+  const listed = execFileSync(join(ROOT, '.ci/run'), ['--list'], options).toString()
   expect(jobs).toEqual(listed.split('Steps:')[1]!.trim().split(/\s+/))
   expect(jobs).toEqual(expect.arrayContaining(['check', 'test', 'test:sim', 'test:system']))
 })
