@@ -26,6 +26,7 @@ interface Manifest {
   readonly version: string
   readonly types: string
   readonly files: readonly string[]
+  readonly typesVersions: { readonly '*': Readonly<Record<string, readonly string[]>> }
   readonly dependencies: Readonly<Record<string, string>>
   readonly devDependencies: Readonly<Record<string, string>>
   /** The devDependencies that the package bundles, by their names on npm. The rest are tools. */
