@@ -80,6 +80,11 @@ export default class Reporter extends MinimalReporter {
       .filter((suite) => suite.errors().length > 0)
     const failedCount = failed.length + orphaned.length + failedSuites.length + unhandledCount
     const notRun = [...skipped, ...pending]
+
+    // Vitest accepts a run in which the filters leave out every test.
+    const isEmpty = passed.length + failedCount === 0
+    if (isEmpty && !this.ctx.config.passWithNoTests) process.exitCode = 1
+
     const listedFiles = process.env['TEST_TIMES'] === '1' ? Infinity : LISTED_FILES
 
     return [
@@ -87,6 +92,7 @@ export default class Reporter extends MinimalReporter {
       ...section('Skipped tests', notRun.map(formatName), LISTED_SKIPS),
       ...section('Long tests whose file must import long-tests.ts', orphaned.map(formatName)),
       ...section('Tiers not run (npm run test:all runs every tier)', formatOtherTiers(tiers)),
+      ...(isEmpty ? ['No test ran. Check the paths, the filters and the tier.'] : []),
       `Finished in ${formatSeconds(this.end - this.start).trim()}`,
       `${passed.length} passed, ${failedCount} failed, ${notRun.length} skipped`,
     ]

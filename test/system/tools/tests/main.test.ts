@@ -21,3 +21,11 @@ it.each([
   expect(stdout.match(/(?<=^ {2}npm run )\S+/gm) ?? []).toEqual(otherTiers)
   expect(stdout.split('\n').at(-2)).toBe(`${tests.length} passed, 0 failed, 0 skipped`)
 })
+
+it('fails if the tier has no test under the given path', async () => {
+  const files = { 'test/unit/short.test.ts': `it('short', () => {})` }
+  const { code, stdout } = await runSampleSuite(files, 'test:sim', 'test/unit/short.test.ts')
+
+  expect(code).toBe(1)
+  expect(stdout).toContain('No test ran.')
+})
