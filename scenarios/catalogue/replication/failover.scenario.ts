@@ -21,8 +21,8 @@ interface Observed {
   readonly consumed: string[]
   /** The first election in `orders` after each kill, by the number of the fault. */
   readonly elections: Map<number, { partition: number; leader: number; atMs: number }>
-  /** The records that each killed broker truncated, by the number of the fault. */
-  readonly truncated: Map<number, number>
+  /** The records that each killed broker truncated, by the number of the fault and the topic. */
+  readonly truncated: Map<number, Record<string, number>>
 }
 
 type Run = RunContext<Observed>
@@ -50,7 +50,8 @@ function setup(cluster: Cluster, { faults, onEvent, log, nowMs }: RunContext): O
     } else if (event.kind === 'replica.truncated' && event.fields.topic in TOPICS) {
       const { topic, partition, from, to } = event.fields
       if (event.node !== `broker-${broker}` || to >= from) return
-      truncated.set(number, (truncated.get(number) ?? 0) + from - to)
+      const counts = truncated.get(number)
+      truncated.set(number, { ...counts, [topic]: (counts?.[topic] ?? 0) + from - to })
       const records = `${from - to} unacknowledged record${from - to === 1 ? '' : 's'}`
       log(`Broker ${broker} truncated ${records} of ${topic}-${partition}`)
     }
@@ -157,8 +158,9 @@ export function checkLines(source: readonly string[], sink: readonly string[]): 
 
 function checkTruncation(_: Cluster, { faults, state }: Run): string {
   const counts = faults.map(({ number, broker }) => {
-    assert.ok(state.truncated.has(number), `broker ${broker} truncated nothing`)
-    return `${state.truncated.get(number)} on broker ${broker}`
+    const { orders, lines } = state.truncated.get(number) ?? {}
+    assert.ok(orders ?? lines, `broker ${broker} truncated nothing`)
+    return `${orders ?? `${lines} (only in the topic "lines")`} on broker ${broker}`
   })
   return counts.join(', ')
 }
@@ -199,7 +201,7 @@ function describeFailover(fault: FaultReport, state: Observed): FigureRow {
     partition: partition < 0 ? 'none' : `orders-${partition}`,
     'new leader': leader,
     'unavailable (ms)': (acks.find((atMs) => atMs >= electedMs) ?? electedMs) - lastBeforeMs,
-    'truncated records': state.truncated.get(number) ?? 0,
+    'truncated records': state.truncated.get(number)?.['orders'] ?? 0,
     'back in ISR (ms)': (endedMs ?? undoneMs) - undoneMs,
   }
 }
