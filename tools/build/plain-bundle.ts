@@ -1,17 +1,22 @@
 // Runs before a `kafkette` command in a clone. If there is no build, it bundles the sources without
 // the start-up passes, the dashboard or the declarations. That is quicker than stripping types in
 // every broker process, and it lets a user's files import `kafkette`.
-import { mkdirSync } from 'node:fs'
+import { existsSync, mkdirSync } from 'node:fs'
 import { join } from 'node:path'
-import { PLAIN_BUNDLE_STAMP } from './current-main.ts'
+import { tryLockFile } from '../../src/real/file-lock.ts'
+import { NOTICES, PLAIN_BUNDLE_STAMP } from './current-main.ts'
 import { copyDataFiles } from './data-files.ts'
-import { DIST, writeOutput } from './manifest.ts'
+import { DIST, ROOT, writeOutput } from './manifest.ts'
 
-// Only one of several concurrent commands creates the directory. The others run the sources.
-mkdirSync(DIST, { recursive: true })
-const isFirst = mkdirSync(join(DIST, 'chunks'), { recursive: true }) !== undefined
+// Only one of several concurrent commands gets the lock. The others run the sources.
+const cache = join(ROOT, 'node_modules/.cache')
+mkdirSync(cache, { recursive: true })
+const lock = tryLockFile(join(cache, 'plain-bundle.lock'))
 
-if (isFirst) {
+// Each kind of build writes one of these files last, so an interrupted build starts again.
+const isBuilt = existsSync(PLAIN_BUNDLE_STAMP) || existsSync(NOTICES)
+
+if (lock !== 'held' && !isBuilt) {
   const { bundleSources } = await import('./bundle.ts')
   const { writeCommonJsEntries } = await import('./commonjs-entries.ts')
   const { writeLibraries } = await import('./libraries.ts')
