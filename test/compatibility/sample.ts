@@ -1,9 +1,13 @@
 // What the writer of a sample and the test that opens it have in common.
 import { mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
-import { dirname, join } from 'node:path'
+import { dirname, join, resolve } from 'node:path'
 import { gunzipSync, gzipSync } from 'node:zlib'
 import type * as Chaos from '../../scenarios/chaos/index.ts'
 import type * as Streams from '../../platform/streams/index.ts'
+import type { PlaygroundApi, Update } from '../../fixture/observer/model/playground.ts'
+import { findFreePort } from '../../src/real/free-port.ts'
+import { kraftService } from '../support/compose/project-folder.ts'
+import { CliProcess } from '../support/process/cli-process.ts'
 
 /** Retention is off, because a sample only gets older. */
 export const NO_RETENTION = { 'log.retention.ms': '-1', 'offsets.retention.minutes': '2147483647' }
@@ -11,6 +15,8 @@ export const NO_RETENTION = { 'log.retention.ms': '-1', 'offsets.retention.minut
 export const ORDER_SCHEMAS = [[], [{ name: 'note', type: 'string', default: '' }]].map((more) => ({
   schema: { type: 'record', name: 'Order', fields: [{ name: 'id', type: 'long' }, ...more] },
 }))
+
+export const BENCHMARK = 'bench throughput --warm-up 0 --max-bytes 1MiB --partitions 1'.split(' ')
 
 export function archive(directory: string, file: string) {
   const files = readdirSync(directory, { recursive: true, encoding: 'utf8' })
@@ -50,4 +56,57 @@ export function chaosSchedules({ randomFaults }: typeof Chaos) {
     'seed 7, two kinds': randomFaults(['network-partition', 'app-kill'])(7, scenario),
     'seed 7, a function': randomFaults()(7, { ...scenario, app: () => undefined }),
   }
+}
+
+/** The schedules behind `kafkette chaos --schedule 2` and `kafkette chaos --connector`. */
+export function productionSchedules({ connectorFaults, productionFaults }: typeof Chaos) {
+  const scenario: Chaos.Scenario = {
+    input: 'orders',
+    app: ['node', 'app.js'],
+    faults: [],
+    expect: { output: 'invoices', guarantee: 'at-least-once' },
+  }
+  const sink: Chaos.Scenario = {
+    ...scenario,
+    app: { connectors: [{ topics: 'orders' }] },
+    expect: { sink: { http: 0 }, guarantee: 'at-least-once' },
+  }
+  const selected = productionFaults({ kinds: ['app-kill'], duplicateInput: true })
+
+  return {
+    'seed 1': productionFaults()(1, scenario),
+    'seed 4000000000, two kinds': selected(4_000_000_000, scenario),
+    'seed 7, a sink connector': connectorFaults()(7, sink),
+  }
+}
+
+/** Runs `kafkette compose` with the data directory `platform/compose`, on a new port each time. */
+export async function withCompose(main: string, action: (address: string) => Promise<void>) {
+  const port = await findFreePort()
+  const kafka = kraftService(port, { KAFKA_LOG_RETENTION_MS: -1 })
+  writeFileSync('compose.yaml', JSON.stringify({ services: { kafka } }))
+
+  const flags = ['--file', resolve('compose.yaml'), '--data-dir', resolve('platform/compose')]
+  await using compose = new CliProcess(main, ['compose', '--json', ...flags])
+  await compose.text(/bootstrapServers/)
+  await action(`localhost:${port}`)
+  await compose.stop()
+}
+
+export async function finishSeek(playground: PlaygroundApi, call: Promise<Update>) {
+  let update = await call
+  while (update.phase === 'seeking') update = await playground.advance(0)
+  return update
+}
+
+/** Opens a link, and identifies its run by the number and arrival time of the next messages. */
+export async function replayLink(playground: PlaygroundApi, link: string, atMs: number) {
+  const { setup, seed, startMs, error } = await finishSeek(playground, playground.open(link, atMs))
+
+  const arrivals = []
+  while (arrivals.length < 3) {
+    const step = await playground.step(true)
+    arrivals.push({ message: step.message, atMs: step.atMs })
+  }
+  return { link, atMs, setup, seed, startMs, error, arrivals }
 }

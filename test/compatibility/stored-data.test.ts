@@ -3,7 +3,15 @@ import { copyFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from '
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { beforeEach, describe, expect, it } from 'vitest'
+import { Baseline } from '../../bench/baseline/baseline.ts'
+import type { Report } from '../../bench/report/report.ts'
 import { runFeatures } from '../../cli/commands/features.ts'
+import type { Properties, SourceTaskContext } from '../../connect/api/plugin-types.ts'
+import { encodeDocument } from '../../connect/bundled/databases/bson/bson-values.ts'
+import { parseBsonDocument } from '../../connect/bundled/databases/bson/json-parser.ts'
+import { isInSnapshot, tokenOf } from '../../connect/bundled/debezium/mongodb/offsets.ts'
+import { EventRecords } from '../../connect/bundled/mongodb/source/event-records.ts'
+import { mongoSourceSettings } from '../../connect/bundled/mongodb/source/source-settings.ts'
 import { OffsetFile } from '../../connect/main/offset-file.ts'
 import { runAnyPlan } from '../../scenarios/campaigns/campaign/run-seed.ts'
 import { parseSchedule } from '../../scenarios/simulator/plan/plan-file.ts'
@@ -14,14 +22,31 @@ import { ErrorCode } from '../../src/wire/error-codes.ts'
 import { describeConfigsApi } from '../../src/wire/messages/32-describe-configs.ts'
 import { listTransactionsApi } from '../../src/wire/messages/66-list-transactions.ts'
 import * as streams from '../../platform/streams/index.ts'
+import { Playground } from '../../teaching/playground/playground.ts'
+import { kafkaAccess } from '../support/client/access-probes.ts'
 import { countingTopology, StreamsThread } from '../support/broker/streams-thread.ts'
 import { kafkaOf } from '../support/client/kafkajs.ts'
 import { ask } from '../support/client/raw-client.ts'
 import { sendHeartbeat, untilActive } from '../support/client/streams-heartbeats.ts'
+import { kafkette, MAIN } from '../support/process/cli-process.ts'
+import { recordWarnings } from '../support/process/process-warnings.ts'
+import { runKafkette } from '../support/process/command-run.ts'
 import { runWith } from '../support/process/tool-run.ts'
-import { chaosSchedules, clickCounter, extract, NO_RETENTION, ORDER_SCHEMAS } from './sample.ts'
+import {
+  BENCHMARK,
+  chaosSchedules,
+  clickCounter,
+  extract,
+  NO_RETENTION,
+  ORDER_SCHEMAS,
+  productionSchedules,
+  replayLink,
+  withCompose,
+} from './sample.ts'
 
 const OPTIONS = { brokers: 1, dataDir: 'data', properties: NO_RETENTION }
+
+const readJson = (file: string): unknown => JSON.parse(readFileSync(file, 'utf8'))
 
 // The stored connector reads a file relative to the working directory.
 beforeEach(() => {
@@ -34,7 +59,7 @@ beforeEach(() => {
   }
 })
 
-describe.each(['0.1.0', '08c8650b'])('data stored by %s', (release) => {
+describe.each(['0.1.0', '08c8650b', 'da99d549'])('data stored by %s', (release) => {
   const sample = join(import.meta.dirname, release)
   beforeEach(() => extract(join(sample, 'data-directory.json.gz'), 'data'))
 
@@ -119,8 +144,8 @@ it('serves streams groups on the data of 0.1.0 once streams.version is raised', 
   await untilActive(k.admin, thread, 4)
 })
 
-describe('the platform data of 08c8650b', () => {
-  const sample = join(import.meta.dirname, '08c8650b')
+describe.each(['08c8650b', 'da99d549'])('the platform data of %s', (release) => {
+  const sample = join(import.meta.dirname, release)
   const PRIMARY = { ...OPTIONS, dataDir: 'platform/primary' }
   const BACKUP = {
     ...OPTIONS,
@@ -192,5 +217,74 @@ describe('the platform data of 08c8650b', () => {
   it('derives the same fault schedules from its chaos seeds', () => {
     const stored: unknown = JSON.parse(readFileSync(join(sample, 'chaos-seeds.json'), 'utf8'))
     expect(chaosSchedules(chaos)).toEqual(stored)
+  })
+})
+
+describe.each(['da99d549'])('the links, reports and other files of %s', (release) => {
+  const sample = join(import.meta.dirname, release)
+  const links = readJson(join(sample, 'playground-links.json')) as { link: string; atMs: number }[]
+  beforeEach(() => extract(join(sample, 'platform.json.gz'), 'platform'))
+
+  it.each(links)('replays the same run from a link to a $setup.kind', async (stored) => {
+    expect(await replayLink(new Playground(), stored.link, stored.atMs)).toEqual(stored)
+  })
+
+  it('derives the same faults from the seeds of schedule 2 and of connectors', () => {
+    expect(productionSchedules(chaos)).toEqual(readJson('platform/production-seeds.json'))
+  })
+
+  it('removes only the users and ACLs that its security option created', async () => {
+    const warnings = recordWarnings()
+    const security = { users: { audit: 'secret' }, acls: [] }
+    await using k = await startCluster({ ...OPTIONS, dataDir: 'platform/backup', security })
+
+    const address = { host: '127.0.0.1', port: k.broker(1).port }
+    const login = { mechanism: 'SCRAM-SHA-512', user: 'shop', password: 'secret' }
+    expect(await kafkaAccess(address, { login })).toBe('rejected')
+
+    const acls = await k.acls.list()
+    expect(acls).toHaveLength(2)
+    expect(acls).not.toContainEqual(expect.objectContaining({ topic: 'returns' }))
+    expect(warnings).toEqual([])
+  })
+
+  it('keeps the figures of a benchmark baseline', () => {
+    const file = 'platform/baseline.json'
+    const { figures, notes } = new Baseline({ files: [file] }).compare(readJson(file) as Report)
+    expect(figures).toContainEqual(
+      expect.objectContaining({ figure: 'mbPerSecond', changePercent: 0 }),
+    )
+    expect(notes).toEqual([])
+  })
+
+  it('matches a baseline with the command line that recorded it', async () => {
+    // One deliberate mismatch makes the command list all mismatches instead of measuring.
+    const flags = '--baseline platform/baseline.json --ignore-machine --set num.partitions=2'
+    const { stderr } = await runKafkette(...BENCHMARK, ...flags.split(' '))
+    expect(stderr.match(/^ {2}.*/gm)).toEqual([expect.stringContaining('num.partitions')])
+  })
+
+  it('keeps the resume tokens of both MongoDB source connectors', async () => {
+    const stored = readJson('platform/mongodb.json') as { source: Properties; token: Properties }
+    const token = encodeDocument(Object.entries(stored.token))
+    const file = new OffsetFile('platform/mongodb.offsets')
+    await file.open()
+
+    const values = mongoSourceSettings.read(stored.source)
+    const { partition } = new EventRecords(values, stored.source, {} as SourceTaskContext)
+    const mongodb = file.read('mongodb', partition)!
+    expect(encodeDocument(parseBsonDocument(String(mongodb._id)))).toEqual(token)
+
+    const debezium = file.read('debezium', { server_id: 'cdc' })!
+    expect(tokenOf(debezium)).toEqual(token)
+    expect(isInSnapshot(debezium)).toBe(false)
+  })
+
+  it('keeps the records of a Compose project', async () => {
+    await withCompose(MAIN, async (address) => {
+      const flags = '--topic orders --partition 0 --offset earliest --max-messages 2'.split(' ')
+      await using consumer = kafkette('console-consumer', '--bootstrap-server', address, ...flags)
+      expect(await consumer.end()).toMatchObject({ code: 0, stdout: 'a\nb\n' })
+    })
   })
 })

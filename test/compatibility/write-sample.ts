@@ -1,23 +1,24 @@
 // Writes a sample of stored data with a released version, for stored-data.test.ts.
 // Usage: node test/compatibility/write-sample.ts CHECKOUT_OF_THE_RELEASE OUTPUT_DIRECTORY
-// Never rewrite an existing sample. The sample 0.1.0 was written by commit e64399a, and the
-// sample 08c8650b by that commit.
-import { copyFileSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+// Never rewrite an existing sample. The sample 0.1.0 was written by commit e64399a, and every
+// other sample by the commit in its name.
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { join, resolve } from 'node:path'
-import { pathToFileURL } from 'node:url'
+import { join } from 'node:path'
 import type * as Offsets from '../../connect/main/offset-file.ts'
 import type * as Kafkette from '../../fixture/index.ts'
+import type * as Plans from '../../scenarios/catalogue/plans.ts'
+import type * as PlanFile from '../../scenarios/simulator/plan/plan-file.ts'
 import type * as Lmdb from '../../src/real/lmdb-store.ts'
 import { kafkaOf } from '../support/client/kafkajs.ts'
+import { load, output } from './release.ts'
 import { archive } from './sample.ts'
 
-const [release, output] = process.argv.slice(2).map((path) => resolve(path))
-if (release === undefined || output === undefined) throw new Error('Expected two directories')
-const load = (file: string): Promise<unknown> => import(pathToFileURL(join(release, file)).href)
 const { startCluster } = (await load('fixture/index.ts')) as typeof Kafkette
 const { OffsetFile } = (await load('connect/main/offset-file.ts')) as typeof Offsets
 const { LmdbStore } = (await load('src/real/lmdb-store.ts')) as typeof Lmdb
+const { printSchedule } = (await load('scenarios/simulator/plan/plan-file.ts')) as typeof PlanFile
+const { powerCutAll } = (await load('scenarios/catalogue/plans.ts')) as typeof Plans
 
 // Relative paths keep the name of this directory out of the sample.
 const work = mkdtempSync(join(tmpdir(), 'kafkette-sample-'))
@@ -96,9 +97,9 @@ await new OffsetFile(join(output, 'connect.offsets')).write([
     offset: { id: 2n ** 60n + 1n, ratio: 0.5, done: false },
   },
 ])
-copyFileSync(
-  join(release, 'test/regressions/stop-with-a-failed-log-directory.json'),
+writeFileSync(
   join(output, 'saved.schedule'),
+  printSchedule({ plan: powerCutAll.plan(1), expect: { verdict: 'pass', invariant: null } }),
 )
 process.chdir(output)
 rmSync(work, { recursive: true })
