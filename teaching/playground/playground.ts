@@ -14,7 +14,7 @@ import { Player } from './player.ts'
 import type { Snapshot } from './timeline.ts'
 
 const DIVERGED =
-  'This run differs from the one that the link was made of. The link probably comes from another version of this page.'
+  'This run may differ from the original, because its trace does not match the link. The link probably comes from another version of this page.'
 
 /** Serves the page's calls, one at a time. It runs in a Web Worker, and equally in Node. */
 export class Playground implements PlaygroundApi {
