@@ -2,7 +2,7 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { Kafka, logLevel, type KafkaConfig } from 'kafkajs'
-import { describe, expect, it, onTestFinished } from 'vitest'
+import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { startApplication } from '../../cli/commands/start-application.ts'
 import { findGroupMembers } from '../../src/real/linux-processes.ts'
 import { removeDirectory, temporaryDirectory } from '../../src/real/data-directory.ts'
@@ -62,10 +62,14 @@ describe('kafkette start -- command', () => {
     const { promise: requested, resolve } = Promise.withResolvers<string>()
     const stop = { requested }
     const command = ['sh', '-c', `setsid sh -c '${stubborn}' & wait`]
+    const write = vi.spyOn(process.stderr, 'write').mockReturnValue(true)
+    onTestFinished(() => write.mockRestore())
+
     const exitCode = startApplication(command, { FILE: file }, stop, 100)
     await eventually(() => expect(readFileSync(file, 'utf8')).toContain('\n'))
     resolve('SIGTERM')
     expect(await exitCode).toBe(143)
+    expect(write).toHaveBeenCalledWith(expect.stringContaining('did not stop within 100 ms'))
     await expect.poll(() => findGroupMembers([Number(readFileSync(file, 'utf8'))])).toEqual([])
   })
 
