@@ -6,6 +6,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { describe, expect, it } from 'vitest'
+import type { PlanReport } from '../../scenarios/catalogue/lib/plan-run.ts'
 import { SCENARIOS } from '../../scenarios/catalogue/catalogue.ts'
 import { runKafkette, type CommandResult } from '../support/process/command-run.ts'
 
@@ -199,8 +200,8 @@ it.for([
 
 it('runs over processes, sockets and files', { timeout: LIMIT_MS }, async () => {
   const { code, stdout } = await scenario(['zombie-leader', '--mode', 'real', '--json'])
-  const report = JSON.parse(stdout) as { broken: string | null; timeline: { text: string }[] }
-  expect(report.broken).toBeNull()
+  const report = JSON.parse(stdout) as PlanReport
+  expect([report.broken, report.reason]).toEqual([null, null])
   expect(report.timeline.some(({ text }) => text.includes('was paused'))).toBe(true)
   expect(code).toBe(0)
 })

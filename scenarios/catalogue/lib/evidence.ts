@@ -23,6 +23,7 @@ export interface Evidence {
   readonly events: readonly ObservedEvent[]
   readonly fired: readonly FiredFault[]
   readonly probes: Readonly<Record<string, number>>
+  readonly isFinalReadComplete: boolean
 }
 
 export interface EntryOf<Op extends Operation['op']> extends Omit<HistoryEntry, 'operation'> {
@@ -94,8 +95,10 @@ export function countFetchErrors(evidence: Evidence, error: string): number {
   return entriesOf(evidence, 'poll').filter(({ operation }) => operation.error === error).length
 }
 
-/** Acknowledged values that the final read did not find. */
-export function lostValues(evidence: Evidence, acks?: -1 | 0 | 1): readonly string[] {
+/** Acknowledged values that the final read did not find, or null if that read did not finish. */
+export function lostValues(evidence: Evidence, acks?: -1 | 0 | 1): readonly string[] | null {
+  if (!evidence.isFinalReadComplete) return null
+
   const present = new Set(finalValues(evidence))
   return entriesOf(evidence, 'send', 'ok')
     .filter(({ operation }) => (acks ?? operation.acks) === operation.acks)

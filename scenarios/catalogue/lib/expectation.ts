@@ -77,7 +77,10 @@ export function within(
       const tookMs = Math.round(foundMs - fromMs)
       const slackMs = parseDurationMs(options.slack ?? SLACK[evidence.mode])
       const allowedMs = limitMs + (evidence.mode === 'sim' ? 0 : slackMs)
-      return { isMet: tookMs <= allowedMs, detail: `after ${tookMs} ms` }
+
+      const usesSlack = tookMs > limitMs && allowedMs > limitMs
+      const note = usesSlack ? ` (mode ${evidence.mode} allows ${allowedMs} ms)` : ''
+      return { isMet: tookMs <= allowedMs, detail: `after ${tookMs} ms${note}` }
     },
   }
 }
@@ -164,16 +167,26 @@ function isAbout({ event: { fields } }: ObservedEvent, topic: string, partition:
 
 /** Expects data loss, for scenarios that demonstrate an unsafe configuration. */
 export function losesAcked(acks?: -1 | 0 | 1): Expectation {
-  return shows('acknowledged records are lost', (evidence) => {
-    const lost = lostValues(evidence, acks)
-    return { isMet: lost.length > 0, detail: listOf(lost) }
-  })
+  return shows('acknowledged records are lost', (evidence) => judgeLoss(evidence, 'some', acks))
 }
 
-export const LOSES_NOTHING: Expectation = shows('no acknowledged record is lost', (evidence) => {
-  const lost = lostValues(evidence)
-  return { isMet: lost.length === 0, detail: listOf(lost) }
-})
+export const LOSES_NOTHING: Expectation = shows('no acknowledged record is lost', (evidence) =>
+  judgeLoss(evidence, 'none'),
+)
+
+/** A run without a complete final read shows neither a loss nor its absence. */
+export function judgeLoss(
+  evidence: Evidence,
+  expected: 'some' | 'none',
+  acks?: -1 | 0 | 1,
+): Judgement & { readonly isMet: boolean } {
+  const lost = lostValues(evidence, acks)
+  if (lost === null)
+    return { isMet: false, detail: 'unknown, because the final read did not finish' }
+
+  const found = lost.length === 0 ? 'none' : 'some'
+  return { isMet: found === expected, detail: listOf(lost) }
+}
 
 /** Every send is acknowledged, possibly after retries. */
 export const NO_SEND_FAILS: Expectation = shows('no send fails', (evidence) => {

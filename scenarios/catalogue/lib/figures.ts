@@ -14,7 +14,7 @@ export const STANDARD_FIGURES: readonly Figure[] = [
   { name: 'rejected', value: (evidence) => entriesOf(evidence, 'send', 'fail').length },
   { name: 'outcome unknown', value: (evidence) => entriesOf(evidence, 'send', 'info').length },
   { name: 'read back', value: (evidence) => finalValues(evidence).length },
-  { name: 'lost', value: (evidence) => lostValues(evidence).length },
+  { name: 'lost', value: (evidence) => lostValues(evidence)?.length ?? 'unknown' },
   { name: 'duplicated', value: countDuplicates },
   { name: 'longest gap between acks', value: longestGap },
 ]

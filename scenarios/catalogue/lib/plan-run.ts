@@ -84,6 +84,7 @@ export async function runPlanScenario(
     events,
     fired: result.fired,
     probes: probes.counts(),
+    isFinalReadComplete: result.isFinalReadComplete,
   }
   const skipped = choice.mode === 'sim' ? [] : unsupportedFaults(plan, faultSupportOf(choice))
   const expectations = scenario.expect.map((expectation) => ({

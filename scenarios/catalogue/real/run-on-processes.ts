@@ -1,3 +1,4 @@
+import { monitorEventLoopDelay } from 'node:perf_hooks'
 import { setTimeout as pause } from 'node:timers/promises'
 import { poll } from '../../../src/real/until.ts'
 import { messageOf } from '../../../src/base/errors.ts'
@@ -62,6 +63,9 @@ class ProcessRun {
   readonly #probes: ProbeCounter
   readonly #timers = new Set<NodeJS.Timeout>()
   readonly #beganMs: number
+  /** All traffic passes through this process's proxies, so its stalls delay every request. */
+  readonly #stalls = monitorEventLoopDelay()
+  #isFinalReadComplete = false
   #events = 0
   #chaosAtMs = 0
 
@@ -91,14 +95,19 @@ class ProcessRun {
   async run(): Promise<RunResult> {
     try {
       await this.#warmUp()
+
+      this.#stalls.enable()
       await this.#chaos()
       const stuck = await this.#heal()
+      this.#stalls.disable()
+
       return stuck === null
         ? await this.#readAndCheck()
         : this.#result('stuck', stuck.invariant, stuck.reason, [])
     } catch (error) {
       return this.#result('harness-error', null, messageOf(error), [])
     } finally {
+      this.#stalls.disable()
       this.#endFaults()
     }
   }
@@ -172,7 +181,7 @@ class ProcessRun {
       FINAL_READ_LIMIT_MS,
       () => readers.map((reader) => reader.pending()).find((each) => each !== null) ?? null,
     )
-    const isFinalReadComplete = readers.every((reader) => reader.done())
+    this.#isFinalReadComplete = readers.every((reader) => reader.done())
     for (const reader of readers) reader.stop()
     // Let consumers and groups catch up with the end of the log.
     await this.#until(STOP_LIMIT_MS, () => this.#lag())
@@ -182,7 +191,7 @@ class ProcessRun {
     const { failure } = this.#backend
     if (failure !== null) return this.#result('fail', 'CRASH', failure, [])
     this.#options.onPhase?.('checks')
-    return this.#verdictOf(this.#check(isFinalReadComplete))
+    return this.#verdictOf(this.#check(this.#isFinalReadComplete))
   }
 
   #check(isFinalReadComplete: boolean): readonly CheckOutcome[] {
@@ -280,6 +289,8 @@ class ProcessRun {
       probes: this.#probes.counts(),
       fired: this.#backend.fired,
       history: this.#history.entries,
+      isFinalReadComplete: this.#isFinalReadComplete,
+      longestStallMs: Math.round(this.#stalls.max / 1e6),
     }
   }
 }

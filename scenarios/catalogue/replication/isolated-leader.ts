@@ -60,7 +60,9 @@ export const isolatedLeader = scenario('isolated-leader', {
     'safe-truncation',
     'partitions-recover',
   ],
-  figures: [{ name: 'acks=1 lost', value: (evidence) => lostValues(evidence, 1).length }],
+  figures: [
+    { name: 'acks=1 lost', value: (evidence) => lostValues(evidence, 1)?.length ?? 'unknown' },
+  ],
   negativeControls: [
     {
       name: 'acks=all for everyone',

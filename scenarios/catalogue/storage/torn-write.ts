@@ -1,5 +1,5 @@
-import { finalValues, lostValues } from '../lib/evidence.ts'
-import { leaderChange, listOf, shows, sometimes, within } from '../lib/expectation.ts'
+import { finalValues } from '../lib/evidence.ts'
+import { leaderChange, judgeLoss, shows, sometimes, within } from '../lib/expectation.ts'
 import { at, leaderOf, producers, readers, topic } from '../lib/plan-builders.ts'
 import { scenario } from '../lib/scenario.ts'
 
@@ -47,10 +47,9 @@ export const tornWrite = scenario('torn-write', {
     sometimes('log.segment-recovered'),
     sometimes('isr.whole-again'),
     sometimes('replica.truncated'),
-    shows('no record acknowledged with acks=all is lost', (evidence) => {
-      const lost = lostValues(evidence, -1)
-      return { isMet: lost.length === 0, detail: listOf(lost) }
-    }),
+    shows('no record acknowledged with acks=all is lost', (evidence) =>
+      judgeLoss(evidence, 'none', -1),
+    ),
     shows('everything is read at the end', (evidence) => {
       const { length } = finalValues(evidence, 't')
       return { isMet: length > 0, detail: `${length} records` }

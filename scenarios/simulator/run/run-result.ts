@@ -44,4 +44,8 @@ export interface RunResult {
   readonly probes: Readonly<Record<string, number>>
   readonly fired: readonly FiredFault[]
   readonly history: readonly HistoryEntry[]
+  /** Whether the run got as far as reading every partition to its end. */
+  readonly isFinalReadComplete: boolean
+  /** With real processes: the longest delay of the runner's event loop during faults and healing. */
+  readonly longestStallMs?: number
 }

@@ -147,6 +147,7 @@ export class SimRun {
       probes: this.#probes.counts(),
       fired: backend.fired,
       history: history.entries,
+      isFinalReadComplete: this.#isFinalReadComplete,
     }
   }
 

@@ -112,10 +112,10 @@ class ScenarioActivity implements Activity {
   }
 
   #judge(result: RunResult): Outcome {
-    const { plan, history, fired, probes, traceHash, atMs } = result
+    const { traceHash, atMs } = result
     const isOriginal = this.#scenario.simulate === null
     const scenario = isOriginal ? this.#scenario : { ...this.#scenario, expect: [], invariants: [] }
-    const evidence = { mode: 'sim', plan, history, events: this.#events, fired, probes } as const
+    const evidence = { ...result, mode: 'sim', events: this.#events } as const
     const expectations = scenario.expect.map((each) => ({
       name: each.name,
       ...each.judge(evidence),

@@ -80,6 +80,7 @@ export function runResult(
     probes: {},
     fired,
     history: [],
+    isFinalReadComplete: verdict === 'pass',
     ...changes,
   }
 }

@@ -20,7 +20,15 @@ function judge(
     return { index, atMs: index, process: 'client', kind, of: index, operation }
   })
   const expectation = scenario.expect.find((each) => each.name === name)!
-  return expectation.judge({ mode: 'sim', plan, history, events, fired, probes: {} }).isMet
+  return expectation.judge({
+    mode: 'sim',
+    plan,
+    history,
+    events,
+    fired,
+    probes: {},
+    isFinalReadComplete: true,
+  }).isMet
 }
 
 /** Reports these leaders of a partition of `t` in consecutive epochs, at 0 s, 3 s, 4 s and so on. */

@@ -10,6 +10,8 @@ import {
   ackedBy,
   isrSize,
   leaderChange,
+  LOSES_NOTHING,
+  losesAcked,
   showsSend,
   sometimes,
   within,
@@ -23,6 +25,8 @@ import {
   producers,
   topic,
 } from '../../../../../scenarios/catalogue/lib/plan-builders.ts'
+import { verdictOf } from '../../../../../scenarios/catalogue/lib/plan-verdict.ts'
+import type { RunResult } from '../../../../../scenarios/simulator/run/run-result.ts'
 import { scenario } from '../../../../../scenarios/catalogue/lib/scenario.ts'
 import { timelineOf } from '../../../../../scenarios/catalogue/lib/timeline.ts'
 
@@ -75,7 +79,16 @@ function observed(
 function evidence(given: Partial<Evidence>): Evidence {
   const fired = [{ row: fault, node: 'b1', atMs: 3000, isIdle: false }]
   const plan = example.plan(1)
-  return { mode: 'sim', plan, history: [], events: [], fired, probes: {}, ...given }
+  return {
+    mode: 'sim',
+    plan,
+    history: [],
+    events: [],
+    fired,
+    probes: {},
+    isFinalReadComplete: true,
+    ...given,
+  }
 }
 
 describe('a scenario definition', () => {
@@ -153,7 +166,10 @@ describe('an expectation', () => {
       detail: 'after 900 ms',
     })
     expect(soon.judge(evidence({ events: [before, late] })).isMet).toBe(false)
-    expect(soon.judge(evidence({ mode: 'real', events: [before, late] })).isMet).toBe(true)
+    expect(soon.judge(evidence({ mode: 'real', events: [before, late] }))).toEqual({
+      isMet: true,
+      detail: 'after 1500 ms (mode real allows 3000 ms)',
+    })
     expect(soon.judge(evidence({ events: [before, old] }))).toMatchObject({ detail: 'never' })
     expect(soon.judge(evidence({ fired: [] }))).toEqual({
       isMet: false,
@@ -237,6 +253,30 @@ describe('the timeline', () => {
       'read back': 2,
       lost: 1,
       duplicated: 1,
+    })
+  })
+})
+
+describe('a run that did not recover', () => {
+  it('shows neither a loss nor its absence', () => {
+    const unread = evidence({ history: [send(1, 'ok', {})], isFinalReadComplete: false })
+    const lost = STANDARD_FIGURES.find(({ name }) => name === 'lost')!
+
+    expect(lost.value(unread)).toBe('unknown')
+    expect(losesAcked().judge(unread).isMet).toBe(false)
+    expect(LOSES_NOTHING.judge(unread).isMet).toBe(false)
+  })
+
+  it.each([
+    ['stuck', 900, /^no leader\. The run stalled for up to 900 ms/],
+    ['stuck', 40, /^no leader$/],
+    ['fail', 900, /^no leader$/],
+  ])('explains the result %s after a stall of %i ms', (verdict, longestStallMs, reason) => {
+    const result = { verdict, longestStallMs, reason: 'no leader' } as RunResult
+
+    expect(verdictOf(example, result, [], 'real')).toMatchObject({
+      verdict: 'fail',
+      reason: expect.stringMatching(reason),
     })
   })
 })
