@@ -1,5 +1,4 @@
-import { execFileSync } from 'node:child_process'
-import { existsSync, readFileSync } from 'node:fs'
+import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, expectTypeOf, test } from 'vitest'
 import { ERROR_CODES, WARNING_CODES } from '../src/base/code-table.ts'
@@ -7,6 +6,7 @@ import type { KafketteErrorCode, KafketteWarningCode } from '../fixture/index.ts
 import { KafketteError } from '../src/base/errors.ts'
 import { ErrorCode } from '../src/wire/error-codes.ts'
 import { errorReference } from '../tools/error-reference.ts'
+import { listFiles } from './support/repository-files.ts'
 
 const ROOT = join(import.meta.dirname, '..')
 /** The ways in which source code gives an error or a warning its code. */
@@ -17,13 +17,10 @@ const USES = [
   /'([A-Z_]+)'(?<=^export type \w+ErrorCode = .*)/gm,
 ]
 
-const sources = execFileSync('git', ['ls-files', '-co', '--exclude-standard', '*.ts'], {
-  cwd: ROOT,
-  encoding: 'utf8',
-})
-  .split('\n')
-  .filter((file) => /^(?!test\/|examples\/)./.test(file) && existsSync(join(ROOT, file)))
-  .map((file) => ({ file, text: readFileSync(join(ROOT, file), 'utf8') }))
+const sources = listFiles('*.ts', ':!test', ':!examples').map((file) => ({
+  file,
+  text: readFileSync(join(ROOT, file), 'utf8'),
+}))
 const declared = [...Object.values(ERROR_CODES), WARNING_CODES].flatMap(Object.keys)
 const uses = sources.flatMap(({ file, text }) =>
   USES.flatMap((use) => [...text.matchAll(use)].map(([, code]) => ({ file, code: code! }))),

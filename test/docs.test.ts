@@ -1,6 +1,6 @@
 // The package suite checks the links again in the installed copy, and runs the guides' code.
 import { execFileSync } from 'node:child_process'
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
@@ -8,6 +8,7 @@ import { CONTENTS_LIST, sectionsOf } from '../cli/docs/markdown.ts'
 import { manifest, ROOT } from '../tools/build/manifest.ts'
 import { cliReference } from '../tools/cli-reference.ts'
 import { brokenLinks, linksOf, missingPaths, PAGE_PATH } from './support/markdown-links.ts'
+import { listFiles } from './support/repository-files.ts'
 
 const SOURCE_PATH =
   /`((?:src|broker|connect|platform|fixture|scenarios|teaching|bench|cli|tools|test)\/(?:[\w./-]+(?:\.\w+|\/))?)`/g
@@ -15,14 +16,6 @@ const SOURCE_PATH =
 const read = (file: string) => readFileSync(join(ROOT, file), 'utf8')
 const { files: packed } = JSON.parse(read('package.json')) as { files: string[] }
 const pages = listFiles('*.md')
-
-function listFiles(...patterns: string[]) {
-  return execFileSync('git', ['ls-files', '-co', '--exclude-standard', ...patterns], { cwd: ROOT })
-    .toString()
-    .trim()
-    .split('\n')
-    .filter((file) => existsSync(join(ROOT, file)))
-}
 
 it('links only to pages and headings that exist', () => {
   expect(pages).toContain('README.md')

@@ -1,10 +1,10 @@
 // Code must decide by a kind, a code or an error class, so that any message can be reworded. This
 // test finds text matching by the names of the variables, so it catches the usual forms, not all.
-import { execFileSync } from 'node:child_process'
-import { existsSync, readFileSync } from 'node:fs'
+import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { expect, it } from 'vitest'
+import { listFiles } from './support/repository-files.ts'
 
 type Exceptions = Readonly<Record<string, readonly [matches: number, reason: string]>>
 
@@ -109,10 +109,7 @@ it.each([
 })
 
 it('finds no matching on messages except in the listed places', () => {
-  const args = ['ls-files', '--cached', '--others', '--exclude-standard']
-  const files = execFileSync('git', args, { cwd: ROOT, encoding: 'utf8' })
-    .split('\n')
-    .filter((file) => SOURCE.test(file) && !NOT_PRODUCT.test(file) && existsSync(join(ROOT, file)))
+  const files = listFiles().filter((file) => SOURCE.test(file) && !NOT_PRODUCT.test(file))
 
   const found = files
     .map((file) => [file, countMatches(readFileSync(join(ROOT, file), 'utf8'))] as const)

@@ -2,7 +2,6 @@
 import { execFile } from 'node:child_process'
 import {
   cpSync,
-  existsSync,
   globSync,
   mkdirSync,
   mkdtempSync,
@@ -17,17 +16,14 @@ import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { ROOT } from '../../tools/build/manifest.ts'
+import { listFiles } from '../support/repository-files.ts'
 
 const run = promisify(execFile)
 const copy = realpathSync(mkdtempSync(join(tmpdir(), 'kafkette-maps-')))
 const node = (...args: string[]) => run(process.execPath, args, { cwd: copy })
 
 beforeAll(async () => {
-  const args = ['ls-files', '--cached', '--others', '--exclude-standard', ':!test', ':!docs']
-  const { stdout } = await run('git', args, { cwd: ROOT })
-  for (const file of stdout.trim().split('\n')) {
-    if (existsSync(join(ROOT, file))) cpSync(join(ROOT, file), join(copy, file))
-  }
+  for (const file of listFiles(':!test', ':!docs')) cpSync(join(ROOT, file), join(copy, file))
 
   // The glob omits `.cache`, which the build clears.
   mkdirSync(join(copy, 'node_modules'))
