@@ -83,8 +83,14 @@ function measure(task: string, processes: number): Readonly<Record<string, numbe
     }
   }
   const [ours = [], theirs] = samples.map(({ costs }) => costs)
-  const figures = { 'median ms': medianOf(ours, 'ms'), 'median CPU ms': medianOf(ours, 'cpuMs') }
+  const times = ours.map(({ ms }) => ms)
+  const figures = {
+    'median ms': medianOf(ours, 'ms'),
+    'range ms': `${rounded(Math.min(...times))} to ${rounded(Math.max(...times))}`,
+    'median CPU ms': medianOf(ours, 'cpuMs'),
+  }
   if (theirs === undefined) return figures
+
   const ratios = ours.map(({ ms }, index) => ms / theirs[index]!.ms).sort((a, b) => a - b)
   const quartile = (number: number): number =>
     rounded(ratios[Math.floor((ratios.length * number) / 4)]!)
