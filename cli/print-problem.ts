@@ -1,5 +1,6 @@
 import { colors } from '../src/real/colors.ts'
 
+/** The prefix is a log level. The Python package and `KafkaContainer` forward the lines that have it. */
 export function printWarning(message: string): void {
   process.stderr.write(`${colors.yellow('warning')}: ${message}\n`)
 }
