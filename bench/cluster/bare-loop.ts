@@ -1,5 +1,5 @@
 import { statSync } from 'node:fs'
-import { extname, join } from 'node:path'
+import { join } from 'node:path'
 import { HOST } from '../../fixture/launch/process/properties.ts'
 import { KafketteError } from '../../src/base/errors.ts'
 import { removeDirectory, temporaryDirectory } from '../../src/real/data-directory.ts'
@@ -9,11 +9,12 @@ import { batchValues, encodeBatch } from '../load/payload.ts'
 import { produceRequest } from '../load/raw-producer.ts'
 import type { Run } from '../report/report.ts'
 import { cpuMs, residentMib } from '../support/process-figures.ts'
+import { programUrl } from '../../src/real/program-url.ts'
 import { limitedLinks, type LoadCase } from './load-case.ts'
 import { measure, payloadOf, produceJob, toRun, type LoadRunOptions } from './load-run.ts'
 import { newTopicName } from './target.ts'
 
-const PROGRAM = new URL(`../load/bare-process${extname(import.meta.url)}`, import.meta.url)
+const PROGRAM = programUrl('../load/bare-process', import.meta.url)
 
 /** The bare loop serves only the raw producer, and is a limit only for a saturated broker. */
 export function hasBareLoop(settings: LoadCase): boolean {

@@ -1,5 +1,5 @@
 import { tmpdir } from 'node:os'
-import { extname, join } from 'node:path'
+import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import type { Distribution } from '../../fixture/launch/process/distribution.ts'
 import { LaunchedProcess } from '../../fixture/launch/process/launched-process.ts'
@@ -8,6 +8,7 @@ import { removeDirectory, temporaryDirectory } from '../../src/real/data-directo
 import { encodeBatch } from '../load/payload.ts'
 import type { Figures } from '../report/metrics.ts'
 import { caseResult, type CaseResult, type Report, type Run } from '../report/report.ts'
+import { programUrl } from '../../src/real/program-url.ts'
 import { alternate, type Session } from './session.ts'
 import { openTopic, primeTopic } from './bench-topic.ts'
 import { Target } from './target.ts'
@@ -17,9 +18,7 @@ import { verifyNumbered } from './verify.ts'
 const COMPILE_CACHE = join(tmpdir(), 'node-compile-cache')
 const POLL_MS = 10
 const MAX_REPLICATION_FACTOR = 3
-const EMBEDDED_PROGRAM = fileURLToPath(
-  new URL(`embedded-startup-process${extname(import.meta.url)}`, import.meta.url),
-)
+const EMBEDDED_PROGRAM = fileURLToPath(programUrl('embedded-startup-process', import.meta.url))
 const EMBEDDED_SETTINGS = { brokers: 3 }
 /** By kind of cluster, the cases and the index of their cluster within the process. */
 const EMBEDDED_CASES: Readonly<Record<string, Readonly<Record<string, number>>>> = {

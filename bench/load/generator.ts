@@ -1,8 +1,8 @@
-import { extname } from 'node:path'
+import { programUrl } from '../../src/real/program-url.ts'
 import { ChildProgram } from './child-program.ts'
 import type { GeneratorRequest, GeneratorResult, Job } from './job.ts'
 
-const PROGRAM = new URL(`generator-process${extname(import.meta.url)}`, import.meta.url)
+const PROGRAM = programUrl('generator-process', import.meta.url)
 
 /** Controls the load generator's process. */
 export class Generator extends ChildProgram<GeneratorRequest, GeneratorResult | undefined> {

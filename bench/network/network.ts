@@ -1,6 +1,5 @@
 import { once } from 'node:events'
 import { connect, createServer, type AddressInfo } from 'node:net'
-import { extname } from 'node:path'
 import { HOST } from '../../fixture/launch/process/properties.ts'
 import { apiVersionsApi } from '../../src/wire/messages/18-api-versions.ts'
 import { encodeRequest } from '../../src/wire/request.ts'
@@ -8,10 +7,11 @@ import { ChildProgram } from '../load/child-program.ts'
 import { CLIENT_ID } from '../load/client.ts'
 import { spreadOf, type LinkCheck } from '../report/report.ts'
 import { cpuMs } from '../support/process-figures.ts'
+import { programUrl } from '../../src/real/program-url.ts'
 import type { ProxyRequest } from './proxy-process.ts'
 import { NO_LIMITS, type LinkName, type NetworkLimits, type Traffic } from './shaping-proxy.ts'
 
-const PROGRAM = new URL(`proxy-process${extname(import.meta.url)}`, import.meta.url)
+const PROGRAM = programUrl('proxy-process', import.meta.url)
 const PROBE = {
   ms: 250,
   minPings: 5,

@@ -1,9 +1,9 @@
 // Runs native code that neither a timer nor the termination of a thread can interrupt.
 import { fork, type ChildProcess } from 'node:child_process'
-import { extname } from 'node:path'
 import { createInterface } from 'node:readline'
 import { Worker } from 'node:worker_threads'
 import { ConnectionError, messageOf } from '../base/errors.ts'
+import { programUrl } from './program-url.ts'
 
 /** Kills the child after its parent, even while the child's main thread is blocked. */
 const WATCHDOG = `
@@ -48,7 +48,7 @@ export class ChildCalls<Served extends Methods> {
   /** `entry` is a file beside `moduleUrl`, without its extension. `signal` kills the process. */
   constructor(entry: string, moduleUrl: string, signal: AbortSignal, options: ChildOptions = {}) {
     const { execArgv = [], env, onLine } = options
-    this.#child = fork(new URL(entry + extname(moduleUrl), moduleUrl), [String(process.pid)], {
+    this.#child = fork(programUrl(entry, moduleUrl), [String(process.pid)], {
       execArgv: ['--disable-warning=ExperimentalWarning', ...execArgv],
       env,
       stdio: onLine ? ['ignore', 'pipe', 'pipe', 'ipc'] : ['ignore', 'ignore', 'inherit', 'ipc'],

@@ -16,6 +16,8 @@ export default defineConfig(({ mode }) => ({
     exclude: mode === 'languages' ? [] : LANGUAGES,
     globalSetup: ['test/package/support/global-setup.ts'],
     maxWorkers: 2,
+    // kafkajs 2.2.4 passes a negative delay to setTimeout.
+    execArgv: ['--disable-warning=TimeoutNegativeWarning'],
     testTimeout: 600_000,
     hookTimeout: 600_000,
     expect: { poll: { timeout: 60_000 } },

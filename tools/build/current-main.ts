@@ -1,6 +1,7 @@
 import { readdirSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { argv, env } from 'node:process'
+import { BUILT_PROGRAMS_VARIABLE } from '../../src/real/program-url.ts'
 import { DIST, ROOT } from './manifest.ts'
 
 const SOURCES = [
@@ -36,12 +37,12 @@ export function currentMain(): string {
 export function speedUpProcesses(): void {
   env['NODE_COMPILE_CACHE'] ??= join(ROOT, 'node_modules/.cache/node-compile')
   // In watch mode, the build would become stale during the run.
-  if (argv.includes('run') && isBuildCurrent()) useBuiltBroker()
+  if (argv.includes('run') && isBuildCurrent()) useBuiltPrograms()
 }
 
-/** Makes the fixture start its broker processes from `dist`. */
-export function useBuiltBroker(): void {
-  env['KAFKETTE_BUILT_BROKER'] = join(DIST, 'fixture/brokers/broker-process.js')
+/** Makes the sources start their child processes from `dist`. */
+export function useBuiltPrograms(): void {
+  env[BUILT_PROGRAMS_VARIABLE] = '1'
 }
 
 /** Whether `dist` is complete and newer than every source. */

@@ -1,9 +1,9 @@
+import { fileURLToPath } from 'node:url'
 import { withInvariantNames } from '../../simulator/invariants.ts'
 import type { NegativeControlReport } from '../../chaos/index.ts'
 import { judgeFailures } from '../../chaos/verdict/judge.ts'
 import { messageOf } from '../../../src/base/errors.ts'
 import type * as MutantProcess from '../../campaigns/mutants/mutant-process.ts'
-import { MAIN } from '../../../fixture/launch/process/distribution.ts'
 import { LaunchedProcess } from '../../../fixture/launch/process/launched-process.ts'
 import { displayName, failureLabel } from './display-names.ts'
 import { runPlanScenario, type PlanRun, type PlanReport, type RunChoice } from './plan-run.ts'
@@ -12,6 +12,7 @@ import type { NegativeControl, PlanScenario } from './scenario.ts'
 
 /** Mutants patch the sources, so they are not bundled and the package cannot load this file. */
 const MUTANT_PROCESS = new URL('../../campaigns/mutants/mutant-process.ts', import.meta.url).href
+const SOURCE_MAIN = new URL('../../../cli/main.ts', import.meta.url)
 export const IS_CLONE = import.meta.url.endsWith('.ts')
 
 export interface ControlResult extends NegativeControlReport {
@@ -109,7 +110,7 @@ async function runWithMutant(
   const { mutantLaunchOptions } = (await import(MUTANT_PROCESS)) as typeof MutantProcess
   const { execArgv, env } = mutantLaunchOptions(mutant)
   const flags = ['--mode', 'sim', '--seed', String(seed), '--json']
-  const args = [...execArgv, MAIN, 'scenario', name, ...flags]
+  const args = [...execArgv, fileURLToPath(SOURCE_MAIN), 'scenario', name, ...flags]
   const child = new LaunchedProcess([process.execPath, ...args], { env, maxOutputChars: Infinity })
   const { stdout, stderr } = await child.exited
   try {

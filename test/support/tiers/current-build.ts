@@ -1,6 +1,6 @@
 import { execSync } from 'node:child_process'
 import type { TestProject } from 'vitest/node'
-import { isBuildCurrent, useBuiltBroker } from '../../../tools/build/current-main.ts'
+import { isBuildCurrent, useBuiltPrograms } from '../../../tools/build/current-main.ts'
 
 /** The global setup of the system tests, whose processes run the build. */
 export function setup({ vitest }: TestProject): void {
@@ -15,5 +15,5 @@ export function setup({ vitest }: TestProject): void {
 
   if (!isBuildCurrent())
     execSync('npm run --silent build:stale -- --no-declarations', { stdio: 'inherit' })
-  useBuiltBroker()
+  useBuiltPrograms()
 }

@@ -1,8 +1,8 @@
-import { extname } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { LaunchedProcess } from '../../../../fixture/launch/process/launched-process.ts'
+import { programUrl } from '../../../../src/real/program-url.ts'
 
-const MAIN = fileURLToPath(new URL(`copy-main${extname(import.meta.url)}`, import.meta.url))
+const MAIN = fileURLToPath(programUrl('copy-main', import.meta.url))
 
 export interface CopyTask {
   readonly bootstrapServers: string
