@@ -2,16 +2,20 @@
 import { rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
+import { until } from '../../src/real/until.ts'
 import { bundledLicenses } from './bundled-licenses.ts'
 import { writeCommonJsEntries } from './commonjs-entries.ts'
 import { isBuildCurrent, NOTICES } from './current-main.ts'
 import { writeDashboard } from './dashboard.ts'
 import { copyDataFiles } from './data-files.ts'
 import { addDeclarations } from './declarations.ts'
+import { tryLockDist } from './dist-lock.ts'
 import { writeLibraries } from './libraries.ts'
 import { DIST, ROOT } from './manifest.ts'
 import { writePackageSbom } from './sbom.ts'
 import { SourceMapWriter } from './source-maps.ts'
+
+const LOCK_TIMEOUT_MS = 600_000
 
 const { values: flags } = parseArgs({
   options: {
@@ -24,6 +28,8 @@ const { values: flags } = parseArgs({
 
 const mapDirectory = flags['source-maps']
 const maps = mapDirectory === undefined ? undefined : new SourceMapWriter(mapDirectory)
+
+await until({ what: 'another build to finish', timeoutMs: LOCK_TIMEOUT_MS }, tryLockDist)
 
 // Maps are valid only for the build that wrote them.
 if (maps !== undefined || !flags['if-stale'] || !isBuildCurrent()) await build()
