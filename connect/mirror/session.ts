@@ -8,6 +8,7 @@ import type { Network } from '../../src/ports/network.ts'
 import { NodeClock } from '../../src/real/node-clock.ts'
 import { NodeNetwork } from '../../src/real/node-network.ts'
 import { NodeRandom } from '../../src/real/node-random.ts'
+import type { Side } from './client-settings.ts'
 import { ClusterClients } from './cluster-clients.ts'
 import type { CommonValues } from './settings.ts'
 
@@ -17,9 +18,9 @@ const RETRY_MS = 5000
 const REPEAT_WARNING_MS = 600_000
 const MAX_WARNINGS = 1000
 
-/** A worker's ports. The fixture adds a network that it can cut without affecting the target. */
+/** A worker's ports. The fixture selects the network to each cluster, so that it can cut one. */
 export interface MirrorPorts extends ClientPorts {
-  readonly sourceNetwork?: Network
+  readonly selectNetwork?: (side: Side, config: Properties) => Network
 }
 
 type Context = Pick<ConnectorContext, 'ports' | 'warn'>
@@ -40,20 +41,19 @@ export class Session {
       network: new NodeNetwork(),
       random: new NodeRandom(),
     }
-    const options = {
-      properties,
-      values,
-      ports,
-      warn: (message: string): void => this.warn(message),
-    }
+    const createClients = (side: Side): ClusterClients =>
+      new ClusterClients({
+        side,
+        properties,
+        values,
+        ports: { ...ports, network: ports.selectNetwork?.(side, properties) ?? ports.network },
+        warn: (message): void => this.warn(message),
+      })
+
     this.#context = context
     this.clock = ports.clock.steady
-    this.source = new ClusterClients({
-      ...options,
-      side: 'source',
-      ports: { ...ports, network: ports.sourceNetwork ?? ports.network },
-    })
-    this.target = new ClusterClients({ ...options, side: 'target' })
+    this.source = createClients('source')
+    this.target = createClients('target')
   }
 
   get signal(): AbortSignal {
