@@ -6,6 +6,7 @@ import {
   TimeWindows,
   type Topology,
 } from '../../../platform/streams/index.ts'
+import { present } from '../../../src/base/assert.ts'
 import type { LessonEnvironment } from '../api/environment.ts'
 import { fixtureOf } from '../runner/fixture-host.ts'
 
@@ -42,6 +43,7 @@ export class ClickCount {
   /** Includes the clicks that are still to be sent. */
   readonly #plannedMs: number[] = []
   #sentCount = 0
+  #committedOffset = 0
   /** The timestamp at which the first window starts. */
   readonly #originMs = Math.floor(Date.now() / WINDOW_MS) * WINDOW_MS
   #startedMs: number | null = null
@@ -91,8 +93,12 @@ export class ClickCount {
     await env.during('the application to start', () => host.change(streams.start()))
     host.note(`The application starts: ${this.#options.title}`)
     this.#startedMs = performance.now()
-    streams.on('commit', () => {
-      if (this.#endedMs === null) this.#commitsMs.push(this.elapsedMs)
+    streams.on('commit', ({ offsets }) => {
+      if (this.#endedMs !== null) return
+
+      const input = offsets.find(({ topic }) => topic === this.#input)
+      this.#committedOffset = input?.offset ?? this.#committedOffset
+      this.#commitsMs.push(this.elapsedMs)
     })
     await Promise.race([work(), streams.closed])
     this.#endedMs ??= performance.now()
@@ -100,28 +106,58 @@ export class ClickCount {
     host.signal.removeEventListener('abort', abandon)
   }
 
-  /** Sends each click when the run reaches its time, and waits until the last one is committed. */
+  /**
+   * Sends each click when the run reaches its time, and waits until the last one is committed.
+   * A commit always falls inside the last window if that has several clicks. Without this, an
+   * application that is behind on a busy machine could read the whole window between two commits.
+   */
   async send(timesMs: readonly number[]): Promise<void> {
-    const env = this.#env
+    const lastMs = present(timesMs.at(-1), 'the last click')
     this.#plannedMs.push(...timesMs)
-    await env.during('the clicks to be sent', async () => {
-      for (const timeMs of timesMs) {
-        await env.sleep(Math.max(0, timeMs - this.elapsedMs))
-        this.#sentCount += 1
-        const click = { key: PAGE, value: 'click', timestampMs: this.#originMs + timeMs }
-        await fixtureOf(env).k.produce(this.#input, [click])
-      }
-    })
-    const { highWatermark } = (await env.partition(this.#input)).log
-    await env.until('the application to commit the last click', async () => {
-      const offsets = await env.admin.groups.offsets(this.#applicationId)
-      return (offsets.get(`${this.#input}-0`)?.offset ?? 0) >= highWatermark
-    })
+
+    const offsets = await this.#sendWhenDue(timesMs.slice(0, -1))
+    const firstOfLastWindow = offsets[timesMs.findIndex((ms) => ms >= windowStartOf(lastMs))]
+    if (firstOfLastWindow !== undefined) await this.#waitForCommit(firstOfLastWindow)
+
+    const [lastOffset] = await this.#sendWhenDue([lastMs])
+    await this.#waitForCommit(present(lastOffset, 'the last offset'))
   }
 
   /** The number of records in the output topic. */
   async countOutput(): Promise<number> {
     return (await this.#env.read(this.#output)).length
+  }
+
+  /** Returns the clicks' offsets. Overdue clicks share a batch, so slow sends keep the click rate. */
+  async #sendWhenDue(timesMs: readonly number[]): Promise<readonly number[]> {
+    const env = this.#env
+    const offsets: number[] = []
+
+    await env.during('the clicks to be sent', async () => {
+      while (offsets.length < timesMs.length) {
+        const nextMs = present(timesMs[offsets.length], 'the next click')
+        await env.sleep(Math.max(0, nextMs - this.elapsedMs))
+
+        const nowMs = Math.max(nextMs, this.elapsedMs)
+        const clicks = timesMs
+          .slice(offsets.length)
+          .filter((timeMs) => timeMs <= nowMs)
+          .map((timeMs) => ({ key: PAGE, value: 'click', timestampMs: this.#originMs + timeMs }))
+        this.#sentCount += clicks.length
+
+        const written = await fixtureOf(env).k.produce(this.#input, clicks)
+        offsets.push(...written.map(({ offset }) => offset))
+      }
+    })
+
+    return offsets
+  }
+
+  async #waitForCommit(offset: number): Promise<void> {
+    await this.#env.until(
+      'the application to commit the clicks',
+      () => this.#committedOffset > offset,
+    )
   }
 
   #topology(): Topology {

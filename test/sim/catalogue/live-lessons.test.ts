@@ -74,6 +74,42 @@ describe.concurrent('the live lessons', () => {
     expect(await runLive(context, name)).toEqual(defaultAnswers(name))
   })
 
+  it('give the answers of windows when the sender or the application falls behind', async (context) => {
+    const { expect } = context
+    const { k, runner } = await startLive(context)
+    runner.start('windows')
+    await settled(runner)
+
+    // Each send returns only after its commit. Faults do not apply to the fixture's own producer.
+    const produce = k.produce.bind(k)
+    vi.spyOn(k, 'produce').mockImplementation(async (topic, records) => {
+      const written = await produce(topic, records)
+      if (topic !== 'clicks-short') return written
+
+      await vi.waitUntil(
+        async () => {
+          const committed = await k.admin.groups.offsets('click-count-short')
+          return (committed.get('clicks-short-0')?.offset ?? 0) > written.at(-1)!.offset
+        },
+        { ...WAIT, interval: 50 },
+      )
+      return written
+    })
+
+    // The first fetch takes longer than both windows.
+    const slowFetch = k.fault({
+      api: 'Fetch',
+      topic: 'clicks-long',
+      clientId: 'counter-consumer',
+      delayMs: 4000,
+    })
+
+    const answers = [await answer(runner), await answer(runner), await answer(runner)]
+
+    expect(slowFetch.hits).toBe(1)
+    expect(answers).toEqual(defaultAnswers('windows')!.slice(0, 3))
+  })
+
   it('remove the consumers, faults and topics of abandoned lessons', async (context) => {
     const { expect } = context
     const consumers = defineLesson({
