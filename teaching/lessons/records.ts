@@ -88,17 +88,11 @@ function consumerRounds(
       explanation:
         'A consumer has a position in each partition: the offset that it fetches next. A new consumer starts at the beginning of the log with `earliest`, and at its end with `latest`, which is the default.',
       act: async () => {
-        const { consumer, records } = env.client('kitchen').consume(TOPIC, configs)
+        const kitchen = env.client('kitchen').consume(TOPIC, configs)
+        const { records } = kitchen
         received = records
-        const partitions = await env.partitions(TOPIC)
-        await env.until(
-          'the consumer to reach the end of each partition',
-          () =>
-            consumer.assignment().length === partitions.length &&
-            partitions.every(
-              (each) => (consumer.knownPosition(each) ?? -1) >= (each.log?.end ?? 0),
-            ),
-        )
+        await env.caughtUp(kitchen)
+
         return {
           answer: count(records.length, 'record'),
           facts: [`Received: ${list(records.map(({ value }) => value))}`],

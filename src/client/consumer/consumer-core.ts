@@ -60,6 +60,7 @@ export class ConsumerCore {
   #isStepping = false
   #isStepDue = false
   #isWoken = false
+  #hasUndeliveredRecords = false
   #isClosed = false
   #error: Error | null = null
   #autoCommitAtMs: number
@@ -134,6 +135,10 @@ export class ConsumerCore {
     this.#poll = { done, timer, isOverdue: false }
     this.#autoCommit()
     this.#step()
+  }
+
+  get hasUndeliveredRecords(): boolean {
+    return this.#hasUndeliveredRecords
   }
 
   /** Makes the current poll, or else the next one, return no records. */
@@ -291,7 +296,12 @@ export class ConsumerCore {
         ),
       )
     }
-    this.#later(() => poll.done(error, records))
+
+    this.#hasUndeliveredRecords = records !== null && records.length > 0
+    this.#later(() => {
+      this.#hasUndeliveredRecords = false
+      poll.done(error, records)
+    })
   }
 
   #takePoll(): Poll | null {

@@ -131,6 +131,11 @@ export class Consumer {
     return this.#core.subscription.require(partition).position
   }
 
+  /** @internal Whether the positions are past records that the pending poll has not returned yet. */
+  get hasUndeliveredRecords(): boolean {
+    return this.#core.hasUndeliveredRecords
+  }
+
   /** Returns the topic's ID from the cached metadata, or null if the topic is not there. */
   knownTopicId(topic: string): string | null {
     return this.#core.cluster.metadata.topic(topic)?.id ?? null

@@ -261,7 +261,8 @@ export class LessonEnvironment {
   async caughtUp({ consumer }: RunningConsumer): Promise<void> {
     await this.until('the consumer to catch up', async () => {
       const assigned = consumer.assignment()
-      if (assigned.length === 0) return false
+      if (assigned.length === 0 || consumer.hasUndeliveredRecords) return false
+
       const isCommitted = consumer.config.string('isolation.level') === 'read_committed'
       const positions = assigned.map((each) => consumer.knownPosition(each) ?? -1)
       for (const [index, { topic, partition }] of assigned.entries()) {

@@ -1,4 +1,4 @@
-import { expect, it } from 'vitest'
+import { expect, it, vi } from 'vitest'
 import type { LessonEnvironment } from '../../../../teaching/lessons/index.ts'
 import { TimeoutError } from '../../../../src/base/errors.ts'
 import { simulateEnvironment } from '../../../support/lessons/play-lesson.ts'
@@ -66,6 +66,23 @@ it('tells a stopped process from a killed one, and starts it again by name', asy
   expect([process(), again.records]).toEqual(['running', []])
   env.client('app').kill()
   expect(process()).toBe('killed')
+})
+
+it('is not caught up until a poll has returned the records that it took', async () => {
+  const { env, run, host } = await withOrder()
+  const client = env.client('audit')
+
+  // On a busy machine, other timers can run before the timer that completes a poll.
+  const { clock } = host.stage.backend.world.node('audit').ports
+  const after = clock.after.bind(clock)
+  vi.spyOn(clock, 'after').mockImplementation((ms, label, callback) =>
+    after(label === 'client.later' ? 500 : ms, label, callback),
+  )
+
+  const audit = client.consume('orders', { 'auto.offset.reset': 'earliest' })
+  await run(() => env.caughtUp(audit))
+
+  expect(audit.records).toMatchObject([ORDER])
 })
 
 it('shows a producer before it sends, and a consumer without a group', async () => {
