@@ -50,7 +50,7 @@ it('creates a topic, produces to it and browses it by offset, time and key', asy
   await expect.poll(values).toEqual(['order 7', 'order 27', 'order 47'])
   await find('time', 'Time', new Date(startMs + 57_000).toISOString().slice(0, 19))
   await expect.poll(values).toEqual(['order 57', 'order 58', 'order 59', MARKUP])
-  expect(await column(page, 'configs', 1)).toContain('cleanup.policy')
+  await expect.poll(() => column(page, 'configs', 1)).toContain('cleanup.policy')
   await checkPage(page, 'topic')
 
   await page.getByLabel('Headers').fill('trace = a=1, source=')
@@ -114,7 +114,7 @@ it('encodes and decodes records with registered schemas', async () => {
   await produce('{"n":7}')
   await expect.poll(newest).toBe('{"n":7} Protobuf · ID 3')
   await expect.poll(() => column(page, 'versions of orders-value', 1)).toEqual(['2', '1'])
-  expect(await page.getByText('Compatibility: BACKWARD').count()).toBe(2)
+  await expect.poll(() => page.getByText('Compatibility: BACKWARD').count()).toBe(2)
   await checkPage(page, 'topic-schemas')
 
   await page.getByLabel('Value subject').selectOption('')
@@ -139,13 +139,15 @@ it('shows a group, its lag, an open transaction and their requests', async () =>
   await expect.poll(() => column(page, 'members', 2)).toEqual(['orders-0, orders-1'])
   expect(await column(page, 'members', 1)).toEqual([MARKUP])
   await expect.poll(() => column(page, 'groups', 7)).toEqual(['OK'])
-  expect(await column(page, 'rebalance steps', 2)).toContain('Stable, generation 1, members: 1')
+  await expect
+    .poll(() => column(page, 'rebalance steps', 2))
+    .toContain('Stable, generation 1, members: 1')
 
   await consumer.stop()
   const records = [0, 0, 0, 1, 1, 1].map((partition) => ({ partition, value: 'b' }))
   await control('POST', 'topics/orders/records', { records })
   await page.getByText(/^Lag over time: now 3 records/).waitFor()
-  expect(await column(page, 'groups', 6)).toEqual(['3'])
+  await expect.poll(() => column(page, 'groups', 6)).toEqual(['3'])
   await expect.poll(() => column(page, 'groups', 7)).toEqual(['ERR'])
   await expect
     .poll(() => column(page, 'partitions', 4))
