@@ -5,7 +5,7 @@ import {
   FAULT_CLASSES,
   FAULT_KINDS,
 } from '../../scenarios/chaos/faults/fault-kinds.ts'
-import { MAX_INSTANCES, MAX_KEYS } from '../../scenarios/chaos/limits.ts'
+import { MAX_INSTANCES, MAX_KEYS, MAX_PARTS } from '../../scenarios/chaos/limits.ts'
 import { isRecordMatch } from '../../scenarios/chaos/record-id.ts'
 import { ConfigError } from '../../src/base/errors.ts'
 import { strictOption } from '../connect/worker-options.ts'
@@ -43,6 +43,10 @@ export function chaosCommand(): Command {
         parseSeed,
       ),
       ...runOptions(),
+      new Option(
+        '--clusters <count>',
+        'run the independent parts of the schedule on up to this many clusters at once (default: 1 unless the application shows no external state)',
+      ).argParser(integer(1, MAX_PARTS)),
       ...viewOptions(),
       new Option('--json', 'print the report as one line of JSON'),
     ],
@@ -137,6 +141,10 @@ function outputOptions(): readonly Option[] {
       '--dead-letter <topic>',
       'a topic in which a record counts in place of its outputs; may be repeated',
     ).argParser(collect),
+    new Option(
+      '--ignore-topic <topic>',
+      'a topic whose records are not checked, where * matches any text; may be repeated',
+    ).argParser(collect),
     choiceOption('--values [source]', 'also compare the output values with those of this source', [
       'baseline',
       'input',
@@ -189,7 +197,7 @@ function connectorOptions(): readonly Option[] {
 }
 
 function faultOptions(): readonly Option[] {
-  const untested = [...FAULT_CLASSES, 'commits']
+  const untested = [...FAULT_CLASSES, 'commits', 'unmatched']
   return [
     new Option('--faults <kinds>', 'inject only these kinds of fault (default: all)').argParser(
       addNames,
@@ -201,7 +209,7 @@ function faultOptions(): readonly Option[] {
     ).argParser(duration(1)),
     new Option(
       '--allow-untested <list>',
-      'pass even if these classes of fault never fire, or with "commits" if no offset is committed',
+      'pass even if these classes of fault never fire, with "commits" if no offset is committed, or with "unmatched" if outputs have no input',
     ).argParser((text, earlier?: readonly string[]) =>
       addNames(text, earlier).map((name) => parseChoice(name, untested)),
     ),

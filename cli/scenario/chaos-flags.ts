@@ -25,6 +25,8 @@ export interface ChaosFlags extends RunFlags, AppFlags {
   readonly match?: RecordMatch
   readonly outputMatch?: RecordMatch
   readonly deadLetter?: readonly string[]
+  readonly ignoreTopic?: readonly string[]
+  readonly clusters?: number
   readonly values?: 'baseline' | 'input'
   readonly ignoreField?: readonly string[]
   /** False with `--no-baseline`. */
@@ -66,7 +68,7 @@ const CONFLICTS: readonly (readonly [Name, readonly Name[]])[] = [
   ['input', ['workload', 'workloadHttp']],
   ['workload', ['workloadHttp']],
   ['records', ['keys', 'undecodableInput']],
-  ['connector', ['env', 'instances', 'schedule', 'duplicateInput']],
+  ['connector', ['env', 'instances', 'schedule', 'duplicateInput', 'clusters']],
   ['pluginPath', ['javaPluginPath']],
 ]
 

@@ -30,6 +30,7 @@ export function chaosScenario(
     dependencies: dependenciesOf(flags, variables),
     baseline: flags.baseline ?? true,
     allowUntested: flags.allowUntested,
+    ignoreTopics: flags.ignoreTopic,
     faults: faultsOf(flags),
     expect: expectationsOf(flags),
     timeout: flags.timeout,

@@ -14,13 +14,15 @@ import { redactCommand } from '../../src/base/redaction.ts'
 
 const EXIT_CODES = { pass: 0, fail: 1, error: 2, inconclusive: 2 } as const
 
+type Flags = RunFlags & { readonly clusters?: number }
+
 /**
  * Runs a scenario, prints its report and sets the exit code. `words` is the command line without
  * the flags that select the runs, which go before any `--`.
  */
 export async function runAndReport(
   scenario: Scenario,
-  flags: RunFlags,
+  flags: Flags,
   words: readonly string[],
 ): Promise<void> {
   // An unwritable file should not waste a long run, nor a stale file survive an interrupted one.
@@ -35,7 +37,7 @@ export async function runAndReport(
 /** Returns false if it was interrupted. */
 async function run(
   scenario: Scenario,
-  flags: RunFlags,
+  flags: Flags,
   words: readonly string[],
   viewer: RunViewer | undefined,
 ): Promise<boolean> {
@@ -51,6 +53,7 @@ async function run(
         shrink,
         repeats,
         negativeControls,
+        clusters: flags.clusters,
         viewer,
         signal: stop.signal,
         onProgress: ({ text, atMs }) =>

@@ -42,6 +42,7 @@ export async function runConnectorChaos(flags: ChaosFlags): Promise<void> {
     database: flags.sinkSql === undefined ? flags.database : undefined,
     proxies: flags.proxy,
     allowUntested: flags.allowUntested,
+    ignoreTopics: flags.ignoreTopic,
     faults: connectorFaults({ kinds: flags.faults, skip: flags.skipFaults, outage }),
     expect: comparisonOf(flags),
     timeout: flags.timeout,

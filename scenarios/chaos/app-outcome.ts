@@ -1,9 +1,92 @@
 import { describeCheck } from '../../fixture/observer/describe-check.ts'
 import { stripVTControlCharacters } from 'node:util'
 import type { Outcome } from '../../fixture/observer/model/recording.ts'
-import type { RunReport, Violation } from './report.ts'
+import { present } from '../../src/base/assert.ts'
+import type { Observation } from './verdict/baseline-model.ts'
+import { reportOf, type FaultRecord } from './history/fault-record.ts'
+import type { InputPlan } from './input/input-records.ts'
+import type { Figures, ObservedUse, RunReport, Violation } from './report.ts'
+import { createRedactor, redactFindings } from './scenario-secrets.ts'
+import type { Scenario } from './scenario.ts'
+import { coverageOf } from './verdict/coverage.ts'
+import { combine, type Judgement } from './verdict/judge.ts'
+import type { Rules } from './verdict/rules.ts'
+import { checkOf } from './verdict/tally.ts'
 
 export type RunOutcome = Omit<RunReport, 'shrunk' | 'rerun'>
+
+/** What one run without faults has shown. */
+export interface Learned {
+  readonly observations: readonly Observation[]
+  /** How long outputs kept arriving after the input had been committed. */
+  readonly latencyMs: number
+  /** Whether the application used no file, server or port that two runs would share. */
+  readonly isStateless: boolean
+}
+
+/** The result on one cluster. */
+export interface RunResult {
+  readonly judgement: Judgement
+  readonly rules: Rules
+  readonly faults: readonly FaultRecord[]
+  /** When the test ended, and when its cleanup did. */
+  readonly endMs: number
+  readonly tookMs: number
+  readonly plan: InputPlan
+  readonly observed: ObservedUse
+  readonly figures: Figures | undefined
+  /** Present after a complete baseline run. */
+  readonly learned: Learned | undefined
+  readonly crashes: number
+}
+
+/** Combines the parts of a schedule into a report without secrets. */
+export function reportResults(
+  scenario: Scenario,
+  seed: number,
+  faults: readonly FaultRecord[],
+  results: readonly RunResult[],
+): RunOutcome {
+  const { rules, figures } = present(results[0], 'the first result')
+  const judgements = results.map(({ judgement }) => judgement)
+  const { conclusion, tallies, checks, warnings, untested } = combine(judgements, faults, rules)
+
+  // A reason may quote the application's output.
+  const redactor = createRedactor(scenario)
+  const redact = (text: string): string => redactor.redact(text)
+  const redactMissed = <Report extends { missed: string | null }>(report: Report): Report => ({
+    ...report,
+    missed: report.missed && redact(report.missed),
+  })
+  const coverage = coverageOf(faults).map(redactMissed)
+
+  return {
+    seed,
+    verdict: conclusion.verdict,
+    tookMs: Math.max(...results.map(({ tookMs }) => tookMs)),
+    ...redactFindings(redactor, {
+      error: 'reason' in conclusion ? conclusion.reason : null,
+      violation: 'violation' in conclusion ? conclusion.violation : null,
+      checks: [...tallies.map(checkOf), ...checks],
+    }),
+    faults: faults.map(reportOf).map(redactMissed),
+    ...(coverage.length > 0 && { coverage }),
+    ...(untested.length > 0 && { untested: untested.map(redact) }),
+    ...(warnings.length > 0 && { warnings: warnings.map(redact) }),
+    ...(rules.hasRequests && { observed: mergeUse(results.map(({ observed }) => observed)) }),
+    ...(figures !== undefined && { figures }),
+    crashes: results.reduce((sum, { crashes }) => sum + crashes, 0),
+  }
+}
+
+function mergeUse(all: readonly ObservedUse[]): ObservedUse {
+  return {
+    reads: [...new Set(all.flatMap(({ reads }) => reads))].sort(),
+    writes: [...new Set(all.flatMap(({ writes }) => writes))].sort(),
+    isTransactional: all.some(({ isTransactional }) => isTransactional),
+    hasCommitted: all.some(({ hasCommitted }) => hasCommitted),
+  }
+}
 
 /** The verdict and the explanation of a run, for its replay. `endMs` is when the test ended. */
 export function outcomeOf(run: RunOutcome, endMs: number): Outcome {

@@ -2,32 +2,35 @@ import type { FaultState } from '../../fixture/observer/model/frame.ts'
 import type { RunViewer } from '../../fixture/internal.ts'
 import { parseDurationMs } from '../../src/base/duration.ts'
 import type { RecordedEvent } from '../../fixture/index.ts'
-import { ConfigError, KafketteError, messageOf } from '../../src/base/errors.ts'
+import { ConfigError, KafketteError, messageOf, TimeoutError } from '../../src/base/errors.ts'
 import type { Redactor } from '../../src/base/redaction.ts'
-import { outcomeOf, type RunOutcome } from './app-outcome.ts'
-import { AppSession, type Flow } from './app-session.ts'
-import type { Observation } from './verdict/baseline-model.ts'
-import type { Baseline, BaselineRun } from './verdict/baseline.ts'
-import { coverageOf, findMissedFault, findUntested } from './verdict/coverage.ts'
-import { RunEnvironment } from './environment.ts'
-import type { RunEvidence } from './verdict/explain.ts'
-import { runSetupCommand, type HookContext } from './external/hook-command.ts'
-import { checkFigures } from './figures.ts'
-import { randomFirstId, type InputPlan } from './input/input-records.ts'
-import { Judge } from './verdict/judge.ts'
-import type { Figures, ScenarioEvent, ScenarioStep } from './report.ts'
-import { EVIDENCE_APIS } from './watch/request-evidence.ts'
-import { findRiskySettings } from './verdict/risky-settings.ts'
-import { RunChecks } from './run-checks.ts'
-import { formatMs, RunClock } from './run-clock.ts'
-import { actsOnApp, expectationsOf, inputOf, isInline, requestsOf } from './scenario-fields.ts'
-import { createRedactor, redactFindings } from './scenario-secrets.ts'
-import type { Hook, RunContext, Scenario, ScheduledFault } from './scenario.ts'
-import { emptyReport, hasKinds, Schedule, type NumberedFault } from './faults/schedule.ts'
+import type { Clock } from '../../src/ports/clock.ts'
+import type { Learned, RunResult } from './app-outcome.ts'
+import { AppSession, rulesOf, type Flow } from './app-session.ts'
+import { AppFailure, withOutput } from './app/application.ts'
+import { watchExternalState } from './app/external-state.ts'
 import { securityEnvironment, type SecurityEnvironment } from './app/security-env.ts'
-import { AppFailure, type Supervisor } from './app/supervisor.ts'
+import type { Baseline } from './baseline.ts'
+import { runCustomCheck } from './custom-check.ts'
+import { RunEnvironment } from './environment.ts'
+import { runSetupCommand, type HookContext } from './external/hook-command.ts'
+import { Schedule } from './faults/schedule.ts'
+import { checkFigures } from './figures.ts'
+import { formatMs } from './format-ms.ts'
+import type { NumberedFault } from './history/fault-record.ts'
+import { Recorder } from './history/recorder.ts'
+import { randomFirstId, type InputPlan } from './input/input-records.ts'
+import type { Figures, ScenarioEvent, ScenarioStep } from './report.ts'
+import { RunClock } from './run-clock.ts'
+import { expectationsOf, hasKinds, inputOf, isInline, requestsOf } from './scenario-fields.ts'
+import { createRedactor } from './scenario-secrets.ts'
+import type { Hook, RunContext, Scenario, ScheduledFault } from './scenario.ts'
+import { judge } from './verdict/judge.ts'
+import { BaselineWatch } from './watch/baseline-watch.ts'
+import { awaitFirstOutput } from './watch/first-output.ts'
 import { Traffic } from './watch/traffic.ts'
 
+const WARM_UP_MS = 500
 /** Longer than the clients' default session timeouts, which a group may have to wait for. */
 const DEFAULT_TIMEOUT = '60s'
 const REPLAY_HINT =
@@ -36,6 +39,9 @@ const REPLAY_HINT =
 export interface AppRunOptions {
   readonly scenario: Scenario
   readonly seed: number
+  readonly clock: Clock
+  /** The first IDs of the scenario's earlier runs. */
+  readonly earlierIds: readonly number[]
   readonly faults: readonly NumberedFault[]
   /** `learning` makes this a baseline run. */
   readonly baseline?: Baseline | 'learning'
@@ -49,7 +55,7 @@ export interface AppRunOptions {
 }
 
 /** Runs one schedule on a new cluster. Rejects only if `signal` is aborted. */
-export function runApp(options: AppRunOptions): Promise<BaselineRun> {
+export function runApp(options: AppRunOptions): Promise<RunResult> {
   return new AppRun(options).run()
 }
 
@@ -59,8 +65,7 @@ class AppRun {
   readonly #traffic: Traffic
   readonly #redactor: Redactor
   readonly #timeoutMs: number
-  readonly #faults: readonly ReturnType<typeof emptyReport>[]
-  readonly #judge = new Judge(() => this.#evidence())
+  readonly #history: Recorder
   /** The faults whose first action has been logged. */
   readonly #logged = new Set<number>()
   readonly #environment: RunEnvironment
@@ -71,52 +76,31 @@ class AppRun {
   #figures: Figures | undefined
   #watch: AsyncDisposable | undefined
   #security: SecurityEnvironment | undefined
-  #observations: readonly Observation[] = []
+  #learned: Learned | undefined
+  #session: AppSession | undefined
   readonly #plan: InputPlan
-  readonly #session: AppSession
-  readonly #checks: RunChecks
 
   constructor(options: AppRunOptions) {
     this.#options = options
-    this.#clock = new RunClock(options.signal)
-    this.#traffic = new Traffic(this.#clock)
+    this.#clock = new RunClock(options.clock, options.signal)
+    this.#history = new Recorder(this.#clock, options.faults)
+    this.#traffic = new Traffic(this.#clock, this.#history.events)
     this.#redactor = createRedactor(options.scenario)
     this.#timeoutMs = parseDurationMs(options.scenario.timeout ?? DEFAULT_TIMEOUT)
-    this.#faults = options.faults.map(emptyReport)
     const environment = new RunEnvironment(options.scenario)
     this.#environment = environment
-    const { scenario, baseline = null, plan, faults } = options
+
+    const { scenario, baseline = null, plan } = options
     const isExternal =
       scenario.workload !== undefined || expectationsOf(scenario).some((each) => 'sink' in each)
     const hasSharedKeys = inputOf(scenario)?.keys !== undefined
     const firstId = baseline !== null || isExternal || hasSharedKeys ? randomFirstId() : null
     this.#plan = { firstId, count: null, ...plan }
-    this.#session = new AppSession({
-      scenario,
-      environment,
-      baseline,
-      clock: this.#clock,
-      traffic: this.#traffic,
-      plan: this.#plan,
-      steps: faults.length,
-      timeoutMs: this.#timeoutMs,
-      onProgress: (text, step) => this.#progress(text, step),
-    })
-    this.#checks = new RunChecks({
-      scenario,
-      faults,
-      environment,
-      reports: this.#faults,
-      session: this.#session,
-      traffic: this.#traffic,
-      judge: this.#judge,
-      clock: this.#clock,
-      timeoutMs: this.#timeoutMs,
-    })
+
     this.#run = {
       seed: options.seed,
       state: undefined,
-      faults: this.#faults,
+      faults: this.#history.reports,
       cluster: (alias) => environment.clusterNamed(alias),
       link: (index = 0) => environment.linkAt(index),
       findBroker: (target) => environment.findBroker(target),
@@ -126,10 +110,9 @@ class AppRun {
     }
   }
 
-  async run(): Promise<BaselineRun> {
-    const { seed, signal, viewer, scenario, faults, baseline } = this.#options
-    const judge = this.#judge
-    let error: string | null = null
+  async run(): Promise<RunResult> {
+    const { seed, signal, viewer, scenario } = this.#options
+    const history = this.#history
     try {
       await this.#environment.start(seed, this.#clock.signal, (event) => this.#onEvent(event))
       this.#watch = await viewer?.watchCluster(this.#environment.cluster, {
@@ -137,118 +120,149 @@ class AppRun {
         listFaults: (ofCluster) => this.#listFaults(ofCluster),
       })
       await this.#clock.unlessAborted(this.#test())
-      error = findMissedFault(faults, this.#faults)
     } catch (thrown) {
       const reason: unknown = this.#clock.signal.aborted ? this.#clock.signal.reason : thrown
-      if (reason instanceof AppFailure && this.#checks.hasFaultFired()) {
-        this.#checks.failProgress('crashed', capitalize(reason.message))
-      } else error = messageOf(reason)
+      history.add({
+        kind: reason instanceof AppFailure ? 'crash-loop' : 'error',
+        message: messageOf(reason),
+      })
     }
-    const { violation } = judge
-    const checks = [...judge.checks]
-    // A reason may quote the application's output.
-    const reports = this.#faults.map(({ missed, ...fault }) => ({
-      ...fault,
-      missed: missed && this.#redactor.redact(missed),
-    }))
-    const coverage = coverageOf(faults, reports)
+
+    // What happens during the cleanup is no evidence, unless the cleanup fails.
+    const { events, faults, contents } = history.end()
     const endMs = this.#clock.nowMs()
-    const stopError = await this.#close()
+    const problems = (await this.#close()).map(
+      (message) => ({ kind: 'error', atMs: endMs, message }) as const,
+    )
     signal?.throwIfAborted()
-    error ??= stopError
-    const doubt = judge.doubt ?? findUntested(scenario, faults, this.#faults)
-    const verdict = error !== null ? 'error' : doubt === null ? 'pass' : 'inconclusive'
-    error = violation === null ? (error ?? doubt) : null
-    const warnings = [
-      ...judge.warnings,
-      ...(this.#session.supervisor?.warnings ?? []),
-      ...findRiskySettings(this.#traffic.evidence, this.#session.profile.choosesClientSettings),
-    ]
-    const outcome: RunOutcome = {
-      seed,
-      verdict: violation === null ? verdict : 'fail',
+
+    const rules = this.#session?.rules ?? rulesOf(scenario, this.#plan)
+    return {
+      judgement: judge({ events: [...events, ...problems], faults, contents }, rules),
+      rules,
+      faults,
+      endMs,
       tookMs: this.#clock.nowMs(),
-      ...redactFindings(this.#redactor, { error, violation, checks }),
-      faults: reports,
-      ...(coverage.length > 0 && { coverage }),
-      ...(typeof baseline === 'object' && {
-        baseline: baseline.models.map(({ summary }) => summary),
-      }),
-      ...(warnings.length > 0 && { warnings: warnings.map((text) => this.#redactor.redact(text)) }),
-      ...(this.#session.hasRequests && { observed: this.#traffic.use }),
-      ...(this.#figures !== undefined && { figures: this.#figures }),
-      crashes: this.#session.supervisor?.crashes ?? 0,
+      plan: this.#plan,
+      observed: this.#traffic.use,
+      figures: this.#figures,
+      learned: this.#learned,
+      crashes: this.#session?.app.crashes ?? 0,
     }
-    viewer?.conclude(outcomeOf(outcome, endMs))
-    return { outcome, observations: this.#observations, plan: this.#plan }
   }
 
   async #test(): Promise<void> {
-    const { scenario, baseline, onOutput } = this.#options
-    const session = this.#session
-    const flow = await session.start(await this.#prepare(this.#environment), {
-      onOutput,
-      restartsFunction: hasKinds(this.#options.faults),
-      hasFaultFired: () => this.#checks.hasFaultFired(),
-      isUnderFault: () =>
-        this.#faults.some(({ firedMs, endedMs }, index) => {
-          const { fault } = this.#options.faults[index] as NumberedFault
-          return firedMs !== null && endedMs === null && !actsOnApp(fault)
-        }),
-      log: (text) => this.#log(text, { kind: 'app-exited' }),
-    })
-    const supervisor = session.supervisor as Supervisor
-    await session.workload?.awaitAccepted(1)
-    if (baseline === 'learning' && flow !== null) {
-      await this.#call('ready')
-      this.#observations = await this.#checks.observe(flow, supervisor)
-      return
-    }
-    const silence = (await flow?.watch.awaitFirstOutput()) ?? null
-    if (silence !== null) {
-      const isReplay = typeof baseline === 'object' && baseline.replay !== null
-      throw new KafketteError(
-        'APPLICATION',
-        supervisor.withOutput(silence + (isReplay ? REPLAY_HINT : '')),
-      )
-    }
-    if (session.workload !== null) await supervisor.tracker.probePorts()
-    await this.#call('ready')
-    this.#progress('The application is running', { kind: 'app-running' })
-    await this.#injectFaults(flow, supervisor)
-    if (this.#judge.violation !== null) return
-    await this.#awaitHealth()
-    if (flow === null) await supervisor.stop(this.#timeoutMs)
-    else await this.#checks.drain(flow, supervisor)
-    await this.#call('settle')
-    for (const each of expectationsOf(scenario)) {
-      if (!('check' in each)) continue
-      const checked = this.#judge.checkCustom(each, this.#environment.cluster, this.#run)
-      await this.#clock.noteIfLate(this.#timeoutMs, `check "${each.name}"`, checked, this.#run.log)
-    }
-    if (scenario.figures !== undefined)
-      this.#figures = checkFigures(await this.#call('figures'), this.#redactor)
-  }
-
-  async #injectFaults(flow: Flow | null, supervisor: Supervisor): Promise<void> {
-    const { scenario, faults } = this.#options
-    const { outputs, progress, feed } = this.#session
-    if (flow !== null && hasKinds(faults)) await this.#checks.warmUp(flow, supervisor)
-    await this.#session.connectors?.awaitSourceOffsets()
-    if (this.#judge.violation !== null) return
-    await new Schedule({
-      ...{ scenario, supervisor, outputs, progress, feed },
+    const { scenario, baseline = null, earlierIds, onOutput } = this.#options
+    const context = await this.#prepare(this.#environment)
+    const common = {
+      scenario,
       environment: this.#environment,
       clock: this.#clock,
-      timeoutMs: this.#timeoutMs,
-      run: this.#run,
+      history: this.#history,
       traffic: this.#traffic,
+      run: this.#run,
+      timeoutMs: this.#timeoutMs,
+      log: (text: string, step: ScenarioStep) => this.#log(text, step),
+    }
+    this.#clock.signal.throwIfAborted()
+    const session = new AppSession({ ...common, plan: this.#plan, baseline, earlierIds, onOutput })
+    this.#session = session
+
+    const flow = await session.start(context)
+    if (baseline === 'learning' && flow !== null) return this.#learn(session, flow, context)
+
+    const { app, workers, outputs, progress, feed } = session
+    const schedule = new Schedule({
+      ...common,
+      ...{ app, workers, outputs, progress, feed },
       source: flow?.source ?? null,
       catchUp: flow?.catchUp ?? null,
-      log: (text, step) => this.#log(text, step),
-      warn: (text) => void this.#judge.warnings.push(text),
-      hasViolation: async (step) => flow !== null && this.#checks.checkStep(flow, supervisor, step),
-    }).run(faults, this.#faults)
+      check: async (step) => flow === null || checkStep(flow, step),
+    })
+    await schedule.runAtStart()
+    if (!(await this.#warmUp(session, flow))) return
+
+    this.#history.enter('injecting')
+    if (await schedule.run()) await this.#conclude(session, flow)
+  }
+
+  async #learn(
+    { app, workload, outputs }: AppSession,
+    flow: Flow,
+    { env }: HookContext,
+  ): Promise<void> {
+    await workload?.awaitAccepted(1)
+    await this.#call('ready')
+    this.#history.enter('learning')
+
+    const addresses = Object.values({ ...env, ...outputs.env }).join()
+    const ports = [...addresses.matchAll(/:(\d+)/g)].map(([, port]) => Number(port))
+    const isStateless = watchExternalState(app.listProcesses?.() ?? [], ports)
+
+    await (workload?.awaitAccepted(this.#plan.count ?? 1) ?? flow.source.finish())
+    flow.source.pause()
+    const watch = new BaselineWatch(flow)
+    if (!(await watch.settle())) return
+
+    await workload?.finish()
+    this.#learned = {
+      isStateless: await isStateless(),
+      observations: await watch.conclude(),
+      latencyMs: watch.latencyMs,
+    }
+  }
+
+  /** The faults must find a steady state, whose requests also show the application's habits. */
+  async #warmUp({ app, workload }: AppSession, flow: Flow | null): Promise<boolean> {
+    const { baseline, faults } = this.#options
+    const isReplay = typeof baseline === 'object' && baseline.replay !== null
+
+    await workload?.awaitAccepted(1)
+    if (flow !== null) await awaitFirstOutput(flow, isReplay ? REPLAY_HINT : '')
+    await this.#call('ready')
+    await app.awaitSteady()
+    this.#progress('The application is running', { kind: 'app-running' })
+    if (flow === null || !hasKinds(faults)) return true
+
+    await this.#clock.sleep(WARM_UP_MS)
+    await flow.catchUp.wait()
+    return checkStep(
+      flow,
+      faults.map(({ fault }) => fault).filter(({ atStart }) => atStart === true),
+    )
+  }
+
+  async #conclude({ app, rules }: AppSession, flow: Flow | null): Promise<void> {
+    const { scenario } = this.#options
+    const history = this.#history
+    const checks = expectationsOf(scenario).filter((each) => 'check' in each)
+    const hasHooks = checks.length > 0 || (scenario.settle ?? scenario.figures) !== undefined
+
+    await this.#awaitHealth()
+    history.enter('draining')
+    // The checks of connectors may use their REST API.
+    if (flow === null && rules.app !== 'connectors') await app.stop(this.#timeoutMs)
+    const isDrained = await flow?.completion.drain(!hasHooks)
+
+    history.enter('checking')
+    await this.#call('settle')
+    for (const each of checks) {
+      const checking = runCustomCheck(each, this.#environment.cluster, this.#run)
+      const result = await this.#clock.noteIfLate(
+        this.#timeoutMs,
+        `check "${each.name}"`,
+        checking,
+        this.#run.log,
+      )
+      history.add({ kind: 'check', name: each.name, ...result })
+    }
+    if (scenario.figures !== undefined) {
+      this.#figures = checkFigures(await this.#call('figures'), this.#redactor)
+    }
+
+    if (isDrained !== true) return
+    history.enter('confirming')
+    await flow?.completion.confirm()
   }
 
   async #awaitHealth(): Promise<void> {
@@ -257,8 +271,9 @@ class AppRun {
     const isLost =
       environment.clusters.size > 1 && !environment.cluster.brokers.some((each) => each.isRunning)
     if (!isLost && !(await this.#clock.until(this.#timeoutMs, () => environment.isStable()))) {
-      // This throws an error that describes the state of the cluster.
-      await environment.cluster.until.quiet({ timeoutMs: 1 })
+      const problem = await environment.findInstability().catch(messageOf)
+      const text = `the cluster had not recovered ${formatMs(this.#timeoutMs)} after the last fault`
+      if (problem !== null) throw new TimeoutError(`${text}: ${problem}`)
     }
     const health = isLost ? 'The faults have ended' : 'The cluster is healthy'
     this.#progress(`${health}; checking the results`, { kind: 'checking' })
@@ -283,7 +298,10 @@ class AppRun {
     }
     if (result !== undefined) return result.value
     const text = `"${name}" did not resolve within ${formatMs(this.#timeoutMs)}`
-    throw new KafketteError('APPLICATION', this.#session.supervisor?.withOutput(text) ?? text)
+    throw new KafketteError(
+      'APPLICATION',
+      this.#session ? withOutput(this.#session.app, text) : text,
+    )
   }
 
   #onEvent(event: RecordedEvent): void {
@@ -326,31 +344,31 @@ class AppRun {
     this.#isSetUp = true
     if (isInline(scenario)) {
       const triggers = faults.flatMap(({ fault }) => requestsOf(fault))
-      this.#traffic.watch(cluster, new Set([...EVIDENCE_APIS, ...triggers]), environment.appIds)
+      this.#traffic.watch(cluster, triggers, environment.appIds)
     }
     await environment.startLinks()
     await Promise.all((scenario.connectors ?? []).map((settings) => cluster.connect.run(settings)))
     return context
   }
 
-  /** Returns the problem if the application did not stop properly. */
-  async #close(): Promise<string | null> {
+  /** Returns the problems if something did not stop properly. */
+  async #close(): Promise<readonly string[]> {
     this.#clock.abort(new KafketteError('STOPPED', 'the run has ended'))
     this.#traffic.dropHeld()
     const problems: string[] = []
     const note = (error: unknown): void => void problems.push(messageOf(error))
     await this.#watch?.[Symbol.asyncDispose]().then(undefined, note)
-    await this.#session.stop(note)
+    await this.#session?.stop(note)
     this.#security?.remove()
     // The run's clock has been aborted.
-    if (this.#isSetUp) await this.#call('teardown', new RunClock()).catch(note)
+    if (this.#isSetUp) await this.#call('teardown', new RunClock(this.#options.clock)).catch(note)
     await this.#environment.stop(note)
-    return problems[0] ?? null
+    return problems
   }
 
   /** The schedule's active faults, and their effects on the cluster. */
   #listFaults(ofCluster: readonly FaultState[]): readonly FaultState[] {
-    const active = this.#faults
+    const active = this.#history.reports
       .filter(({ firedMs, endedMs }) => firedMs !== null && endedMs === null)
       .map(({ number, description }) => {
         return {
@@ -363,29 +381,12 @@ class AppRun {
     return [...active, ...ofCluster]
   }
 
-  #evidence(): RunEvidence {
-    const { feed, workload, supervisor, hasRequests } = this.#session
-    const numbersOf = (...names: readonly ScheduledFault['fault'][]): readonly number[] =>
-      this.#options.faults.flatMap(({ fault, number }) =>
-        names.includes(fault.fault) ? number : [],
-      )
-    return {
-      evidence: this.#traffic.evidence,
-      faults: this.#faults,
-      hasRequests,
-      isConnect: this.#session.connectors !== null,
-      extras: feed?.extras,
-      acceptedMs: workload?.acceptedMs,
-      shutdowns: supervisor?.shutdowns,
-      dependencyFaults: numbersOf('dependency', 'registry-outage'),
-      rebalanceFaults: numbersOf('scale-out', 'scale-in', 'rebalance'),
-    }
-  }
-
   /** Unlike other progress, these steps are part of a violation's timeline. */
   #log(text: string, step: ScenarioStep): void {
+    if (step.kind === 'waiting') return this.#progress(text, step)
+
     const fault = step.kind === 'fault' ? step.fault : null
-    this.#traffic.evidence.push({ kind: 'action', atMs: this.#clock.nowMs(), text, fault })
+    this.#history.add({ kind: 'action', text, fault })
     const isInjection = fault !== null && !this.#logged.has(fault)
     if (isInjection) this.#logged.add(fault)
     this.#progress(text, step, isInjection)
@@ -402,6 +403,15 @@ class AppRun {
   }
 }
 
-function capitalize(text: string): string {
-  return text.charAt(0).toUpperCase() + text.slice(1)
+/** Resolves with whether the run should continue after these faults. */
+async function checkStep(
+  { catchUp, completion }: Flow,
+  step: readonly ScheduledFault[],
+): Promise<boolean> {
+  const hasKind = step.some(({ kind }) => kind !== undefined)
+  const stall = hasKind ? await catchUp.wait() : catchUp.stall
+  if (stall !== null) return completion.giveUp(stall.quietMs, stall.silent)
+
+  // Without the wait above, only a kill is likely to have lost an overtaken record.
+  return completion.check(hasKind || step.some(({ fault }) => fault === 'kill'))
 }

@@ -1,26 +1,36 @@
 // The application's part of a run: its processes, its inputs and its outputs.
 import { describeRebalances } from '../../fixture/internal.ts'
 import { KafketteError } from '../../src/base/errors.ts'
-import { profileOf, type AppProfile } from './app-profile.ts'
-import type { Baseline } from './verdict/baseline.ts'
-import { CatchUp } from './watch/catch-up.ts'
+import { withOutput, type Application, type ApplicationOptions } from './app/application.ts'
+import { Supervisor } from './app/supervisor.ts'
+import type { Baseline } from './baseline.ts'
 import { ConnectorApp } from './connect/connector-app.ts'
-import type { RunEnvironment } from './environment.ts'
+import { Workers } from './connect/workers.ts'
 import type { HookContext } from './external/hook-command.ts'
-import { InputFeed, type Source } from './input/input-feed.ts'
-import { isGenerated, type InputPlan } from './input/input-records.ts'
-import { wasReadUncommitted } from './watch/evidence.ts'
-import { OutputWatch } from './watch/output-watch.ts'
-import { Outputs } from './watch/outputs.ts'
-import { Progress } from './watch/progress.ts'
+import { formatMs } from './format-ms.ts'
+import { InputFeed } from './input/input-feed.ts'
+import { InputRecords, isGenerated, type InputPlan } from './input/input-records.ts'
+import type { Source } from './input/source.ts'
+import { WorkloadFeed } from './input/workload-feed.ts'
 import { quote, type Item } from './record-id.ts'
 import type { ScenarioStep } from './report.ts'
-import { formatMs, type RunClock } from './run-clock.ts'
-import { connectorAppOf, deliveriesOf, inputOf, isInline, isRemote } from './scenario-fields.ts'
+import {
+  commandOf,
+  connectorAppOf,
+  deliveriesOf,
+  inputOf,
+  isInline,
+  isRemote,
+} from './scenario-fields.ts'
 import type { Input, Scenario } from './scenario.ts'
-import { Supervisor, type SupervisorOptions } from './app/supervisor.ts'
+import type { Rules } from './verdict/rules.ts'
+import type { BaselineWatchOptions } from './watch/baseline-watch.ts'
+import { CatchUp } from './watch/catch-up.ts'
+import { Completion } from './watch/completion.ts'
+import { Outputs } from './watch/outputs.ts'
+import { Progress } from './watch/progress.ts'
+import { Reader } from './watch/reader.ts'
 import type { Traffic } from './watch/traffic.ts'
-import { WorkloadFeed } from './input/workload-feed.ts'
 
 /** After the first Fetch, how long to wait for the application to fetch the other partitions. */
 const ASSIGNMENT_MS = 2000
@@ -28,34 +38,51 @@ const ASSIGNMENT_MS = 2000
 const FINAL_GRACE_MS = 200
 /** Unless the scenario has a timeout: how long a consumer may send no requests at all. */
 const SILENCE_MS = 20_000
+/** How long an output may follow its commit before the runner restarts the application to look for it. */
+const PATIENCE_MS = 2000
+/** The same without a commit, as for a service that stores what it accepts in an outbox. */
+const UNCOMMITTED_PATIENCE_MS = 10_000
 
-export interface SessionOptions {
-  readonly scenario: Scenario
-  readonly environment: RunEnvironment
-  readonly clock: RunClock
+export interface SessionOptions extends Omit<ApplicationOptions, 'log'> {
   readonly traffic: Traffic
   readonly plan: InputPlan
   /** `learning` in a baseline run. */
   readonly baseline: Baseline | 'learning' | null
-  /** The number of faults. */
-  readonly steps: number
-  readonly timeoutMs: number
-  readonly onProgress: (text: string, step: ScenarioStep) => void
+  readonly earlierIds: readonly number[]
+  readonly log: (text: string, step: ScenarioStep) => void
 }
 
 /** What exists only if the scenario has an input or a workload. */
-export interface Flow {
-  readonly source: Source
-  readonly watch: OutputWatch
+export type Flow = BaselineWatchOptions & {
   readonly catchUp: CatchUp
+  readonly completion: Completion
+}
+
+/** The rules that the scenario declares. A session adds its targets. */
+export function rulesOf(scenario: Scenario, plan: InputPlan): Rules {
+  const { app, workload, allowUntested = [], ignoreTopics = [] } = scenario
+  const input = inputOf(scenario)
+  const isFinite = input !== null && new InputRecords(input, plan, 1).count !== null
+  const process = commandOf(scenario) === null ? 'connectors' : 'command'
+
+  return {
+    targets: [],
+    input: isFinite ? 'finite' : (input ?? workload) === undefined ? 'none' : 'unlimited',
+    hasUndecodable: input?.undecodable === true,
+    app: app === undefined ? 'none' : typeof app === 'function' ? 'function' : process,
+    hasRequests:
+      isInline(scenario) && !deliveriesOf(scenario).some((each) => isRemote(each, scenario)),
+    allowUntested,
+    ignoreTopics,
+  }
 }
 
 export class AppSession {
+  readonly app: Application
+  readonly workers: Workers
   readonly outputs: Outputs
   readonly progress: Progress
-  readonly profile: AppProfile
-  supervisor: Supervisor | null = null
-  connectors: ConnectorApp | null = null
+  readonly rules: Rules
   feed: InputFeed | null = null
   workload: WorkloadFeed | null = null
   readonly #options: SessionOptions
@@ -64,82 +91,73 @@ export class AppSession {
 
   /** The caller must call `stop`, even if `start` fails. */
   constructor(options: SessionOptions) {
-    const { scenario, environment, timeoutMs, traffic } = options
+    const { scenario, environment, clock, history, traffic, plan, log } = options
     this.#options = options
-    this.profile = profileOf(scenario)
-    this.outputs = new Outputs({ scenario, environment, timeoutMs, written: traffic.written })
+    this.outputs = new Outputs(options)
     this.progress = new Progress(traffic, this.outputs)
-  }
 
-  /** Whether the runner sees every request between the input and the outputs. */
-  get hasRequests(): boolean {
-    const { scenario } = this.#options
-    return isInline(scenario) && !deliveriesOf(scenario).some((each) => isRemote(each, scenario))
+    const connectors = connectorAppOf(scenario)
+    const appOptions = { ...options, log: (text: string) => log(text, { kind: 'app-exited' }) }
+    this.workers = new Workers(environment.cluster, clock, connectors && history)
+    this.app =
+      connectors === null
+        ? new Supervisor(appOptions)
+        : new ConnectorApp(connectors, this.workers, appOptions)
+
+    const rules = rulesOf(scenario, plan)
+    const ignoreTopics = [...rules.ignoreTopics, ...this.app.ownTopics]
+    this.rules = { ...rules, targets: this.outputs.targets, ignoreTopics }
   }
 
   /** Opens the sinks, starts the application, and begins to feed it. */
-  async start(
-    context: HookContext,
-    supervision: Pick<
-      SupervisorOptions,
-      'hasFaultFired' | 'isUnderFault' | 'restartsFunction' | 'log' | 'onOutput'
-    >,
-  ): Promise<Flow | null> {
-    const { scenario, environment, clock, timeoutMs, plan, baseline } = this.#options
+  async start(context: HookContext): Promise<Flow | null> {
+    const { scenario, clock, plan, baseline, earlierIds } = this.#options
     const input = inputOf(scenario)
-    const firstId = input === null || isGenerated(input) ? plan.firstId : null
-    const app = connectorAppOf(scenario)
-    const connectors =
-      app && new ConnectorApp(app, { cluster: environment.cluster, clock, timeoutMs })
-    this.connectors = connectors
-    await connectors?.prepare(context.run())
+
+    await this.app.prepare?.()
     await this.outputs.open(context, (index) => ({
-      firstId,
-      needsWholeWords: this.profile.hasHexTokens && input === null,
+      firstId: input === null || isGenerated(input) ? plan.firstId : null,
+      earlierIds,
+      // The records of a source connector may have hexadecimal tokens.
+      needsWholeWords: this.rules.app === 'connectors' && input === null,
       isBaseline: baseline === 'learning',
       model: baseline === 'learning' ? null : baseline?.models[index],
       ...(input === null && { assigned: this.#assigned, aliases: this.#aliases }),
     }))
-    const env = { ...context.env, ...this.outputs.env }
-    const common = { scenario, environment, clock, timeoutMs, connectors }
-    const supervisor = new Supervisor({ ...common, ...supervision, run: context.run(), env })
-    this.supervisor = supervisor
-    await supervisor.start()
+
+    await this.app.start({ ...context.env, ...this.outputs.env })
     // A service may connect only when it gets its first request.
-    if (scenario.workload === undefined) await this.#awaitConnection(supervisor)
-    const source =
-      input === null
-        ? this.#openWorkload(context, supervisor)
-        : await this.#openFeed(input, supervisor)
+    if (scenario.workload === undefined) await this.#awaitConnection()
+
+    const source = input === null ? this.#openWorkload(context) : await this.#openFeed(input)
     if (source === null) return null
     source.advance()
     source.run().catch((error: unknown) => clock.abort(error))
-    return this.#flowOf(source, supervisor)
+    return this.#flowOf(source)
   }
 
   /** Stops everything, even if a part fails to stop. */
   async stop(onError: (error: unknown) => void): Promise<void> {
     await this.workload?.close().catch(onError)
-    await this.supervisor?.stop(FINAL_GRACE_MS).catch(onError)
+    await this.app.stop(FINAL_GRACE_MS).catch(onError)
     await this.outputs.close().catch(onError)
-    await this.connectors?.stop().catch(onError)
+    await this.app.cleanUp?.().catch(onError)
   }
 
-  async #awaitConnection(supervisor: Supervisor): Promise<void> {
+  async #awaitConnection(): Promise<void> {
     const { environment, clock, timeoutMs } = this.#options
     if (await clock.until(timeoutMs, () => environment.hasConnected())) return
     const text =
       `the application did not connect within ${formatMs(timeoutMs)}; ` +
       'it must take its brokers from KAFKA_BOOTSTRAP_SERVERS or cluster.bootstrapServers'
-    throw new KafketteError('APPLICATION', supervisor.withOutput(text))
+    throw new KafketteError('APPLICATION', withOutput(this.app, text))
   }
 
-  #openWorkload(context: HookContext, { instances }: Supervisor): WorkloadFeed | null {
+  #openWorkload(context: HookContext): WorkloadFeed | null {
     const { scenario, clock, plan } = this.#options
     if (scenario.workload === undefined) return null
     const ports = (): readonly number[] => {
-      const running = instances.filter(({ app, isOnTrial }) => app.isRunning && !isOnTrial)
-      const all = (running.length > 0 ? running : instances).map(({ port }) => port)
+      const all = this.app.listPorts?.() ?? []
       return all.length > 0 ? all : [0]
     }
     const onAssigned = (id: string, assignedId: string): void => {
@@ -157,20 +175,20 @@ export class AppSession {
       plan,
       ports,
       onAssigned,
-      isBehind: () => this.profile.slowsWorkload && countBacklog() > 0,
+      isBehind: () => this.rules.app === 'connectors' && countBacklog() > 0,
     }))
   }
 
   /** The feed waits for the application's fetches, because it may start at the latest offset. */
-  async #openFeed(input: Input, supervisor: Supervisor): Promise<InputFeed> {
-    const { environment, clock, timeoutMs, plan, steps } = this.#options
+  async #openFeed(input: Input): Promise<InputFeed> {
+    const { environment, clock, timeoutMs, plan, history } = this.#options
     const { cluster } = environment
     const { topic } = input
     const hasFetched = async (partition?: number): Promise<boolean> =>
       (await environment.countFetches({ topic, partition })) > 0
     if (!(await clock.until(timeoutMs, hasFetched))) {
       const text = `the application did not fetch from ${quote(topic)} within ${formatMs(timeoutMs)}`
-      throw new KafketteError('APPLICATION', supervisor.withOutput(text))
+      throw new KafketteError('APPLICATION', withOutput(this.app, text))
     }
     const partitions = (await cluster.admin.topics.describeByMetadata([topic]))[0]?.partitions ?? []
     await clock.until(ASSIGNMENT_MS, async () =>
@@ -181,7 +199,7 @@ export class AppSession {
     const feed: InputFeed = new InputFeed({
       ...options,
       partitions: partitions.length,
-      steps: steps + 1,
+      steps: history.faults.length + 1,
     })
     return (this.feed = feed)
   }
@@ -189,68 +207,62 @@ export class AppSession {
   /** Returns a function that counts the unprocessed inputs, or 0 if the input should not slow down. */
   #backlogCounter(items: () => readonly Item[]): () => number {
     const { clock } = this.#options
-    const { records, quietMs } = this.profile.backlog
-    let [backlog, seen, progressMs] = [[] as readonly Item[], 0, 0]
+    const { records, quietMs } = this.app.pacing.backlog
+    let backlog: readonly Item[] = []
+    let seen = 0
+    let progressMs = 0
+
     return () => {
-      if (!this.hasRequests || this.outputs.targets.length === 0) return 0
+      if (!this.rules.hasRequests || this.outputs.targets.length === 0) return 0
       this.progress.update()
       const before = [...backlog, ...items().slice(seen)]
-      backlog = before.filter((item) => !this.progress.isDone(item))
+      backlog = before.filter((item) => !this.progress.isDone(item) || this.progress.isAhead(item))
       seen = items().length
       if (backlog.length < before.length) progressMs = clock.nowMs()
       return backlog.length > records && clock.nowMs() - progressMs < quietMs ? backlog.length : 0
     }
   }
 
-  #flowOf(source: Source, supervisor: Supervisor): Flow {
-    const { scenario, environment, clock, timeoutMs, traffic, onProgress } = this.#options
-    const { outputs, progress } = this
-    const onWaiting = (text: string): void => onProgress(text, { kind: 'waiting' })
-    const { pollMs, hasStages, needsEndlessInput } = this.profile
-    const common = { clock, source, timeoutMs, onWaiting, pollMs }
-    const isStage = (topic: string): boolean =>
-      hasStages &&
-      !outputs.targets.some(
-        (target) => topic === target.place || (target.covers(topic) && !traffic.fetched.has(topic)),
-      )
-    const watch = new OutputWatch({
-      ...common,
-      environment,
-      outputs,
-      needsEndlessInput,
-      isSingleStage: () => this.hasRequests && ![...traffic.written].some(isStage),
-      areStagesDrained: async () => {
-        if (!this.hasRequests) return null
-        progress.update()
-        // Kafka Streams commits no offsets for a changelog.
-        const tails = progress.tailsOf(
-          [...traffic.written].filter((topic) => isStage(topic) && !topic.endsWith('-changelog')),
-        )
-        return (await environment.findUncommitted(tails)).length === 0
-      },
-      lacksCommits: () =>
-        scenario.allowUntested?.includes('commits') === true && !traffic.use.hasCommitted,
-      aborted: () => this.#visibleAborted(),
-    })
+  #flowOf(source: Source): Flow {
+    const { scenario, environment, timeoutMs, traffic, log } = this.#options
+    const { app, outputs, progress, rules, feed, workload } = this
+    const input = inputOf(scenario)
+    const parts = { ...this.#options, app, outputs, progress, rules, feed, source }
+
+    const describeStall = async (silent: string | null): Promise<readonly string[]> => [
+      ...(await describeRebalances(environment.cluster.brokers)),
+      ...(workload?.describeProblem() ?? []),
+      ...app.describeOutput(silent ?? undefined),
+    ]
+    const watching = {
+      ...parts,
+      reader: new Reader({ ...parts, acceptedMs: workload?.acceptedMs ?? new Map() }),
+      isList: input !== null && typeof input.records === 'object' && !isGenerated(input),
+      patienceMs: this.#patienceMs(),
+      describeStall,
+    }
     const catchUp = new CatchUp({
-      ...common,
-      progress,
-      supervisor,
+      ...parts,
+      isFinite: rules.input === 'finite',
       silenceMs: scenario.timeout === undefined ? SILENCE_MS : timeoutMs,
       lastFetchMs: () => traffic.lastFetchMs,
-      rebalances: () => describeRebalances(environment.cluster.brokers),
+      onWaiting: (text) => log(text, { kind: 'waiting' }),
     })
-    return { source, watch, catchUp }
+
+    return { ...watching, catchUp, completion: new Completion(watching) }
   }
 
-  /** An aborted copy has the ID of a real input, so it counts only if it was read uncommitted. */
-  #visibleAborted(): readonly Item[] {
-    const { evidence } = this.#options.traffic
-    return (this.feed?.extras ?? [])
-      .filter(
-        ({ isAborted, original, item }) =>
-          isAborted && (original === null || wasReadUncommitted(evidence, item)),
-      )
-      .map(({ item }) => item)
+  #patienceMs(): number {
+    const { baseline, timeoutMs } = this.#options
+    const { hasRequests, allowUntested } = this.rules
+    // A record may be waiting in a topic that the runner does not know of.
+    if (!hasRequests) return timeoutMs
+
+    const lacksCommits = this.feed === null || allowUntested.includes('commits')
+    const learnedMs = baseline === 'learning' ? 0 : 2 * (baseline?.latencyMs ?? 0)
+    return Math.min(
+      timeoutMs,
+      Math.max(learnedMs, lacksCommits ? UNCOMMITTED_PATIENCE_MS : PATIENCE_MS),
+    )
   }
 }

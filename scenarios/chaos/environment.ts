@@ -9,10 +9,9 @@ import type {
 import { findBrokerInstability, OWN_CLIENT_ID } from '../../fixture/internal.ts'
 import { ConfigError } from '../../src/base/errors.ts'
 import { topicPartitionKey } from '../../src/base/topic-partition.ts'
-import { profileOf } from './app-profile.ts'
 import { wrapSeed } from './limits.ts'
 import type { Item } from './record-id.ts'
-import type { RecordPosition } from './report.ts'
+import type { GroupReading, MemberReading } from './history/reading.ts'
 import type { Scenario } from './scenario.ts'
 import {
   aliasesOf,
@@ -23,6 +22,7 @@ import {
   isRemote,
 } from './scenario-fields.ts'
 import type { HeldRecords } from './watch/held-records.ts'
+import type { RecordPosition } from './report.ts'
 
 const DEFAULT_BROKERS = 3
 const DEFAULT_PARTITIONS = 3
@@ -38,9 +38,8 @@ const COMMIT_INTERVAL_MS = 500
 /** MirrorMaker names its clients after the flow, and its group after the source cluster. */
 const MIRROR_IDS = '.*->|.*-mm2($|-)'
 
-type Group = { readonly groupId: string; readonly protocolType: string }
-type Member = Group & { readonly memberId: string; readonly hasPartitions: boolean }
-type Offsets = ReadonlyMap<string, { readonly offset: number }>
+type Group = Pick<GroupReading, 'groupId' | 'protocolType' | 'state'>
+type Member = Group & MemberReading
 
 /** The clusters of one run, and the application as those clusters see it. */
 export class RunEnvironment {
@@ -134,7 +133,11 @@ export class RunEnvironment {
 
   /** Whether all running brokers are registered and in sync, and all others are fenced. */
   async isStable(): Promise<boolean> {
-    return (await findBrokerInstability(this.cluster.admin, this.cluster.brokers)) === null
+    return (await this.findInstability()) === null
+  }
+
+  findInstability(): Promise<string | null> {
+    return findBrokerInstability(this.cluster.admin, this.cluster.brokers)
   }
 
   /** Counts the application's requests. A broker whose history has a gap contributes none. */
@@ -189,19 +192,7 @@ export class RunEnvironment {
 
   /** The members of the application's groups. */
   async members(): Promise<readonly Member[]> {
-    const { consumerGroups, shareGroups } = this.cluster.admin
-    // The members of a streams group cannot be removed, so they are left to their session timeout.
-    const groups = (await this.#groups()).filter(({ protocolType }) => protocolType !== 'streams')
-    const all = groups.map(async (group) => {
-      const { members } = await (
-        group.protocolType === 'share' ? shareGroups : consumerGroups
-      ).describe(group.groupId)
-      return members.map(({ memberId, partitions }) => ({
-        ...group,
-        memberId,
-        hasPartitions: partitions.length > 0,
-      }))
-    })
+    const all = (await this.#groups()).map((group) => this.#membersOf(group))
     return (await Promise.all(all)).flat()
   }
 
@@ -223,36 +214,57 @@ export class RunEnvironment {
     return true
   }
 
-  /** Returns the records that the application's groups have not committed past. */
-  async findUncommitted<T extends RecordPosition>(all: readonly T[]): Promise<readonly T[]> {
-    // Nothing delivers the input of a workload again.
-    const records = all.filter(({ partition }) => partition >= 0)
-    if (records.length === 0) return []
-    const { groups, shareGroups } = this.cluster.admin
-    const offsetsOf = async ({ groupId, protocolType }: Group): Promise<Offsets> => {
-      if (protocolType !== 'share') return groups.offsets(groupId)
-      return new Map(
-        (await shareGroups.offsets(groupId)).map(({ topic, partition, startOffset }) => [
+  /** The members and the committed offsets of the application's groups. */
+  async readGroups(): Promise<readonly GroupReading[]> {
+    const all = (await this.#groups()).map(async (group) => {
+      const members = await this.#membersOf(group)
+      const committed = await this.#offsetsOf(group)
+
+      const used = [...committed, ...members.flatMap(({ partitions }) => partitions)]
+      const topics = [...new Set(used.map(({ topic }) => topic))]
+      const offsets = new Map(
+        committed.map(({ topic, partition, offset }) => [
           topicPartitionKey(topic, partition),
-          { offset: startOffset ?? 0 },
+          offset,
         ]),
       )
-    }
-    const offsets = await Promise.all((await this.#groups()).map(offsetsOf))
-    const { needsEveryGroup } = profileOf(this.#scenario)
-    return records.filter(({ topic, partition, offset }) => {
-      const behind = offsets.filter(
-        (each) => (each.get(topicPartitionKey(topic, partition))?.offset ?? 0) <= offset,
-      )
-      return behind.length === offsets.length || (needsEveryGroup && behind.length > 0)
+      return { ...group, members, topics, offsets }
     })
+    return Promise.all(all)
+  }
+
+  async #membersOf(group: Group): Promise<readonly Member[]> {
+    // The members of a streams group cannot be removed, so they are left to their session timeout.
+    if (group.protocolType === 'streams') return []
+
+    const { consumerGroups, shareGroups } = this.cluster.admin
+    const api = group.protocolType === 'share' ? shareGroups : consumerGroups
+    const { members } = await api.describe(group.groupId)
+    return members.map(({ memberId, clientId, partitions }) => ({
+      ...group,
+      memberId,
+      clientId,
+      partitions,
+    }))
+  }
+
+  async #offsetsOf({ groupId, protocolType }: Group): Promise<readonly RecordPosition[]> {
+    const { groups, shareGroups } = this.cluster.admin
+    if (protocolType !== 'share') return [...(await groups.offsets(groupId)).values()]
+
+    const all = await shareGroups.offsets(groupId)
+    return all.map(({ topic, partition, startOffset }) => ({
+      topic,
+      partition,
+      offset: startOffset ?? 0,
+    }))
   }
 
   async #groups(): Promise<readonly Group[]> {
     return (await this.cluster.admin.groups.list())
       .filter(({ protocolType }) => ['consumer', 'share', 'streams', ''].includes(protocolType))
       .filter(({ groupId }) => this.#isApp(groupId))
-      .map(({ groupId, protocolType }) => ({ groupId, protocolType }))
+      .map(({ groupId, protocolType, state }) => ({ groupId, protocolType, state }))
   }
 
   #isApp(id: string): boolean {

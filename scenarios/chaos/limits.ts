@@ -1,7 +1,10 @@
 export const MAX_SEED = 2 ** 31 - 1
 export const MAX_RUNS = 10_000
 export const MAX_RECORDS = 100_000
+/** A run's IDs are followed by those of its aborted records. */
+export const IDS_PER_RUN = 2 * MAX_RECORDS
 export const MAX_INSTANCES = 10
+export const MAX_PARTS = 8
 export const MAX_KEYS = 300
 
 /** Maps a larger number to a valid seed. */

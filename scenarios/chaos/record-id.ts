@@ -1,5 +1,3 @@
-import { isUtf8 } from 'node:buffer'
-import { types } from 'node:util'
 import type { ReadRecord } from '../../fixture/index.ts'
 import { tolerateLoss } from '../../src/base/data-loss.ts'
 import { rawJson } from '../../src/base/exact-json.ts'
@@ -76,7 +74,13 @@ export function quote(text: string): string {
 
 export function textOf(bytes: Buffer | null): string | null {
   if (bytes === null) return null
-  return isUtf8(bytes) ? bytes.toString() : `0x${bytes.toString('hex')}`
+  return decodeUtf8(bytes) ?? `0x${bytes.toString('hex')}`
+}
+
+/** Returns null for invalid UTF-8. */
+function decodeUtf8(bytes: Buffer): string | null {
+  const text = bytes.toString()
+  return !text.includes('\uFFFD') || bytes.equals(Buffer.from(text)) ? text : null
 }
 
 export function headerTexts(headers: readonly ProducerHeader[]): RecordContent['headers'] {
@@ -90,15 +94,21 @@ export function comparableJson(value: unknown): string | undefined {
   return JSON.stringify(value, (_, part: unknown) => {
     if (typeof part === 'bigint') return rawJson(String(part))
     if (typeof part === 'number' && !Number.isFinite(part)) return String(part)
-    return types.isSet(part) || types.isMap(part) ? [...part] : part
+    // `instanceof` would miss a collection from another realm, such as a Jest test.
+    const tag = Object.prototype.toString.call(part)
+    return tag === '[object Set]' || tag === '[object Map]'
+      ? [...(part as Iterable<unknown>)]
+      : part
   })
 }
 
 /** Returns null if the bytes are not JSON. */
 export function parseJson(bytes: Buffer | null): unknown {
-  if (bytes === null || !isUtf8(bytes)) return null
+  const text = bytes && decodeUtf8(bytes)
+  if (text === null) return null
+
   try {
-    return JSON.parse(bytes.toString(), keepLongNumbers)
+    return JSON.parse(text, keepLongNumbers)
   } catch {
     return null
   }

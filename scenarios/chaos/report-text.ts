@@ -9,7 +9,7 @@ import type {
   TimelineEntry,
   Violation,
 } from './report.ts'
-import { formatMs } from './run-clock.ts'
+import { formatMs } from './format-ms.ts'
 
 /** Formats a report as plain text. The last line is the verdict. */
 export function formatReport({ runs, verdict }: ScenarioReport): string {
@@ -26,11 +26,14 @@ export function formatRun(run: RunReport): string {
   const fired = faults.filter(({ firedMs }) => firedMs !== null).length
   // The kinds say more than the count, which includes a fault that only a bug can trigger.
   const count = run.coverage === undefined ? `${fired} of ${faults.length}` : fired
+  const untested = (run.untested ?? []).map((text) => `  Not tested: ${text}`)
   const summary = [
     `Seed ${seed}: ${verdict} in ${formatMs(tookMs)}; ${count} fault${count === 1 ? '' : 's'} fired`,
     ...(crashes > 0 ? [`  The application crashed and was restarted ${times(crashes)}`] : []),
     ...(run.baseline ?? []).map((text) => `  Baseline: ${text}`),
-    ...(verdict === 'pass' || verdict === 'inconclusive' ? describeCoverage(run) : []),
+    ...(verdict === 'pass' || verdict === 'inconclusive'
+      ? [...describeCoverage(run), ...untested]
+      : []),
     ...(run.warnings ?? []).map((text) => `  Warning: ${text}`),
     ...checks.map(
       ({ name, passed, detail }) =>

@@ -30,6 +30,8 @@ export interface RunReport {
   /** The kinds of fault that fired and those that could not, if the faults have kinds. */
   readonly coverage?: readonly KindReport[]
   readonly checks: readonly CheckReport[]
+  /** What a pass does not cover, apart from the kinds in `coverage`, as sentences. */
+  readonly untested?: readonly string[]
   /** What the baseline run showed, as sentences. */
   readonly baseline?: readonly string[]
   /** Risks that are not violations, such as `acks=1`. */
@@ -74,17 +76,25 @@ export interface FaultReport {
   readonly endedMs: number | null
   /** The affected broker, if there is one. */
   readonly broker: number | null
-  /** With connectors as the application: how many records were in flight during the fault. */
+  /** The records that it affected. Absent if the runner cannot see them, as with a custom fault. */
+  readonly witness?: Witness
+  /** The same as `witness.records`. */
   readonly inFlight?: number
   /** Why the fault did not fire. */
   readonly missed: string | null
 }
 
+/** A fault counts as tested only if it affected at least one record. */
+export interface Witness {
+  readonly kind: 'in-flight' | 'unreplicated' | 'reassigned'
+  readonly records: number
+}
+
 export interface KindReport {
   readonly kind: string
-  /** How many faults of this kind fired. */
+  /** How many faults of this kind fired and affected records. */
   readonly fired: number
-  /** Why none fired; null if one did. */
+  /** Why none did; otherwise null. */
   readonly missed: string | null
 }
 

@@ -1,18 +1,19 @@
-import { monotonicMs } from '../../src/real/system-timers.ts'
+import type { Clock } from '../../src/ports/clock.ts'
+import { formatMs } from './format-ms.ts'
 import { poll, within } from '../../src/real/until.ts'
 
 const POLL_MS = 25
 
-/**
- * The time of one run. Every wait rejects once the run is aborted, so that no step outlives it. The
- * timers are the real ones, even if a test has installed fake timers.
- */
+/** The time of one run. Every wait rejects once the run is aborted, so that no step outlives it. */
 export class RunClock {
-  readonly #startedMs = monotonicMs()
+  readonly #clock: Clock
+  readonly #startedMs: number
   readonly #controller = new AbortController()
   readonly #signal: AbortSignal
 
-  constructor(signal?: AbortSignal) {
+  constructor(clock: Clock, signal?: AbortSignal) {
+    this.#clock = clock
+    this.#startedMs = clock.monoMs()
     this.#signal = AbortSignal.any([this.#controller.signal, ...(signal ? [signal] : [])])
   }
 
@@ -21,7 +22,7 @@ export class RunClock {
   }
 
   nowMs(): number {
-    return Math.round(monotonicMs() - this.#startedMs)
+    return Math.round(this.#clock.monoMs() - this.#startedMs)
   }
 
   /** Only the first reason counts. */
@@ -31,7 +32,7 @@ export class RunClock {
 
   /** Settles like `promise`, or resolves with undefined after `limitMs`. */
   within<T>(limitMs: number, promise: Promise<T>): Promise<T | undefined> {
-    return within({ timeoutMs: limitMs, signal: this.#signal }, promise)
+    return within({ timeoutMs: limitMs, clock: this.#clock, signal: this.#signal }, promise)
   }
 
   unlessAborted<T>(promise: Promise<T>): Promise<T> {
@@ -65,14 +66,10 @@ export class RunClock {
     const options = {
       timeoutMs: limitMs,
       everyMs,
+      clock: this.#clock,
       signal: this.#signal,
       abandonsProbe: true,
     }
     return (await poll(options, () => Promise.resolve(isMet()).catch(() => false))) !== null
   }
-}
-
-/** Formats a duration for messages. */
-export function formatMs(durationMs: number): string {
-  return durationMs < 1000 ? `${durationMs} ms` : `${Number((durationMs / 1000).toFixed(1))} s`
 }

@@ -10,12 +10,15 @@ import {
 } from '../simulator/plan/schema.ts'
 import { lazy, type RunViewer } from '../../fixture/internal.ts'
 import { parseDurationMs, type Duration } from '../../src/base/duration.ts'
+import { present } from '../../src/base/assert.ts'
 import { ConfigError, KafketteError } from '../../src/base/errors.ts'
-import { outcomeOf, type RunOutcome } from './app-outcome.ts'
-import { runApp } from './app-run.ts'
-import { learnBaseline, type Baseline } from './verdict/baseline.ts'
-import { judgeFailures } from './verdict/judge.ts'
-import { MAX_RUNS, MAX_SEED } from './limits.ts'
+import { NodeClock } from '../../src/real/node-clock.ts'
+import { outcomeOf, reportResults, type RunOutcome } from './app-outcome.ts'
+import type { AppRunOptions } from './app-run.ts'
+import { divideFaults, isSelfContained, mergeFaults, runParts } from './run-parts.ts'
+import { learnBaseline, type Baseline, type BaselineRun } from './baseline.ts'
+import { judgeFailures } from './verdict/negative-control.ts'
+import { MAX_PARTS, MAX_RUNS, MAX_SEED } from './limits.ts'
 import { formatReport } from './report-text.ts'
 import type {
   NegativeControlReport,
@@ -26,7 +29,7 @@ import type {
 } from './report.ts'
 import type { NegativeControl, Scenario } from './scenario.ts'
 import { connectorAppOf, needsBaseline } from './scenario-fields.ts'
-import { numberFaults } from './faults/schedule.ts'
+import { numberFaults } from './history/fault-record.ts'
 import { listFaults, shrinkSchedule } from './shrink-schedule.ts'
 import { duration, fn, scheduleOf } from './validate-faults.ts'
 import { applyControl, defineScenario } from './validate.ts'
@@ -52,6 +55,11 @@ export interface RunOptions {
    * fail as expected. It cannot be combined with `shrink` or `repeats`.
    */
   readonly negativeControls?: boolean
+  /**
+   * Runs the parts of the schedule on up to this many clusters at once, from 1 to 8. By default, they
+   * share one cluster unless a baseline shows no external state. A replay requires one cluster.
+   */
+  readonly clusters?: number
   /** Stops the run. The call then rejects with the reason, and leaves nothing running. */
   readonly signal?: AbortSignal
   /** Receives each step as a typed event. */
@@ -76,6 +84,7 @@ const optionsSchema = object({
   shrink: v.optional(duration),
   repeats: v.optional(integer(0, MAX_RUNS)),
   negativeControls: v.optional(boolean),
+  clusters: v.optional(integer(1, MAX_PARTS)),
   signal: v.optional(v.custom((value) => typeof value === 'object', expected('an AbortSignal'))),
   onProgress: v.optional(fn),
   onOutput: v.optional(fn),
@@ -94,6 +103,12 @@ export async function runScenario<State = unknown>(
 ): Promise<ScenarioReport> {
   defineScenario(scenario)
   assertValid(optionsSchema, options as unknown, 'options')
+  if ((options.clusters ?? 1) > 1 && (options.html ?? options.viewer) !== undefined) {
+    throw new ConfigError(
+      'a replay or a dashboard shows one cluster, so it cannot be combined with several',
+    )
+  }
+
   const own = options.html === undefined ? undefined : await createViewer(options.html)
   for (const text of connectorAppOf(scenario)?.notes ?? []) {
     options.onProgress?.({ kind: 'log', text, atMs: null })
@@ -197,10 +212,12 @@ function seedsOf({ seed = RUN_DEFAULTS.seed, runs = RUN_DEFAULTS.runs }: RunOpti
 interface Subject {
   readonly scenario: Scenario
   baseline: Baseline | undefined
+  /** The first IDs of its runs so far. */
+  readonly usedIds: number[]
 }
 
 function subjectOf(scenario: Scenario): Subject {
-  return { scenario, baseline: undefined }
+  return { scenario, baseline: undefined, usedIds: [] }
 }
 
 /** Runs the faults with these numbers, or all of them, on new clusters. */
@@ -208,7 +225,7 @@ async function runFaults(
   subject: Subject,
   seed: number,
   numbers: readonly number[] | null,
-  { signal, viewer, onOutput, onProgress }: RunOptions,
+  { signal, viewer, onOutput, onProgress, clusters }: RunOptions,
 ): Promise<RunOutcome> {
   const { scenario } = subject
   const schedule = numberFaults(scheduleOf(scenario, seed))
@@ -219,21 +236,59 @@ async function runFaults(
   const faults = schedule.filter(({ number }) => numbers?.includes(number) ?? true)
   const selection = numbers === null ? '' : `, ${listFaults(numbers)}`
   const name = scenario.name ?? 'scenario'
-  const common = { scenario, seed, signal, viewer, onOutput, onProgress }
+  const common = { seed, signal, viewer, onOutput, onProgress }
   if (needsBaseline(scenario) && subject.baseline === undefined) {
     const report = (text: string): void => onProgress?.({ kind: 'baseline', text, atMs: null })
     const learned = await learnBaseline(scenario, (plan) => {
       report('Baseline: running the application without faults')
       viewer?.begin(`${name} (baseline)`)
-      return runApp({ ...common, faults: [], baseline: 'learning', plan })
+      return runOnce(subject, { ...common, faults: [], baseline: 'learning', plan }, 1)
     })
     if (!('models' in learned)) return learned
     subject.baseline = learned
     for (const { summary } of learned.models) report(`Baseline: ${summary}`)
   }
+
   const { baseline } = subject
+  const options = { ...common, faults, baseline, plan: baseline?.replay ?? {} }
+  const isIndependent =
+    baseline?.isStateless === true &&
+    baseline.replay === null &&
+    viewer === undefined &&
+    isSelfContained(scenario, faults)
+  const count = divideFaults(faults, clusters ?? (isIndependent ? MAX_PARTS : 1)).length
+
   viewer?.begin(`${name} (seed ${seed}${selection})`)
-  return (await runApp({ ...common, faults, baseline, plan: baseline?.replay ?? {} })).outcome
+  let { outcome } = await runOnce(subject, options, count)
+  if (baseline === undefined) return outcome
+
+  if (outcome.verdict === 'error' && count > 1 && clusters === undefined) {
+    const text =
+      'The application may be unable to run several times at once; continuing on one cluster'
+    onProgress?.({ kind: 'log', text, atMs: null })
+    subject.baseline = { ...baseline, isStateless: false }
+    outcome = (await runOnce(subject, options, 1)).outcome
+  }
+  return { ...outcome, baseline: baseline.models.map(({ summary }) => summary) }
+}
+
+async function runOnce(
+  { scenario, usedIds }: Subject,
+  options: Omit<AppRunOptions, 'scenario' | 'clock' | 'earlierIds'>,
+  clusters: number,
+): Promise<BaselineRun> {
+  const { seed, faults, viewer } = options
+  const earlierIds = usedIds.filter((id) => id !== options.plan?.firstId)
+  const results = await runParts(
+    { ...options, scenario, earlierIds, clock: new NodeClock() },
+    clusters,
+  )
+  usedIds.push(...results.flatMap(({ plan }) => plan.firstId ?? []))
+
+  const { plan, learned, endMs } = present(results[0], 'the first result')
+  const outcome = reportResults(scenario, seed, mergeFaults(faults, results), results)
+  viewer?.conclude(outcomeOf(outcome, endMs))
+  return { outcome, plan, observations: [], latencyMs: 0, isStateless: false, ...learned }
 }
 
 async function runSeed(subject: Subject, seed: number, options: RunOptions): Promise<RunReport> {
@@ -257,7 +312,8 @@ async function runSeed(subject: Subject, seed: number, options: RunOptions): Pro
   }
   report(`${violation.summary.split('\n')[0]}\nLooking for the faults that matter`)
   const shrunk = await shrinkSchedule(outcome, violation, {
-    run: (numbers) => runFaults(subject, seed, numbers, { signal, viewer }),
+    run: (numbers) =>
+      runFaults(subject, seed, numbers, { signal, viewer, clusters: options.clusters }),
     limitMs,
     repeats,
     onStep: (text) => report(`  ${text}`),

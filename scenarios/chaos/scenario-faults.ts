@@ -38,6 +38,18 @@ export interface FaultTiming {
    * optional and aimed at the application, it fires during a burst of input when its trigger does not occur.
    */
   readonly kind?: string
+  /** Arms the fault with the first input, before the application's first output or commit. */
+  readonly atStart?: boolean
+  /**
+   * Arms the fault only when the application has processed input for this long without a restart, so
+   * that its periodic jobs have run.
+   */
+  readonly uptime?: Duration
+  /**
+   * Declares that this fault depends only on those with the same number. With a baseline, each part
+   * may run on a cluster of its own, at the same time. A fault without a part is in all of them.
+   */
+  readonly part?: number
 }
 
 /**

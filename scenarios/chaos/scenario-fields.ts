@@ -104,3 +104,8 @@ export function actsOnApp(fault: ScheduledFault): boolean {
   const isOwn = ['kill-if-ahead', 'scale-out', 'scale-in'].some((name) => name === fault.fault)
   return isOwn || ('target' in fault && fault.target === 'app')
 }
+
+/** Whether the runner follows the application's progress between these faults. */
+export function hasKinds(faults: readonly { readonly fault: ScheduledFault }[]): boolean {
+  return faults.some(({ fault }) => fault.kind !== undefined)
+}

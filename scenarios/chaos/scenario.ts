@@ -73,10 +73,15 @@ export interface Scenario<State = unknown> {
    */
   readonly baseline?: boolean
   /**
-   * Declares what a run may leave untested and still pass: a class of faults, or `commits` for an
-   * application that stores its offsets outside Kafka.
+   * Declares what a run may leave untested and still pass: a class of faults, `commits` for an
+   * application that stores its offsets outside Kafka, or `unmatched` for outputs without an input.
    */
-  readonly allowUntested?: readonly (FaultClass | 'commits')[]
+  readonly allowUntested?: readonly (FaultClass | 'commits' | 'unmatched')[]
+  /**
+   * Topics whose records are not checked, such as metrics. A `*` stands for any characters. Any other
+   * record that the application writes must belong to an input.
+   */
+  readonly ignoreTopics?: readonly string[]
   /** The fault schedule, or a function that derives it from the seed, such as `productionFaults()`. */
   readonly faults: readonly ScheduledFault<NoInfer<State>>[] | FaultGenerator<NoInfer<State>>
   /** Delays the custom checks until it resolves. If it throws, the verdict is `error`, not `fail`. */
@@ -215,10 +220,7 @@ export interface Comparison {
    * IDs are unique per run.
    */
   readonly outputMatch?: RecordMatch
-  /**
-   * Topics in which a record counts in place of its usual outputs. With a baseline, so do topics that
-   * have `dlt`, `dlq` or `dead-letter` in their name.
-   */
+  /** Topics in which a record counts in place of its usual outputs. */
   readonly deadLetters?: readonly string[]
   /** Also requires each output to have the value that it had in the baseline, or that of its input. */
   readonly values?: 'baseline' | 'input'

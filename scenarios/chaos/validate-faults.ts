@@ -42,6 +42,7 @@ import type {
   Scenario,
   ScheduledFault,
 } from './scenario.ts'
+import { MAX_PARTS } from './limits.ts'
 
 /** The faults that depend on the application's requests, whatever their trigger. */
 const REQUEST_FAULTS = new Set<unknown>(['error', 'min-isr', 'scale-out', 'kill-if-ahead'])
@@ -78,6 +79,9 @@ const trigger = {
   optional: optional(boolean),
   overlaps: optional(boolean),
   kind: optional(nonEmptyString),
+  atStart: optional(boolean),
+  uptime: optional(duration),
+  part: optional(integer(1, MAX_PARTS)),
 }
 const lasting = { ...trigger, for: optional(duration) }
 const targeted = { ...lasting, target }
@@ -106,6 +110,7 @@ export const FAULT_SCHEMAS: Record<Extract<ScheduledFault['fault'], string>, v.G
     timeout: trigger.timeout,
     optional: trigger.optional,
     kind: trigger.kind,
+    part: trigger.part,
   }),
   dependency: object({
     ...lasting,
@@ -180,7 +185,9 @@ function triggerProblem(fault: ScheduledFault, scenario: Scenario): string | nul
     return 'a request can trigger a fault only with isolation "inline"'
   }
   const usesRequests =
-    fault.kind !== undefined || fault.topic === '*' || REQUEST_FAULTS.has(fault.fault)
+    (fault.kind ?? fault.uptime) !== undefined ||
+    fault.topic === '*' ||
+    REQUEST_FAULTS.has(fault.fault)
   if (usesRequests && !isInline(scenario)) return 'this fault requires isolation "inline"'
   if (fault.fault === 'error' && !Object.hasOwn(ErrorCode, fault.error)) {
     return `unknown error "${fault.error}"${didYouMean(fault.error, Object.keys(ErrorCode))}`

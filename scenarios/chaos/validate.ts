@@ -38,6 +38,7 @@ import type { NegativeControl, Scenario } from './scenario.ts'
 import { duration, faults, fn, scheduleOf } from './validate-faults.ts'
 
 const GUARANTEES = ['at-least-once', 'exactly-once', 'ordered', 'final-value'] as const
+const TOPIC_PATTERN = /^(?=.)[\w.-]*(\*[\w.-]*){0,3}$/
 const MAX_RATE = 10_000
 
 /** The runner sets these options of `startCluster`. */
@@ -127,7 +128,10 @@ const scenarioSchema = object({
   workload: optional(workload),
   dependencies: optional(dependencies),
   baseline: optional(boolean),
-  allowUntested: optional(array(oneOf([...FAULT_CLASSES, 'commits']))),
+  allowUntested: optional(array(oneOf([...FAULT_CLASSES, 'commits', 'unmatched']))),
+  ignoreTopics: optional(
+    array(v.pipe(string, v.regex(TOPIC_PATTERN, expected('a topic name, with at most three *')))),
+  ),
   faults: v.lazy((value) => (typeof value === 'function' ? fn : faults)),
   expect: v.lazy((value) =>
     Array.isArray(value)
@@ -201,6 +205,11 @@ function takesAddresses(scenario: Scenario): boolean {
 function comparisonProblem(scenario: Scenario): string | null {
   const all = comparisonsOf(scenario)
   const hasWorkload = scenario.workload !== undefined
+  const { ignoreTopics = [] } = scenario
+  const named = deliveriesOf(scenario).map(({ output }) => output)
+  const contested = named.find((topic) => ignoreTopics.includes(topic))
+  if (contested !== undefined) return `"${contested}" cannot be both an output and ignored`
+  if (all.length === 0 && ignoreTopics.length > 0) return '"ignoreTopics" requires a "guarantee"'
   if (all.length === 0)
     return scenario.baseline === true ? 'a baseline requires a "guarantee"' : null
   if (scenario.input === undefined && !hasWorkload)

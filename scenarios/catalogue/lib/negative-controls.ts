@@ -1,7 +1,7 @@
 import { fileURLToPath } from 'node:url'
 import { withInvariantNames } from '../../simulator/invariants.ts'
 import type { NegativeControlReport } from '../../chaos/index.ts'
-import { judgeFailures } from '../../chaos/verdict/judge.ts'
+import { judgeFailures } from '../../chaos/verdict/negative-control.ts'
 import { messageOf } from '../../../src/base/errors.ts'
 import type * as MutantProcess from '../../campaigns/mutants/mutant-process.ts'
 import { LaunchedProcess } from '../../../fixture/launch/process/launched-process.ts'

@@ -4,7 +4,7 @@ import { ConfigError, KafketteError, messageOf } from '../../../src/base/errors.
 import { clearTimeout, setTimeout } from '../../../src/real/system-timers.ts'
 import { commandError } from '../../../src/real/user-command.ts'
 import { AppProcess, directoryOf } from './app-process.ts'
-import { formatMs } from '../run-clock.ts'
+import { formatMs } from '../format-ms.ts'
 import type { AppCommand, AppFunction, Cleanup, RunContext } from '../scenario.ts'
 
 export interface AppOptions {

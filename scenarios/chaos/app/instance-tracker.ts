@@ -64,10 +64,6 @@ export class InstanceTracker {
     return this.#hasPort ? isListening(port) : !this.#hasMembers || memberIds.size > 0
   }
 
-  async areAllReady(): Promise<boolean> {
-    return (await Promise.all(this.#instances.map((each) => this.isReady(each)))).every(Boolean)
-  }
-
   /** Finds the instance that has the connection from this port. */
   async ownerOf(clientPort: number): Promise<Instance | undefined> {
     const running = this.#instances.filter(({ app }) => app.pid !== undefined)

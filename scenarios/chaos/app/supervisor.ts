@@ -1,23 +1,29 @@
 import { exponentialBackoffMs } from '../../../src/base/backoff.ts'
-import { KafketteError } from '../../../src/base/errors.ts'
+import type { KafketteError } from '../../../src/base/errors.ts'
 import { findFreePort } from '../../../src/real/free-port.ts'
 import { FunctionApp, AppExitError } from './app.ts'
-import type { ConnectorApp } from '../connect/connector-app.ts'
-import type { RunEnvironment } from '../environment.ts'
-import type { Shutdown } from '../watch/evidence.ts'
+import {
+  AppFailure,
+  isUnderFault,
+  requireFault,
+  withOutput,
+  type Application,
+  type ApplicationOptions,
+  type Pacing,
+  type Restart,
+} from './application.ts'
+import type { ProcessEntry } from '../history/evidence.ts'
 import { Instance } from './instance.ts'
 import { InstanceTracker } from './instance-tracker.ts'
 import { quote } from '../record-id.ts'
-import { formatMs, type RunClock } from '../run-clock.ts'
-import { commandOf, dependencyNames, isInline } from '../scenario-fields.ts'
-import type { AppCommand, RunContext, Scenario } from '../scenario.ts'
+import { formatMs } from '../format-ms.ts'
+import { commandOf, hasKinds, isInline } from '../scenario-fields.ts'
+import type { AppCommand } from '../scenario.ts'
 
 const MAX_CRASHES_IN_A_ROW = 5
 const FIRST_BACKOFF_MS = 250
 /** A process that has run this long did not crash during its start. */
 const STABLE_MS = 5000
-/** A fault is logged by a poll, which a process that exits at once can beat. */
-const LOG_DELAY_MS = 200
 const NOTICE_MS = 10_000
 const HANG_MS = 5000
 const MAX_HANGS = 5
@@ -25,64 +31,43 @@ const CLIENT_HANG =
   'The client hung after AddOffsetsToTxn and had to be restarted. librdkafka 2.10 and later can do that when the group ' +
   'coordinator goes down (https://github.com/confluentinc/librdkafka/issues/5511), so production needs a liveness check'
 
-const FAILED_TASK =
-  'A task failed and had to be restarted. Connect does not restart failed tasks, so production needs something that does'
-
-/** The application cannot continue. This is a violation if a fault has fired before it. */
-export class AppFailure extends KafketteError {
-  constructor(message: string) {
-    super('APPLICATION', message)
-  }
-}
-
-export interface SupervisorOptions {
-  readonly scenario: Scenario
-  readonly environment: RunEnvironment
-  readonly clock: RunClock
-  readonly run: RunContext
-  readonly env: Readonly<Record<string, string>>
-  readonly timeoutMs: number
-  /** Null unless the application consists of connectors. */
-  readonly connectors: ConnectorApp | null
-  /** Whether a function that rejects is called again, as a command would be. */
-  readonly restartsFunction: boolean
-  readonly hasFaultFired: () => boolean
-  /** Whether a fault is active that can keep the application from starting. */
-  readonly isUnderFault: () => boolean
-  readonly log: (text: string) => void
-  readonly onOutput: ((text: string) => void) | undefined
+const PACING: Pacing = {
+  pollMs: 25,
+  backlog: { records: 0, quietMs: Infinity },
+  hitTimeoutMs: 10_000,
+  maxKillsIfAhead: 3,
 }
 
 /**
- * Keeps the application running, as an orchestrator would. Exiting after an error is a legitimate
+ * Keeps a command or a function running, as an orchestrator would. Exiting after an error is a legitimate
  * way to handle a fault, so a crash counts against the application only if it keeps crashing.
  */
-export class Supervisor {
+export class Supervisor implements Application {
+  readonly pacing = PACING
+  readonly ownTopics = []
   crashes = 0
-  /** How many processes have ended, for any reason. */
-  exits = 0
-  readonly warnings = new Set<string>()
   /** Empty unless the application is a command. */
   readonly instances: Instance[] = []
-  readonly shutdowns: Shutdown[] = []
   readonly tracker: InstanceTracker
-  readonly #options: SupervisorOptions
+  readonly #options: ApplicationOptions
   readonly #functionLife = { startedMs: 0, crashesInARow: 0 }
+  #env: Readonly<Record<string, string>> = {}
   #hangs = 0
   #function: FunctionApp | null = null
   #lastToExit: Instance | undefined
   #isStopped = false
 
-  constructor(options: SupervisorOptions) {
+  constructor(options: ApplicationOptions) {
     this.#options = options
     this.tracker = new InstanceTracker(this.instances, options.clock, (id, claimant) =>
       this.#onSharedId(id, claimant),
     )
   }
 
-  async start(): Promise<void> {
-    const { scenario, environment, run, env, onOutput, clock, connectors } = this.#options
-    if (connectors !== null) return this.#startConnectors(connectors)
+  async start(env: Readonly<Record<string, string>>): Promise<void> {
+    const { scenario, environment, run, onOutput, clock } = this.#options
+    this.#env = env
+
     const command = commandOf(scenario)
     if (command !== null && isInline(scenario))
       this.tracker.watch(environment.cluster, environment.appIds)
@@ -93,12 +78,26 @@ export class Supervisor {
     const onExit = (error: KafketteError): void => this.#onExit(null, error, false)
     const { cluster } = environment
     this.#function = new FunctionApp(scenario.app, { cluster, run, env, onOutput, onExit })
-    this.#function.start()
+    this.#launch(null)
+  }
+
+  async awaitSteady(): Promise<void> {
+    if (this.#options.scenario.workload !== undefined) await this.tracker.probePorts()
+  }
+
+  listProcesses(): readonly number[] {
+    return this.instances.flatMap(({ app }) => app.pid ?? [])
+  }
+
+  /** The ports to which a workload should send its requests. */
+  listPorts(): readonly number[] {
+    const running = this.instances.filter(({ app, isOnTrial }) => app.isRunning && !isOnTrial)
+    return (running.length > 0 ? running : this.instances).map(({ port }) => port)
   }
 
   /** Starts one more instance. */
   async add(): Promise<Instance> {
-    const { scenario, environment, run, env, onOutput, clock } = this.#options
+    const { scenario, environment, run, onOutput, clock } = this.#options
     const port = await findFreePort()
     clock.signal.throwIfAborted()
     const number = this.instances.length + 1
@@ -106,7 +105,7 @@ export class Supervisor {
       cluster: environment.cluster,
       run,
       onOutput,
-      env: { ...env, ...(scenario.workload !== undefined && { PORT: `${port}` }) },
+      env: { ...this.#env, ...(scenario.workload !== undefined && { PORT: `${port}` }) },
       onExit: (error, isClean) => this.#onExit(instance, error, isClean),
     })
     this.instances.push(instance)
@@ -125,12 +124,9 @@ export class Supervisor {
 
   /** Sends SIGTERM, and SIGKILL after `graceMs`. */
   async end(instance: Instance, graceMs: number): Promise<void> {
-    const { clock } = this.#options
-    const shutdown = { isGraceful: graceMs > 0, fromMs: clock.nowMs(), toMs: Infinity }
-    this.shutdowns.push(shutdown)
+    this.#record(instance, graceMs > 0 ? 'stopping' : 'killed')
     await instance.app.stop(graceMs)
-    shutdown.toMs = clock.nowMs()
-    this.exits += 1
+    this.#record(instance, 'exited')
   }
 
   /** Expires the members and the transactions that no running instance has. */
@@ -144,17 +140,41 @@ export class Supervisor {
     await clock.until(timeoutMs, () => environment.expireSessions(isLive))
   }
 
-  /** Waits for the instance to consume or, without an input, to send any request. */
-  async restart(instance: Instance): Promise<void> {
+  async restart(
+    how: Restart,
+    instances: readonly Instance[] = [...this.instances],
+  ): Promise<boolean> {
+    if (!instances.every(({ isAvailable }) => isAvailable)) return false
+
+    const signal = how.graceMs === 0 ? 'is killed' : 'gets SIGTERM'
+    const ends = instances.map((instance) => {
+      instance.isClaimed = true
+      how.log('injected', `${this.nameOf(instance)} ${signal}${how.reason}`)
+      return this.end(instance, how.graceMs)
+    })
+    await Promise.all(ends)
+    await Promise.all([how.whileDown?.(), this.expireSessions()])
+
+    const starts = instances.map(async (instance) => {
+      how.log('undone', `${this.nameOf(instance)} restarts`)
+      await this.#relaunch(instance)
+      instance.isClaimed = false
+    })
+    await Promise.all(starts)
+    return true
+  }
+
+  /** Waits for the instance to consume, to listen or, with nothing to feed it, to send any request. */
+  async #relaunch(instance: Instance): Promise<void> {
     const { scenario, environment } = this.#options
     const count = (): Promise<number> =>
       scenario.input === undefined ? environment.countRequests() : environment.countFetches()
     const before = await count()
+
     this.#launch(instance)
-    await this.waitFor(
-      instance,
-      async () => (await this.tracker.isReady(instance)) && (await count()) > before,
-    )
+    const isActive = async (): Promise<boolean> =>
+      scenario.workload !== undefined || (await count()) > before
+    await this.waitFor(instance, async () => (await this.tracker.isReady(instance)) && isActive())
   }
 
   /** Waits for an instance that is starting. Returns false after the timeout. */
@@ -169,32 +189,50 @@ export class Supervisor {
     return false
   }
 
+  async checkConsumers(sinceMs: number): Promise<'working' | 'waiting' | 'restarted'> {
+    if (await this.#restartIfClientHangs()) return 'restarted'
+
+    const available = this.instances.filter(({ isAvailable }) => isAvailable)
+    // The other instances would hide one whose consumer has stopped.
+    const hasAbsent = this.instances.length > 1 && available.some((each) => isSilent(each, sinceMs))
+    // A client may hang in a later transaction than that of the awaited inputs.
+    const isInCommit = available.some(({ addedOffsetsMs }) => addedOffsetsMs !== null)
+    return hasAbsent || isInCommit ? 'waiting' : 'working'
+  }
+
+  findSilent(sinceMs: number, isFetching: boolean): string | undefined {
+    if (isFetching && this.instances.length === 1) return undefined
+
+    const silent = this.instances.find(
+      (each) => each.isAvailable && !each.isJoining && isSilent(each, sinceMs),
+    )
+    return silent && this.nameOf(silent)
+  }
+
   /**
    * Restarts an instance whose client hangs between AddOffsetsToTxn and TxnOffsetCommit, where none of
    * the application's code runs. Returns whether there was one.
    */
-  async restartIfClientHangs(): Promise<boolean> {
-    const { clock, log } = this.#options
+  async #restartIfClientHangs(): Promise<boolean> {
+    const { clock, history, log } = this.#options
     const instance = this.instances.find(
       (each) => each.isAvailable && (each.addedOffsetsMs ?? Infinity) < clock.nowMs() - HANG_MS,
     )
     if (instance === undefined || this.#hangs === MAX_HANGS) return false
     this.#hangs += 1
-    this.warnings.add(CLIENT_HANG)
+    history.add({ kind: 'warning', message: CLIENT_HANG })
     log(`${this.nameOf(instance)} hangs in its client after AddOffsetsToTxn; it is restarted`)
-    instance.isClaimed = true
-    await this.end(instance, 0)
-    await this.expireSessions()
-    await this.restart(instance)
-    instance.isClaimed = false
-    return true
+    return this.restart({ graceMs: 0, reason: '', log: () => undefined }, [instance])
   }
 
   /** A function gets the scenario's timeout instead of `graceMs`, because it cannot be killed. */
   async stop(graceMs: number): Promise<void> {
     this.#isStopped = true
-    await Promise.all(this.instances.map(({ app }) => app.stop(graceMs)))
-    await this.#function?.stop(this.#options.timeoutMs)
+    await Promise.all(this.instances.map((instance) => this.end(instance, graceMs)))
+    if (this.#function === null) return
+
+    await this.#function.stop(this.#options.timeoutMs)
+    this.#record(null, 'exited')
   }
 
   /** For messages, at the start of a sentence. */
@@ -204,37 +242,14 @@ export class Supervisor {
       : 'The application'
   }
 
-  /** Appends the end of the application's output to a message. */
-  withOutput(message: string, instance = this.#lastToExit ?? this.instances[0]): string {
-    const trace = this.#options.connectors?.lastTrace ?? ''
-    if (trace !== '') return `${message}\nThe last failure was:\n${trace.replaceAll(/^/gm, '  ')}`
-    const output = instance?.app.output ?? ''
-    return output === ''
-      ? message
-      : `${message}\nIts output ends with:\n${output.replaceAll(/^/gm, '  ')}`
+  describeOutput(name?: string): readonly string[] {
+    const named = this.instances.find((each) => this.nameOf(each) === name)
+    const output = (named ?? this.#lastToExit ?? this.instances[0])?.app.output ?? ''
+    return output === '' ? [] : [`Its output ends with:\n${output.replaceAll(/^/gm, '  ')}`]
   }
 
-  /** A new fault may cause a new crash, which is not part of a crash loop. */
   onFault(): void {
     for (const each of [...this.instances, this.#functionLife]) each.crashesInARow = 0
-  }
-
-  async #startConnectors(connectors: ConnectorApp): Promise<void> {
-    const { scenario, env, clock, hasFaultFired, isUnderFault, log } = this.#options
-    await connectors.start(env, dependencyNames(scenario))
-    const onFailure = async (text: string, isLast: boolean): Promise<void> => {
-      if (!(await clock.until(LOG_DELAY_MS, hasFaultFired))) {
-        throw new AppFailure(this.withOutput(`${text} before the first fault`))
-      }
-      this.crashes += 1
-      this.exits += 1
-      if (isLast) throw new AppFailure(this.withOutput(`${text}, and again after each restart`))
-      this.warnings.add(FAILED_TASK)
-      log(`Unexpectedly, ${text} (${connectors.lastTrace.split('\n', 1)[0]}); it is restarted`)
-    }
-    connectors
-      .restartFailed({ isUnderFault, onFailure })
-      .catch((error: unknown) => clock.abort(error))
   }
 
   /** The instances would fence each other, so the application is meant to run alone. */
@@ -253,16 +268,32 @@ export class Supervisor {
     return isExtra && commandOf(this.#options.scenario)?.instances === undefined
   }
 
-  #launch(instance: Instance): void {
+  /** Here and below, `instance` is null for a function. */
+  #launch(instance: Instance | null): void {
     const { clock } = this.#options
     clock.signal.throwIfAborted()
-    if (!this.#isStopped && instance.removal === null) instance.start(clock.nowMs())
+    if (this.#isStopped || (instance?.removal ?? null) !== null) return
+
+    this.#record(instance, 'started')
+    if (instance !== null) return instance.start(clock.nowMs())
+    this.#functionLife.startedMs = clock.nowMs()
+    this.#function?.start()
   }
 
-  /** `instance` is null for a function. */
+  #record(
+    instance: Instance | null,
+    change: ProcessEntry['change'],
+    crash?: ProcessEntry['crash'],
+  ): void {
+    const name = `instance ${instance?.number ?? 1}`
+    this.#options.history.add({ kind: 'process', name, change, crash })
+  }
+
   #onExit(instance: Instance | null, error: KafketteError, isClean: boolean): void {
     const { scenario, clock, log } = this.#options
     if (error.code === 'COMMAND') return clock.abort(error)
+
+    this.#record(instance, 'exited', { message: error.message, output: instance?.app.output ?? '' })
     // Without an input, the application may be a job that ends on its own.
     if (isClean && (scenario.input ?? scenario.workload) === undefined) {
       return log('The application finishes')
@@ -271,9 +302,9 @@ export class Supervisor {
   }
 
   async #recover(instance: Instance | null, error: KafketteError): Promise<void> {
-    const { clock, hasFaultFired, isUnderFault, restartsFunction, log } = this.#options
+    const { clock, history, log } = this.#options
     const life = instance ?? this.#functionLife
-    const isFresh = clock.nowMs() - life.startedMs > STABLE_MS || isUnderFault()
+    const isFresh = clock.nowMs() - life.startedMs > STABLE_MS || isUnderFault(history)
     life.crashesInARow = isFresh ? 1 : life.crashesInARow + 1
     // An instance may join its group before it finds that its port is taken.
     if (
@@ -286,21 +317,22 @@ export class Supervisor {
       return this.remove(instance, 0, reason + detail)
     }
     this.#lastToExit = instance ?? undefined
-    if (!(await clock.until(LOG_DELAY_MS, hasFaultFired))) {
-      throw new AppFailure(this.withOutput(`${error.message} before the first fault`))
-    }
-    if (instance === null && !restartsFunction) throw new AppFailure(error.message)
+    await requireFault(this, this.#options, error.message)
+    // Only the faults with kinds include errors that a function may handle by rejecting.
+    if (instance === null && !hasKinds(history.faults)) throw new AppFailure(error.message)
+
     this.crashes += 1
-    this.exits += 1
     if (life.crashesInARow >= MAX_CRASHES_IN_A_ROW) {
       const text = `${error.message}, after ${MAX_CRASHES_IN_A_ROW - 1} restarts that all failed`
-      throw new AppFailure(this.withOutput(text))
+      throw new AppFailure(withOutput(this, text))
     }
     log(`Unexpectedly, ${error.message}; it is restarted`)
     await clock.sleep(exponentialBackoffMs(Math.max(0, life.crashesInARow - 1), FIRST_BACKOFF_MS))
     await this.expireSessions()
-    if (instance !== null) return this.#launch(instance)
-    life.startedMs = clock.nowMs()
-    if (!this.#isStopped) this.#function?.start()
+    this.#launch(instance)
   }
+}
+
+function isSilent({ memberIds, lastSeenMs }: Instance, sinceMs: number): boolean {
+  return memberIds.size > 0 && lastSeenMs < sinceMs
 }

@@ -1,7 +1,7 @@
 import type { IncomingMessage } from 'node:http'
 import { ConfigError, messageOf } from '../../../src/base/errors.ts'
 import { within } from '../../../src/real/until.ts'
-import { formatMs } from '../run-clock.ts'
+import { formatMs } from '../format-ms.ts'
 import type { HttpWorkload, WorkloadItem } from './external-types.ts'
 import { hookError, MIB } from './hook-output.ts'
 

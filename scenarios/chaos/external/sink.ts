@@ -4,7 +4,7 @@ import { messageOf } from '../../../src/base/errors.ts'
 import { isObject } from '../../../src/base/is-object.ts'
 import { monotonicMs } from '../../../src/real/system-timers.ts'
 import { within } from '../../../src/real/until.ts'
-import { formatMs } from '../run-clock.ts'
+import { formatMs } from '../format-ms.ts'
 import type { HookCommand, Sink } from './external-types.ts'
 import { HookProcess, type HookContext } from './hook-command.ts'
 import {

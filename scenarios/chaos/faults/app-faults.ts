@@ -8,12 +8,17 @@ import {
   type InjectorOptions,
 } from './firing.ts'
 import type { Instance } from '../app/instance.ts'
-import { commandOf } from '../scenario-fields.ts'
+import { commandOf, isInline } from '../scenario-fields.ts'
 import type { FaultTiming, ProcessFault } from '../scenario.ts'
+import { assert } from '../../../src/base/assert.ts'
+import { topicPartitionKey } from '../../../src/base/topic-partition.ts'
+import { GRACE_MS } from '../app/application.ts'
+import { Supervisor } from '../app/supervisor.ts'
 
 const BURST_FETCH_MS = 2000
-/** The default `terminationGracePeriodSeconds` of Kubernetes. */
-const GRACE_MS = 30_000
+const LOAD_ATTEMPTS = 5
+/** A fast application finishes a burst within a few milliseconds. */
+const LOAD_POLL_MS = 1
 /** Limits the wait for other instances to take over partitions. */
 const TAKEOVER_MS = 15_000
 const REJOIN_MS = 5000
@@ -38,28 +43,28 @@ export class AppFaults {
   }
 
   async signal(fault: ProcessFault, firing: Firing): Promise<string | null> {
-    const { supervisor } = this.#options
+    if (!(this.#options.app instanceof Supervisor)) return 'the application is not a command'
+
     const { held } = firing
-    const sender = held === null ? undefined : await supervisor.tracker.ownerOf(held.clientPort)
-    const instance = sender ?? supervisor.instances[0]
-    if (fault.kind !== undefined && held === null) await this.#load(instance)
+    const sender =
+      held === null ? undefined : await this.#supervisor.tracker.ownerOf(held.clientPort)
+    const instance = sender ?? (await this.#findBusiest())
+    if (instance !== undefined && held === null) await this.#load(instance, firing)
     if (instance?.isAvailable !== true) return 'the application was not running'
-    instance.isClaimed = true
+
     if (fault.fault === 'pause') await this.#pause(instance, fault, firing)
     else await this.#restart(instance, fault, firing)
-    instance.isClaimed = false
     return null
   }
 
   async rollingRestart(fault: ProcessFault, firing: Firing): Promise<string | null> {
-    const { supervisor, catchUp } = this.#options
+    const { catchUp } = this.#options
+    const supervisor = this.#supervisor
     if (supervisor.instances.length < 2) return 'it requires --instances 2 or more'
     for (const instance of [...supervisor.instances]) {
-      await this.#load(instance)
+      await this.#load(instance, firing)
       if (!instance.isAvailable) continue
-      instance.isClaimed = true
       await this.#restart(instance, fault, firing)
-      instance.isClaimed = false
       // Restarting the next instance could repair the stall.
       if (await catchUp?.wait()) break
     }
@@ -67,7 +72,8 @@ export class AppFaults {
   }
 
   async scaleOut({ log }: Firing): Promise<string | null> {
-    const { supervisor, scenario, clock } = this.#options
+    const { scenario, clock } = this.#options
+    const supervisor = this.#supervisor
     const obstacle = this.#findScalingObstacle()
     if (obstacle !== null) return obstacle
     const instance = await supervisor.add()
@@ -85,47 +91,64 @@ export class AppFaults {
     return null
   }
 
-  async scaleIn({ log }: Firing): Promise<string | null> {
-    const { supervisor, warn } = this.#options
+  async scaleIn(firing: Firing): Promise<string | null> {
+    const { history } = this.#options
+    const supervisor = this.#supervisor
     const instance = this.#extra
     this.#extra = undefined
     if (instance === undefined) return 'no instance had been added'
     if (instance.removal !== null) {
-      warn(`Instance ${instance.number} was removed early, because ${instance.removal}`)
+      const message = `Instance ${instance.number} was removed early, because ${instance.removal}`
+      history.add({ kind: 'warning', message })
       return instance.removal
     }
-    await this.#load(instance)
+    await this.#load(instance, firing)
     instance.isClaimed = true
-    log('injected', `Instance ${instance.number} gets SIGTERM, and is removed`)
+    firing.log('injected', `Instance ${instance.number} gets SIGTERM, and is removed`)
     await supervisor.remove(instance, this.#graceMs(), 'the application was scaled in')
     return null
   }
 
-  /** Kills every instance. Returns false if one of them is down or has another fault. */
-  async killAll(firing: Firing, reason: string): Promise<boolean> {
-    const victims = [...this.#options.supervisor.instances]
-    if (!victims.every(({ isAvailable }) => isAvailable)) return false
-    const kill = async (instance: Instance): Promise<void> => {
-      instance.isClaimed = true
-      await this.#restart(instance, { fault: 'kill' }, firing, reason)
-      instance.isClaimed = false
+  /** The validation of a schedule allows the other faults only for a command. */
+  get #supervisor(): Supervisor {
+    const { app } = this.#options
+    assert(app instanceof Supervisor, 'the application has no instances')
+    return app
+  }
+
+  /** The first instance that has partitions, or else the first of all. */
+  async #findBusiest(): Promise<Instance | undefined> {
+    for (const instance of this.#supervisor.instances) {
+      if ((await this.#partitionsOf(instance))?.size !== 0) return instance
     }
-    await Promise.all(victims.map(kill))
-    return true
+    return this.#supervisor.instances[0]
+  }
+
+  /** Undefined if it is the only instance, or if the assignment is not known. */
+  async #partitionsOf({ memberIds }: Instance): Promise<ReadonlySet<string> | undefined> {
+    if (this.#supervisor.instances.length === 1) return undefined
+
+    const members = await this.#options.environment.members().catch(() => [])
+    const own = members.filter(({ memberId }) => memberIds.has(memberId))
+    if (own.length === 0) return undefined
+
+    const partitions = own.flatMap((member) => member.partitions)
+    return new Set(partitions.map(({ topic, partition }) => topicPartitionKey(topic, partition)))
   }
 
   /** Also true if the instance can expect no partitions. */
   async #hasItsShare({ memberIds, removal }: Instance): Promise<boolean> {
     if (memberIds.size === 0 || removal !== null) return true
     const { environment, feed } = this.#options
-    const owners = (await environment.members()).filter(({ hasPartitions }) => hasPartitions)
+    const owners = (await environment.members()).filter(({ partitions }) => partitions.length > 0)
     const partitions = new Set(feed?.items.map(({ partition }) => partition)).size
     return owners.length >= partitions || owners.some(({ memberId }) => memberIds.has(memberId))
   }
 
   /** Unless the user asks for instances, an application that looks like a singleton runs alone. */
   #findScalingObstacle(): string | null {
-    const { scenario, supervisor, outputs, traffic } = this.#options
+    const { scenario, outputs, traffic } = this.#options
+    const supervisor = this.#supervisor
     const instances = commandOf(scenario)?.instances
     if (instances === 1) return 'the application is declared to run as one instance'
     if (process.platform === 'win32') return 'Windows does not show which instance sent a request'
@@ -142,23 +165,41 @@ export class AppFaults {
   }
 
   /** Gives the application records to work on when the signal arrives. */
-  async #load(instance: Instance | undefined): Promise<void> {
-    const { source, progress, clock, supervisor } = this.#options
-    if (instance === undefined) return
+  async #load(instance: Instance, { witness }: Firing): Promise<void> {
+    const { source, progress, clock, scenario } = this.#options
+    const supervisor = this.#supervisor
+    if (source === null || !isInline(scenario)) return
+
     await supervisor.waitFor(
       instance,
       async () => instance.isAvailable && supervisor.tracker.isReady(instance),
     )
-    await source?.burst(BURST_RECORDS)
-    const last = source?.items.at(-1)
-    if (last === undefined || last.partition < 0) return
-    await clock.until(BURST_FETCH_MS, () => (progress.update(), progress.isFetched(last)))
+
+    let records = 0
+    for (let attempt = 0; attempt < LOAD_ATTEMPTS && records === 0; attempt += 1) {
+      const partitions = await this.#partitionsOf(instance)
+      await source.burst(BURST_RECORDS)
+
+      const last = source.items.findLast(
+        ({ topic, partition }) => partitions?.has(topicPartitionKey(topic, partition)) ?? true,
+      )
+      const isFetched = (): boolean => {
+        progress.update()
+        return last !== undefined && (last.partition < 0 || progress.isFetched(last))
+      }
+      await clock.until(BURST_FETCH_MS, isFetched, LOAD_POLL_MS)
+      records = progress.countInFlight(source, { partitions })
+    }
+
+    witness(records)
   }
 
   async #pause(instance: Instance, fault: ProcessFault, { held, log }: Firing): Promise<void> {
-    const { supervisor, environment, clock, catchUp } = this.#options
+    const { environment, clock, catchUp } = this.#options
+    const supervisor = this.#supervisor
     const name = supervisor.nameOf(instance)
     const hasOthers = supervisor.instances.length > 1
+    instance.isClaimed = true
     instance.app.signal('SIGSTOP')
     log('injected', `${name} is paused${fault.evict === true ? ', and its session expires' : ''}`)
     const isKept = (id: string): boolean => hasOthers && !instance.memberIds.has(id)
@@ -168,33 +209,27 @@ export class AppFaults {
     log('undone', `${name} resumes`)
     instance.app.signal('SIGCONT')
     held?.release()
-    if (evicted === 0) return
-    await clock.until(this.#rejoinMs(fault), async () =>
-      (await environment.members()).some(({ memberId }) => !isKept(memberId)),
+
+    await clock.until(
+      this.#rejoinMs(fault),
+      async () =>
+        evicted === 0 || (await environment.members()).some(({ memberId }) => !isKept(memberId)),
     )
+    instance.isClaimed = false
   }
 
-  async #restart(
-    instance: Instance,
-    fault: ProcessFault,
-    firing: Firing,
-    reason = '',
-  ): Promise<void> {
-    const { supervisor, traffic, clock, timeoutMs } = this.#options
-    const { held, log } = firing
-    const name = supervisor.nameOf(instance)
-    const isKill = fault.fault === 'kill'
-    log('injected', `${name} ${isKill ? 'is killed' : 'gets SIGTERM'}${reason}`)
-    if (!isKill) held?.release()
-    await supervisor.end(
-      instance,
-      isKill ? 0 : fault.kind === undefined ? timeoutMs : this.#graceMs(),
-    )
-    traffic.dropHeld()
-    await supervisor.expireSessions()
-    await clock.sleep(durationMs(fault, 0))
-    log('undone', `${name} restarts`)
-    await supervisor.restart(instance)
+  async #restart(instance: Instance, fault: ProcessFault, { held, log }: Firing): Promise<void> {
+    const { traffic, clock, timeoutMs } = this.#options
+    const stopMs = fault.kind === undefined ? timeoutMs : this.#graceMs()
+    const graceMs = fault.fault === 'kill' ? 0 : stopMs
+    const whileDown = (): Promise<void> => {
+      traffic.dropHeld()
+      return clock.sleep(durationMs(fault, 0))
+    }
+
+    const restarted = this.#supervisor.restart({ graceMs, log, reason: '', whileDown }, [instance])
+    if (graceMs > 0) held?.release()
+    await restarted
   }
 
   /** After a fault with a kind, the wait for the application continues with progress reports. */

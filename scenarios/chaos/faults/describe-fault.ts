@@ -1,7 +1,7 @@
 import { describeSelector } from '../../simulator/plan/target.ts'
 import { parseDurationMs } from '../../../src/base/duration.ts'
 import { isMachineFault, MACHINE_EFFECTS } from './machine-faults.ts'
-import { formatMs } from '../run-clock.ts'
+import { formatMs } from '../format-ms.ts'
 import type { FaultTiming, ScheduledFault } from '../scenario.ts'
 import { requestsOf } from '../scenario-fields.ts'
 
@@ -17,13 +17,15 @@ const ORDINAL_SUFFIXES: Readonly<Record<string, string>> = { one: 'st', two: 'nd
 
 /** One sentence: `Kill the application after the 2nd OffsetCommit request`. */
 export function describeFault(fault: ScheduledFault): string {
-  const { at, for: duration, before }: FaultTiming = fault
+  const { at, for: duration, before, atStart, uptime }: FaultTiming = fault
   const trigger = describeTrigger(fault)
   const parts = [
     describeEffect(fault),
     duration !== undefined && `for ${formatMs(parseDurationMs(duration))}`,
     trigger !== null && `${before === undefined ? 'after' : 'before'} ${trigger}`,
     at !== undefined && `${trigger === null ? 'at' : 'from'} ${formatMs(parseDurationMs(at))}`,
+    atStart === true && 'after its first start',
+    uptime !== undefined && `once the application has run for ${formatMs(parseDurationMs(uptime))}`,
   ]
   return parts.filter((part) => part !== false).join(' ')
 }

@@ -13,7 +13,8 @@ import {
 } from './firing.ts'
 import { diskOptionsOf, isMachineFault, MACHINE_EFFECTS } from './machine-faults.ts'
 import { demote } from './replica-sizes.ts'
-import { formatMs, type RunClock } from '../run-clock.ts'
+import { formatMs } from '../format-ms.ts'
+import type { RunClock } from '../run-clock.ts'
 import type {
   CustomFault,
   FaultTiming,
@@ -37,8 +38,8 @@ const DISK_HIT_MS = 10_000
 
 /** Applies faults to the cluster and the application, and undoes them. */
 export class FaultInjector {
-  readonly app: AppFaults
-  readonly workers: WorkerFaults
+  readonly #app: AppFaults
+  readonly #workers: WorkerFaults
   readonly #services: ServiceFaults
   readonly #options: InjectorOptions
   readonly #clock: RunClock
@@ -47,8 +48,8 @@ export class FaultInjector {
   readonly #busy = new Set<Broker>()
 
   constructor(options: InjectorOptions) {
-    this.app = new AppFaults(options)
-    this.workers = new WorkerFaults(options)
+    this.#app = new AppFaults(options)
+    this.#workers = new WorkerFaults(options)
     this.#services = new ServiceFaults(options)
     this.#options = options
     this.#clock = options.clock
@@ -62,9 +63,9 @@ export class FaultInjector {
       case 'kill':
       case 'stop':
       case 'pause':
-        if (fault.target === 'worker') return this.workers.signal(fault, firing)
+        if (fault.target === 'worker') return this.#workers.signal(fault, firing)
         return fault.target === 'app'
-          ? this.app.signal(fault, firing)
+          ? this.#app.signal(fault, firing)
           : this.#onBroker(fault, firing)
       case 'cut':
         return this.#onBroker(fault, firing)
@@ -73,9 +74,11 @@ export class FaultInjector {
       case 'delay':
         return this.#onRequest(fault, firing)
       case 'rebalance':
-        return (fault.target === 'workers' ? this.workers : this.app).rebalance(fault, firing)
+        return fault.target === 'workers'
+          ? this.#workers.rebalance(firing)
+          : this.#app.rebalance(fault, firing)
       case 'restart-task':
-        return this.workers.restartTasks(fault, firing)
+        return this.#workers.restartTasks(firing)
       case 'aborted-input':
       case 'duplicate-input':
         return this.#onInput(fault.fault === 'aborted-input', firing)
@@ -85,9 +88,9 @@ export class FaultInjector {
         return this.#services.slowBrokers(fault, firing)
       case 'registry-outage': {
         // The restart alone is not the outage, so it must not mark the fault as fired.
-        const quiet = { ...firing, held: null, log: () => undefined }
+        const quiet = { ...firing, held: null, log: () => undefined, witness: () => undefined }
         const restart = (): Promise<unknown> =>
-          this.app.signal({ fault: 'stop', target: 'app' }, quiet)
+          this.#app.signal({ fault: 'stop', target: 'app' }, quiet)
         return this.#services.registryOutage(fault, firing, restart)
       }
       case 'dependency':
@@ -96,12 +99,12 @@ export class FaultInjector {
         return this.#shrinkIsr(fault, firing)
       case 'rolling-restart':
         return fault.target === 'app'
-          ? this.app.rollingRestart({ ...fault, fault: 'stop' }, firing)
+          ? this.#app.rollingRestart({ ...fault, fault: 'stop' }, firing)
           : this.#restartBrokers(firing)
       case 'scale-out':
-        return this.app.scaleOut(firing)
+        return this.#app.scaleOut(firing)
       case 'scale-in':
-        return this.app.scaleIn(firing)
+        return this.#app.scaleIn(firing)
       case 'kill-if-ahead':
         throw new Error('kill-if-ahead has no trigger, so the schedule runs it')
       default:
@@ -130,10 +133,12 @@ export class FaultInjector {
     return null
   }
 
-  async #onInput(isAborted: boolean, { number, log }: Firing): Promise<string | null> {
+  async #onInput(isAborted: boolean, { number, log, witness }: Firing): Promise<string | null> {
     const { feed } = this.#options
     const first = (await (isAborted ? feed?.abort(number) : feed?.duplicate(number))) ?? null
     if (first === null) return 'no input record was left'
+
+    witness(feed?.extras.filter(({ fault }) => fault === number).length ?? 0)
     const action = isAborted ? 'A transaction is aborted after it wrote' : 'Input is written again'
     log('injected', `${action} to ${describePosition(first)}`)
     return null

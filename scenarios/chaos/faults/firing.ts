@@ -2,13 +2,16 @@
 import { parseDurationMs } from '../../../src/base/duration.ts'
 import type { CatchUp } from '../watch/catch-up.ts'
 import type { RunEnvironment } from '../environment.ts'
-import type { InputFeed, Source } from '../input/input-feed.ts'
+import type { InputFeed } from '../input/input-feed.ts'
+import type { Source } from '../input/source.ts'
+import type { Recorder } from '../history/recorder.ts'
+import type { Workers } from '../connect/workers.ts'
 import type { Outputs } from '../watch/outputs.ts'
 import type { Progress } from '../watch/progress.ts'
 import type { FaultStep } from '../report.ts'
 import type { RunClock } from '../run-clock.ts'
 import type { FaultTiming, RunContext, Scenario } from '../scenario.ts'
-import type { Supervisor } from '../app/supervisor.ts'
+import type { Application } from '../app/application.ts'
 import type { HeldRequest, Traffic } from '../watch/traffic.ts'
 
 export const DEFAULT_MS = 1000
@@ -23,7 +26,9 @@ export interface InjectorOptions {
   readonly run: RunContext
   readonly clock: RunClock
   readonly traffic: Traffic
-  readonly supervisor: Supervisor
+  readonly history: Recorder
+  readonly app: Application
+  readonly workers: Workers
   readonly outputs: Outputs
   readonly progress: Progress
   /** Both are null without an input or a workload. */
@@ -32,7 +37,6 @@ export interface InjectorOptions {
   /** The source, if it is a topic. */
   readonly feed: InputFeed | null
   readonly timeoutMs: number
-  readonly warn: (text: string) => void
 }
 
 /** One firing of a fault. */
@@ -41,6 +45,8 @@ export interface Firing {
   readonly held: HeldRequest | null
   /** Reports an action. The first call marks the fault as fired. */
   readonly log: (step: FaultStep, text: string, broker?: number) => void
+  /** Reports the affected records, if the injector knows them better than the general count. */
+  readonly witness: (records: number) => void
 }
 
 /** Like `Firing.log`, for a text that continues "Broker 2". */

@@ -1,9 +1,7 @@
 // Kills the application at the worst moment: when it has given up a record that has no output yet. A
 // correct application has no such moment, so this fault costs it no time.
-import type { AppFaults } from './app-faults.ts'
 import type { Firing, InjectorOptions } from './firing.ts'
 import { quote, type Item } from '../record-id.ts'
-import { profileOf } from '../app-profile.ts'
 
 const MAX_STALLS = 5
 const POLL_MS = 10
@@ -17,10 +15,12 @@ const STALL_MS = 1200
  * with null, or with the reason why there was no kill.
  */
 export async function killIfAhead(
-  { source, progress, clock, outputs, traffic, scenario }: InjectorOptions,
-  app: Pick<AppFaults, 'killAll'>,
+  { source, progress, clock, outputs, traffic, app }: InjectorOptions,
   firing: Firing,
-  { until, onKilled }: { readonly until: Promise<unknown>; readonly onKilled: () => void },
+  {
+    until,
+    onKilled,
+  }: { readonly until: Promise<unknown>; readonly onKilled: (records: number) => void },
 ): Promise<string | null> {
   const target = outputs.targets.find(({ isFinal }) => !isFinal)
   const state = { isOver: false, kills: 0, stalls: 0, seen: 0 }
@@ -47,7 +47,7 @@ export async function killIfAhead(
     progress.update()
     return suspects.find((item) => progress.isAhead(item))
   }
-  const maxKills = profileOf(scenario).maxKillsIfAhead
+  const maxKills = app.pacing.maxKillsIfAhead
   for (; !state.isOver && state.kills < maxKills; await clock.sleep(POLL_MS)) {
     if (findAhead().length === 0) continue
     if (hasSink && hasTopic && (await findStuck(0)) === undefined) {
@@ -64,13 +64,15 @@ export async function killIfAhead(
     if (record !== undefined && !state.isOver) {
       const verb = record.partition < 0 ? 'accepted' : 'committed'
       const reason = `, because it has ${verb} record ${quote(target.inputId(record) ?? '')} before its output was stored`
-      const killed = app.killAll(firing, reason)
+      const whileDown = (): void => traffic.dropHeld()
+      const killed = app.restart({ graceMs: 0, log: firing.log, reason, whileDown })
+      const records = findAhead().length
       // The new process must not find its writes stalled, and the old one's are dropped when it has ended.
       resume?.('new')
       if (await killed) {
         state.kills += 1
         watched = watched.filter((item) => !progress.isAhead(item))
-        onKilled()
+        onKilled(records)
       }
     }
     resume?.('all')

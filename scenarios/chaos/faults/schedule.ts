@@ -1,85 +1,64 @@
 import { parseDurationMs } from '../../../src/base/duration.ts'
-import { describeFault, describeTrigger } from './describe-fault.ts'
+import { describeTrigger } from './describe-fault.ts'
 import { FaultInjector } from './fault-injector.ts'
-import { profileOf } from '../app-profile.ts'
 import { FAULT_KINDS } from './fault-kinds.ts'
 import { DEFAULT_MS, TRIGGER_TIMEOUT_MS, type Firing, type InjectorOptions } from './firing.ts'
 import { killIfAhead } from './kill-if-ahead.ts'
 import { saveLeaders } from './replica-sizes.ts'
-import type { FaultReport, FaultStep, ScenarioStep } from '../report.ts'
-import { formatMs } from '../run-clock.ts'
-import { actsOnApp, actsOnWorkers, connectorAppOf, requestsOf } from '../scenario-fields.ts'
+import type { ScenarioStep, Witness } from '../report.ts'
+import { formatMs } from '../format-ms.ts'
+import { actsOnApp, actsOnWorkers, requestsOf } from '../scenario-fields.ts'
 import type { ScheduledFault } from '../scenario.ts'
 import type { Triggered } from '../watch/traffic.ts'
+import { hasFired, isActive, type FaultRecord } from '../history/fault-record.ts'
+import { findWorkingSinceMs } from '../history/processes.ts'
+import { WitnessCounter } from './witness.ts'
 
 /** Limits the time that a fault for every topic takes. */
 const MAX_TOPICS = 10
 
-/** A fault with its position in the seed's full schedule. */
-export interface NumberedFault {
-  readonly number: number
-  /** Faults that overlap have the same step. */
-  readonly step: number
-  readonly fault: ScheduledFault
-}
+/** How often an optional fault of a kind fires if it affects no record. */
+const ATTEMPTS = 3
+/** How often a list gives another record while a fault waits for a request. */
+const NUDGE_MS = 1000
 
 export interface ScheduleOptions extends InjectorOptions {
   readonly log: (text: string, step: ScenarioStep) => void
-  /** Whether there is already a violation, which makes further faults pointless. */
-  readonly hasViolation: (after: readonly ScheduledFault[]) => Promise<boolean>
-}
-
-type OpenReport = { -readonly [Key in keyof FaultReport]: FaultReport[Key] }
-
-type OpenFault = NumberedFault & { readonly report: OpenReport }
-
-export function numberFaults(schedule: readonly ScheduledFault[]): readonly NumberedFault[] {
-  let step = 0
-  return schedule.map((fault, index) => {
-    if (schedule[index - 1]?.overlaps !== true) step += 1
-    return { fault, number: index + 1, step }
-  })
-}
-
-/** Whether the runner follows the application's progress between these faults. */
-export function hasKinds(faults: readonly NumberedFault[]): boolean {
-  return faults.some(({ fault }) => fault.kind !== undefined)
-}
-
-export function emptyReport({ number, fault }: NumberedFault): OpenReport {
-  const missed = 'the run ended first'
-  return {
-    number,
-    description: describeFault(fault),
-    firedMs: null,
-    endedMs: null,
-    broker: null,
-    missed,
-  }
+  /** Checks the application after these faults, and resolves with whether to continue. */
+  readonly check: (after: readonly ScheduledFault[]) => Promise<boolean>
 }
 
 /** Arms each fault at its time or after its predecessor, and fires it on its trigger. */
 export class Schedule {
   readonly #options: ScheduleOptions
   readonly #injector: FaultInjector
-  readonly #startedMs: number
+  #startedMs = Infinity
   /** The faults that have ended since the last check. */
-  readonly #unchecked: OpenFault[] = []
+  readonly #unchecked: FaultRecord[] = []
   /** The faults that waited in vain for the application, which may therefore have stalled. */
-  readonly #expired = new Set<OpenReport>()
+  readonly #expired = new Set<FaultRecord>()
   #restoreLeaders: (() => Promise<void>) | undefined
   #isCutShort = false
+  #hasResult = false
 
   constructor(options: ScheduleOptions) {
     this.#options = options
     this.#injector = new FaultInjector(options)
-    this.#startedMs = options.clock.nowMs()
   }
 
-  /** Resolves when every fault has ended. Updates `reports`, which is parallel to `faults`. */
-  async run(faults: readonly NumberedFault[], reports: readonly OpenReport[]): Promise<void> {
-    const { clock, environment } = this.#options
-    const all = faults.map((each, index) => ({ ...each, report: reports[index] as OpenReport }))
+  /** Runs the faults that must not wait for the application's first output. */
+  async runAtStart(): Promise<void> {
+    for (const record of this.#options.history.faults) {
+      if (record.fault.atStart === true) await this.#runFault(record, () => undefined)
+    }
+  }
+
+  /** Resolves when the other faults have ended, with false if a check has ended the run. */
+  async run(): Promise<boolean> {
+    const { clock, environment, history } = this.#options
+    this.#startedMs = clock.nowMs()
+
+    const all = history.faults.filter(({ fault }) => fault.atStart !== true)
     const standing = all.filter(({ fault }) => fault.fault === 'kill-if-ahead')
     const others = all.filter((each) => !standing.includes(each))
     const ends: Promise<void>[] = []
@@ -87,10 +66,11 @@ export class Schedule {
     const steps = [...Map.groupBy(others, ({ step }) => step).values()]
     if (steps.some(hitsBrokers)) this.#restoreLeaders = await saveLeaders(environment.cluster)
     for (const [index, members] of steps.entries()) {
-      const waits = members.map(({ fault, report }) => {
+      const waits = members.map((record) => {
+        const { fault } = record
         const armed = fault.at === undefined ? previous : clock.sleep(parseDurationMs(fault.at))
         const { promise: fired, resolve: onFired } = Promise.withResolvers<void>()
-        const ended = armed.then(() => this.#runFault(fault, report, onFired))
+        const ended = armed.then(() => this.#runFault(record, onFired))
         ends.push(ended)
         // A delay exists so that the next fault can happen while the request is held.
         return fault.fault === 'delay' ? Promise.race([fired, ended]) : ended
@@ -99,28 +79,29 @@ export class Schedule {
       ends.push(previous)
     }
     const rest = Promise.all(ends)
-    const watches = standing.map(async ({ fault, report }) => {
-      const until = others.length > 0 ? rest : clock.sleep(timeoutOf(fault))
-      const firing = this.#firingOf(fault, report, null)
-      const onKilled = (): void => void (report.endedMs = clock.nowMs())
-      const { app, workers } = this.#injector
-      const victim = connectorAppOf(this.#options.scenario) === null ? app : workers
-      report.missed = await killIfAhead(this.#options, victim, firing, {
-        until,
-        onKilled,
-      })
-    })
+    const watches = standing.map((record) =>
+      this.#watch(record, others.length > 0 ? rest : clock.sleep(timeoutOf(record.fault))),
+    )
     await Promise.all([rest, ...watches])
+    return !this.#hasResult
   }
 
-  async #afterStep(members: readonly OpenFault[], next: readonly OpenFault[]): Promise<void> {
-    const { environment, hasViolation } = this.#options
-    const due = members.filter(
-      ({ fault, report }) =>
-        (report.firedMs !== null || (fault.kind !== undefined && this.#expired.has(report))) &&
-        fault.at === undefined &&
-        fault.fault !== 'delay',
-    )
+  async #watch(record: FaultRecord, until: Promise<unknown>): Promise<void> {
+    const onKilled = (records: number): void => this.#end(record, { kind: 'in-flight', records })
+    const reason = await killIfAhead(this.#options, this.#firingOf(record, null), {
+      until,
+      onKilled,
+    })
+    if (reason !== null) this.#options.history.setOutcome(record, { state: 'missed', reason })
+  }
+
+  async #afterStep(members: readonly FaultRecord[], next: readonly FaultRecord[]): Promise<void> {
+    const { environment, check } = this.#options
+    const due = members
+      .filter(
+        (each) => hasFired(each) || (each.fault.kind !== undefined && this.#expired.has(each)),
+      )
+      .filter(({ fault }) => fault.at === undefined && fault.fault !== 'delay')
     // Timed faults may overlap, and the output cannot be read while one of them is active.
     const isHealthy = environment.cluster.brokers.every(({ isResponsive }) => isResponsive)
     if (this.#isCutShort || !isHealthy) return
@@ -129,96 +110,137 @@ export class Schedule {
       // As with `auto.leader.rebalance.enable`. A failure to move a leader must not end the run.
       await this.#restoreLeaders?.().catch(() => undefined)
       // Only a restart of the application could hide a stall, so the check can wait for the next step.
-      if (hitsBrokers(next) && due.every(({ report }) => report.firedMs !== null)) return
+      if (hitsBrokers(next) && due.every(hasFired)) return
     }
     const faults = this.#unchecked.splice(0).map(({ fault }) => fault)
-    if (faults.length > 0 && (await hasViolation(faults))) this.#isCutShort = true
+    if (faults.length > 0 && !(await check(faults))) this.#isCutShort = this.#hasResult = true
   }
 
-  async #runFault(fault: ScheduledFault, report: OpenReport, onFired: () => void): Promise<void> {
-    const { clock, source, traffic } = this.#options
+  async #runFault(record: FaultRecord, onFired: () => void): Promise<void> {
+    const { clock, source, traffic, history, catchUp } = this.#options
+    const { fault, number } = record
     if (this.#isCutShort) return
+
+    await this.#awaitUptime(fault)
     source?.advance()
     const armedMs = clock.nowMs()
-    const topics = topicsOf(fault, [...traffic.written].slice(0, MAX_TOPICS))
-    let missed: string | null = 'the application wrote to no topic'
-    const skipped: string[] = []
-    for (const topic of topics) {
-      const aimed = { ...fault, topic }
-      let triggered = await this.#awaitTrigger(aimed)
-      if (typeof triggered === 'string' && (await this.#firesAnyway(fault)))
-        triggered = { held: null }
-      if (typeof triggered === 'string') missed = triggered
-      else {
-        missed = await this.#injector.inject(
-          aimed,
-          this.#firingOf(fault, report, triggered.held, onFired),
-        )
-        triggered.held?.release()
-      }
-      if (missed !== null) skipped.push(missed)
+    const reasons: string[] = []
+    for (const topic of topicsOf(fault, [...traffic.written].slice(0, MAX_TOPICS))) {
+      const reason = await this.#fire(record, { ...fault, topic }, onFired)
+      if (reason !== null) reasons.push(reason)
     }
-    report.missed = report.firedMs === null ? missed : null
-    if (report.firedMs === null) {
+
+    if (!hasFired(record)) {
+      const reason = reasons.at(-1) ?? 'the application wrote to no topic'
+      history.setOutcome(record, { state: 'missed', reason })
       if (clock.nowMs() - armedMs > Math.min(DEFAULT_MS, timeoutOf(fault) / 2))
-        this.#expired.add(report)
+        this.#expired.add(record)
       return
     }
-    report.endedMs = clock.nowMs()
-    for (const reason of skipped)
-      this.#options.warn(`Fault ${report.number} missed a topic: ${reason}`)
+
+    for (const reason of reasons) {
+      history.add({ kind: 'warning', message: `Fault ${number} missed a topic: ${reason}` })
+    }
+    for (let attempt = 1; attempt < ATTEMPTS && shouldRepeat(record); attempt += 1) {
+      if ((await catchUp?.wait()) !== null) return
+      await this.#fire(record, fault, onFired)
+    }
+  }
+
+  /** Resolves when the fault has ended, with null or with the reason why it did not fire. */
+  async #fire(
+    record: FaultRecord,
+    fault: ScheduledFault,
+    onFired: () => void,
+  ): Promise<string | null> {
+    const trigger = await this.#awaitTrigger(fault)
+    if ('missed' in trigger && !(await this.#firesAnyway(fault))) return trigger.missed
+
+    const held = 'held' in trigger ? trigger.held : null
+    const counter = new WitnessCounter(this.#options, fault, held)
+    const missed = await this.#injector.inject(
+      fault,
+      this.#firingOf(record, held, counter, onFired),
+    )
+    held?.release()
+
+    if (isActive(record)) this.#end(record, await counter.finish())
+    return missed
+  }
+
+  /** A fault that fires several times keeps the witness with the most records. */
+  #end(record: FaultRecord, latest: Witness | null): void {
+    const { history, clock } = this.#options
+    const { outcome } = record
+    if (outcome.state !== 'fired') return
+
+    const witness =
+      (outcome.witness?.records ?? 0) > (latest?.records ?? 0) ? outcome.witness : latest
+    history.setOutcome(record, { ...outcome, witness, endedMs: clock.nowMs() })
+  }
+
+  async #awaitUptime({ uptime }: ScheduledFault): Promise<void> {
+    const { clock, history, timeoutMs } = this.#options
+    if (uptime === undefined) return
+
+    const uptimeMs = parseDurationMs(uptime)
+    const isOldEnough = (): boolean => clock.nowMs() - findWorkingSinceMs(history) >= uptimeMs
+    await clock.until(uptimeMs + timeoutMs, isOldEnough, NUDGE_MS / 4)
   }
 
   /** An application that commits rarely or never must still be killed, unless that would hide a stall. */
   async #firesAnyway(fault: ScheduledFault): Promise<boolean> {
-    if (fault.kind === undefined || fault.optional !== true) return false
+    if (fault.kind === undefined || fault.optional !== true || fault.atStart === true) return false
     if (!actsOnApp(fault) && !actsOnWorkers(fault)) return false
     return (await this.#options.catchUp?.wait()) === null
   }
 
   #firingOf(
-    fault: ScheduledFault,
-    report: OpenReport,
+    record: FaultRecord,
     held: Triggered['held'],
+    counter?: WitnessCounter,
     onFired?: () => void,
   ): Firing {
-    const { scenario, clock, supervisor, progress, source, log } = this.#options
-    // An outage also affects the records that arrive while it lasts.
-    const affects = (step: FaultStep): boolean => step === 'injected' || !actsOnWorkers(fault)
+    const { clock, app, history, log } = this.#options
+    const { number } = record
+
     return {
-      number: report.number,
+      number,
       held,
-      log: (step, text, broker) => {
-        if (report.firedMs === null) supervisor.onFault()
-        report.firedMs ??= clock.nowMs()
-        report.broker ??= broker ?? null
-        report.missed = null
-        if (profileOf(scenario).needsRecordsInFlight && source !== null && affects(step)) {
-          const count = progress.countInFlight(source.items, held?.api)
-          report.inFlight = Math.max(report.inFlight ?? 0, count)
-        }
-        if (step === 'undone') report.undoneMs = clock.nowMs()
-        log(text, { kind: 'fault', fault: report.number, step, broker: report.broker })
+      witness: (records) => counter?.add(records),
+      log: (step, text, affected) => {
+        const nowMs = clock.nowMs()
+        const earlier = record.outcome.state === 'fired' ? record.outcome : undefined
+        const broker = earlier?.broker ?? affected ?? null
+        history.setOutcome(record, {
+          ...(earlier ?? { state: 'fired', firedMs: nowMs, witness: null }),
+          ...(step === 'undone' && { undoneMs: nowMs }),
+          broker,
+          endedMs: null,
+        })
+
+        if (earlier === undefined) app.onFault?.()
+        counter?.onStep(step, affected)
+        log(text, { kind: 'fault', fault: number, step, broker })
         onFired?.()
       },
     }
   }
 
-  /** Returns the reason if the trigger did not occur. */
-  async #awaitTrigger(fault: ScheduledFault): Promise<Triggered | string> {
+  async #awaitTrigger(fault: ScheduledFault): Promise<Triggered | { readonly missed: string }> {
     const { clock, traffic, feed, timeoutMs } = this.#options
     const trigger = describeTrigger(fault)
     const needed =
       trigger === null && fault.fault === 'error' ? [fault.api].flat() : requestsOf(fault)
     const isOverdue = clock.nowMs() - this.#startedMs > TRIGGER_TIMEOUT_MS
     if (fault.kind !== undefined && needed.length > 0 && isOverdue && !traffic.hasSeen(needed)) {
-      return `the application sent no ${needed.join(' or ')} request`
+      return { missed: `the application sent no ${needed.join(' or ')} request` }
     }
     if (trigger === null) return { held: null }
     const limitMs = timeoutOf(fault)
-    const missed = `${trigger} did not occur within ${formatMs(limitMs)}`
+    const missed = { missed: `${trigger} did not occur within ${formatMs(limitMs)}` }
     const armedMs = clock.nowMs()
-    const triggered = await traffic.awaitTrigger(fault, limitMs)
+    const triggered = await this.#feedUntil(traffic.awaitTrigger(fault, limitMs))
     const isConsuming = (): boolean => feed === null || traffic.lastFetchMs >= armedMs
     if (triggered !== null || (fault.timeout ?? fault.kind) !== undefined || isConsuming())
       return triggered ?? missed
@@ -229,13 +251,32 @@ export class Schedule {
     this.#isCutShort = true
     return missed
   }
+
+  /** The share of a list can run out before the request occurs. */
+  async #feedUntil<T>(trigger: Promise<T | null>): Promise<T | null> {
+    const { clock, feed } = this.#options
+
+    for (;;) {
+      const written = feed?.items.length
+      const result = await clock.within(NUDGE_MS, trigger)
+      if (result !== undefined) return result
+      if (feed?.items.length === written)
+        feed?.burst(1).catch((error: unknown) => clock.abort(error))
+    }
+  }
+}
+
+function shouldRepeat({ fault, outcome }: FaultRecord): boolean {
+  const isIdle = outcome.state === 'fired' && outcome.witness?.records === 0
+  const isRepeatable = fault.fault === 'kill' && fault.atStart !== true && fault.topic !== '*'
+  return isIdle && isRepeatable && fault.optional === true && fault.kind !== undefined
 }
 
 function timeoutOf({ timeout = TRIGGER_TIMEOUT_MS }: ScheduledFault): number {
   return parseDurationMs(timeout)
 }
 
-function hitsBrokers(step: readonly NumberedFault[]): boolean {
+function hitsBrokers(step: readonly FaultRecord[]): boolean {
   return step.some(({ fault: { kind = '' } }) =>
     ['broker', 'network'].includes(FAULT_KINDS[kind]?.class ?? ''),
   )

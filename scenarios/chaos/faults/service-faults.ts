@@ -14,8 +14,7 @@ import {
 } from './firing.ts'
 import { quote } from '../record-id.ts'
 import { EVIDENCE_APIS } from '../watch/request-evidence.ts'
-import { formatMs } from '../run-clock.ts'
-import { profileOf } from '../app-profile.ts'
+import { formatMs } from '../format-ms.ts'
 import type { ClusterFault, DependencyFault, ErrorFault, FaultTiming } from '../scenario.ts'
 
 const ERROR_MS = 300
@@ -134,18 +133,18 @@ export class ServiceFaults {
     { held, log }: Firing,
     texts: Readonly<Record<'injected' | 'undone' | 'missed', string>>,
   ): Promise<string | null> {
-    const { scenario, clock, supervisor } = this.#options
-    let crashes = supervisor.crashes
+    const { clock, app } = this.#options
+    let crashes = app.crashes
     held?.release()
-    const limitMs = profileOf(scenario).hitTimeoutMs
+    const limitMs = app.pacing.hitTimeoutMs
     const hasHit = await clock.until(limitMs, () => {
       if (effects.some(({ hits }) => hits > 0)) return true
-      crashes = supervisor.crashes
+      crashes = app.crashes
       return false
     })
     if (hasHit) {
       log('injected', texts.injected)
-      await clock.until(durationMs(fault, DEFAULT_MS), () => supervisor.crashes > crashes)
+      await clock.until(durationMs(fault, DEFAULT_MS), () => app.crashes > crashes)
       log('undone', texts.undone)
     }
     for (const effect of effects) effect.remove()

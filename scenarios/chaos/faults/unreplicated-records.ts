@@ -1,6 +1,5 @@
 // Prepares an `unreplicated` kill by leaving records on one broker alone.
 import type { Fault } from '../../../fixture/index.ts'
-import { formatMs } from '../run-clock.ts'
 import type { HeldRequest } from '../watch/traffic.ts'
 import { DEFAULT_MS, type BrokerLog, type InjectorOptions } from './firing.ts'
 import {
@@ -115,18 +114,15 @@ async function blockReplication(options: InjectorOptions, id: number): Promise<r
 
 /** A kill before the append would only make the producer retry, which hides weak `acks`. */
 async function awaitAppend(
-  { clock, environment: { cluster }, warn }: InjectorOptions,
+  { clock, environment: { cluster } }: InjectorOptions,
   id: number,
   { writesTo }: HeldRequest,
 ): Promise<void> {
   if (writesTo.length === 0) return
-  const isAppended = await clock.until(WRITE_LIMIT_MS, async () => {
+  await clock.until(WRITE_LIMIT_MS, async () => {
     const sizes = await readReplicaSizes(cluster, id)
     const written = writesTo.flatMap((key) => sizes.get(key) ?? [])
     const isAhead = written.some(({ leader, followers }) => Math.max(...followers) < leader)
     return written.length === 0 || isAhead
   })
-  if (isAppended) return
-  const wait = `${formatMs(WRITE_LIMIT_MS)} after the Produce request`
-  warn(`Broker ${id} had no unreplicated records ${wait}, so its kill does not test acks`)
 }

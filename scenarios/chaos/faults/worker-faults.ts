@@ -9,8 +9,8 @@ import {
   type InstanceState,
   type Worker,
 } from '../connect/task-states.ts'
-import { formatMs } from '../run-clock.ts'
-import type { FaultTiming, ProcessFault } from '../scenario.ts'
+import { formatMs } from '../format-ms.ts'
+import type { ProcessFault } from '../scenario.ts'
 import type { HeldRequest } from '../watch/traffic.ts'
 import {
   BURST_RECORDS,
@@ -30,26 +30,24 @@ const NO_TASK = 'no task was running'
 
 export class WorkerFaults {
   readonly #options: InjectorOptions
-  /** One fault at a time acts on the workers. */
-  #isBusy = false
 
   constructor(options: InjectorOptions) {
     this.#options = options
   }
 
   signal(fault: ProcessFault, firing: Firing): Promise<string | null> {
-    return this.#onTasks(fault, firing, async (tasks) => {
+    return this.#onTasks(firing, async (tasks) => {
       const worker = tasks[0]?.worker as Worker
       const names = tasks.filter((each) => each.worker === worker).map(nameOf)
       const detail = `, while it runs ${names.join(' and ')}`
       if (fault.fault === 'pause') await this.#pause(worker, fault, firing, detail)
-      else await this.#restart([worker], fault, firing, detail)
+      else await this.#restart(worker, fault, firing, detail)
     })
   }
 
-  restartTasks(fault: FaultTiming, firing: Firing): Promise<string | null> {
-    const { environment, clock, supervisor, timeoutMs } = this.#options
-    return this.#onTasks(fault, firing, async (tasks) => {
+  restartTasks(firing: Firing): Promise<string | null> {
+    const { environment, clock, timeoutMs } = this.#options
+    return this.#onTasks(firing, async (tasks) => {
       firing.log('injected', `The REST API restarts ${tasks.map(nameOf).join(' and ')}`)
       firing.held?.release()
       for (const each of tasks) {
@@ -61,14 +59,13 @@ export class WorkerFaults {
         const text = `no worker accepted the restart of ${nameOf(each)} within ${formatMs(timeoutMs)}`
         throw new KafketteError('APPLICATION', text)
       }
-      supervisor.exits += 1
     })
   }
 
-  rebalance(fault: FaultTiming, firing: Firing): Promise<string | null> {
+  rebalance(firing: Firing): Promise<string | null> {
     const { environment, clock } = this.#options
     const { groups } = environment.cluster.admin
-    return this.#onTasks(fault, firing, async () => {
+    return this.#onTasks(firing, async () => {
       const { groupId = '' } =
         (await groups.list()).find(({ protocolType }) => protocolType === 'connect') ?? {}
       const { members } = await groups.describe(groupId)
@@ -85,25 +82,13 @@ export class WorkerFaults {
     })
   }
 
-  /** Kills every worker. Returns false if another fault is acting on them. */
-  async killAll(firing: Firing, reason: string): Promise<boolean> {
-    if (this.#isBusy) return false
-    this.#isBusy = true
-    const { workers } = this.#options.environment.cluster.connect
-    await this.#restart(workers, { fault: 'kill' }, firing, reason)
-    await this.#awaitAssignment(this.#options.timeoutMs)
-    this.#isBusy = false
-    return true
-  }
-
   /** Calls `act` with the task that sent the held request, or else with all running tasks. */
   async #onTasks(
-    fault: FaultTiming,
     { held }: Firing,
     act: (tasks: readonly InstanceState[]) => Promise<void>,
   ): Promise<string | null> {
-    const { environment, clock, timeoutMs } = this.#options
-    await clock.until(Infinity, () => !this.#isBusy && (this.#isBusy = true))
+    const { environment, clock, timeoutMs, workers } = this.#options
+    await clock.until(Infinity, () => !workers.isClaimed && (workers.isClaimed = true))
     let tasks: readonly InstanceState[] = []
     const findTasks = async (): Promise<boolean> => {
       const running = ((await readStates(environment.cluster, clock)) ?? []).filter(
@@ -115,44 +100,40 @@ export class WorkerFaults {
     }
     const isFound = await clock.until(TRIGGER_TIMEOUT_MS, findTasks, POLL_MS)
     if (isFound) {
-      if (fault.kind !== undefined) await this.#load(held)
+      await this.#load(held)
       await act(tasks)
-      await this.#awaitAssignment(timeoutMs)
+      await workers.awaitAssignment(timeoutMs)
     }
-    this.#isBusy = false
+    workers.isClaimed = false
     return isFound ? null : NO_TASK
   }
 
   /** Gives the tasks records to work on when the fault fires. */
   async #load(held: HeldRequest | null): Promise<void> {
     const { source, progress, clock } = this.#options
-    const isLoaded = (): boolean => progress.countInFlight(source?.items ?? [], held?.api) > 0
+    const isLoaded = (): boolean =>
+      source === null || progress.countInFlight(source, { api: held?.api }) > 0
     if (source === null || isLoaded()) return
     await source.burst(BURST_RECORDS)
     await clock.until(BURST_MS, isLoaded)
   }
 
   async #restart(
-    workers: readonly Worker[],
+    worker: Worker,
     fault: ProcessFault,
     { held, log }: Firing,
-    detail: string,
+    reason: string,
   ): Promise<void> {
-    const { supervisor, clock } = this.#options
-    const [first, second] = workers
-    const name = second === undefined ? `Worker ${first?.number}` : 'Every worker'
-    const isKill = fault.fault === 'kill'
-    log('injected', `${name} ${isKill ? 'is killed' : 'shuts down'}${detail}`)
-    const shutdown = { isGraceful: !isKill, fromMs: clock.nowMs(), toMs: Infinity }
-    supervisor.shutdowns.push(shutdown)
-    if (!isKill) held?.release()
-    await Promise.all(workers.map((worker) => (isKill ? worker.kill() : worker.stop())))
-    held?.drop()
-    shutdown.toMs = clock.nowMs()
-    supervisor.exits += 1
-    await clock.sleep(durationMs(fault, 0))
-    log('undone', `${name} restarts`)
-    await Promise.all(workers.map((worker) => worker.start()))
+    const { workers, clock, timeoutMs } = this.#options
+    const graceMs = fault.fault === 'kill' ? 0 : timeoutMs
+    const whileDown = (): Promise<void> => {
+      held?.drop()
+      return clock.sleep(durationMs(fault, 0))
+    }
+
+    const restarted = workers.restart([worker], { graceMs, log, reason, whileDown })
+    if (graceMs > 0) held?.release()
+    await restarted
   }
 
   async #pause(
@@ -161,25 +142,15 @@ export class WorkerFaults {
     { held, log }: Firing,
     detail: string,
   ): Promise<void> {
-    const { environment, clock, catchUp } = this.#options
+    const { environment, clock, catchUp, workers } = this.#options
     log('injected', `Worker ${worker.number} is paused${detail}`)
     await worker.pause()
     if (fault.for !== undefined || environment.cluster.connect.workers.length === 1) {
       await clock.sleep(durationMs(fault, DEFAULT_MS))
-    } else if (await this.#awaitAssignment(TAKEOVER_MS)) await catchUp?.waitAtMost(ZOMBIE_MS)
+    } else if (await workers.awaitAssignment(TAKEOVER_MS)) await catchUp?.waitAtMost(ZOMBIE_MS)
     log('undone', `Worker ${worker.number} resumes`)
     await worker.resume()
     held?.release()
-  }
-
-  /** Waits until every task has started on a worker that responds, or has failed. */
-  #awaitAssignment(limitMs: number): Promise<boolean> {
-    const { environment, clock } = this.#options
-    const isAssigned = ({ state, worker }: InstanceState): boolean =>
-      state === 'FAILED' || (worker !== undefined && state !== 'UNASSIGNED')
-    const areAssigned = async (): Promise<boolean> =>
-      (await readStates(environment.cluster, clock))?.every(isAssigned) ?? false
-    return clock.until(limitMs, areAssigned, POLL_MS)
   }
 }
 

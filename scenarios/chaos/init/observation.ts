@@ -4,7 +4,9 @@ import type { Redactor } from '../../../src/base/redaction.ts'
 import { describeMatch } from '../record-id.ts'
 import type { ClusterOptions, RecordMatch } from '../scenario.ts'
 import { createRedactor } from '../scenario-secrets.ts'
-import { DEAD_LETTER } from '../verdict/target.ts'
+
+/** Only a suggestion for the generated file, in which the user can change it. */
+const DEAD_LETTER = /(^|[^a-z])(dlt|dlq|dead.?letters?)($|[^a-z])/i
 
 export interface InitOptions {
   readonly command: readonly string[]

@@ -10,6 +10,8 @@ import type { RecordPosition } from '../report.ts'
 import type { RunClock } from '../run-clock.ts'
 import type { Input } from '../scenario.ts'
 import { HeldRecords } from '../watch/held-records.ts'
+import type { ExtraRecord } from '../history/history.ts'
+import type { Source } from './source.ts'
 
 export const DEFAULT_RATE = 50
 /** Records arrive in small batches, which gives concurrent workers something to reorder. */
@@ -19,37 +21,12 @@ const CATCH_UP_MS = 200
 /** A slow application would otherwise build a backlog that takes minutes to process at the end. */
 export const BACKLOG = { limitMs: 400, slowdown: 10 }
 const CHUNK = 1000
-/** Generated records per partition that follow the last fault. */
-const FINAL_RECORDS = 3
+const MARKERS_PER_PARTITION = 3
+/** A list keeps at least this many records as markers, or else a quarter of them. */
+const RESERVED_RECORDS = 24
 /** As many as a baseline has, so that no filter that it has learned drops them all. */
 const ABORTED_RECORDS = 120
 const DUPLICATED_RECORDS = 3
-
-/** Where the inputs of a run come from: a topic or a workload. */
-export interface Source {
-  /** The inputs that have been written or accepted, in that order. */
-  readonly items: readonly Item[]
-  /** Feeds inputs at a steady rate until `finish` is called. */
-  run(): Promise<void>
-  /** Makes the next share of a list available. */
-  advance(): void
-  /** Adds up to `count` inputs at once. A list gives at most one. */
-  burst(count: number): Promise<void>
-  /** Feeds the remaining inputs. */
-  finish(): Promise<void>
-  /** Returns the inputs to compare the outputs with. */
-  read(timeoutMs: number): Promise<readonly Item[]>
-}
-
-/** A record that a fault wrote in addition to the input. */
-export interface ExtraRecord {
-  readonly item: Item
-  /** The input that it is a copy of; null if it has its own ID. */
-  readonly original: RecordPosition | null
-  readonly isAborted: boolean
-  /** The number of that fault. */
-  readonly fault: number
-}
 
 export interface FeedOptions {
   readonly cluster: Cluster
@@ -70,11 +47,11 @@ export interface FeedOptions {
 export class InputFeed implements Source {
   readonly items: Item[] = []
   readonly extras: ExtraRecord[] = []
-  hasUndecodable = false
+  readonly offered = 0
   readonly #options: FeedOptions
   readonly #records: InputRecords
   #step = 0
-  #isFinishing = false
+  #isPaused = false
   /** Writes happen one after another, so that the log has the records in order. */
   #writing: Promise<unknown> = Promise.resolve()
 
@@ -83,11 +60,15 @@ export class InputFeed implements Source {
     this.#records = new InputRecords(options.input, options.plan, options.partitions)
   }
 
+  get isExhausted(): boolean {
+    return this.items.length >= (this.#records.count ?? MAX_RECORDS)
+  }
+
   async run(): Promise<void> {
     const { clock, input, countBacklog } = this.#options
     const perMs = (input.rate ?? DEFAULT_RATE) / 1000
     let due = 1
-    for (let lastMs = clock.nowMs(); !this.#isFinishing;) {
+    for (let lastMs = clock.nowMs(); !this.#isPaused;) {
       const nowMs = clock.nowMs()
       const slowdown = countBacklog() > BACKLOG.limitMs * perMs ? BACKLOG.slowdown : 1
       due += (Math.min(CATCH_UP_MS, nowMs - lastMs) * perMs) / slowdown
@@ -104,13 +85,31 @@ export class InputFeed implements Source {
   }
 
   burst(count: number): Promise<void> {
-    return this.#enqueue(() => this.#write(this.#records.count === null ? count : 1))
+    return this.#enqueue(() => {
+      const limit = Math.ceil(this.#unreserved() / this.#options.steps / 4)
+      return this.#write(Math.min(count, limit, this.#unreserved() - this.items.length))
+    })
   }
 
-  async finish(): Promise<void> {
-    this.#isFinishing = true
-    const count = this.#records.count ?? FINAL_RECORDS * this.#options.partitions
-    await this.#enqueue(() => this.#write(count))
+  pause(): void {
+    this.#isPaused = true
+  }
+
+  mark(count = MARKERS_PER_PARTITION * this.#options.partitions): Promise<void> {
+    return this.#enqueue(() => {
+      const left = (this.#records.count ?? Infinity) - this.items.length
+      return this.#write(Math.min(count, Math.ceil(left / 4)))
+    })
+  }
+
+  finish(): Promise<void> {
+    this.pause()
+    return this.#enqueue(() => this.#write(this.#records.count ?? 0))
+  }
+
+  /** For a baseline: writes generated records beyond the planned ones. */
+  extend(count: number): Promise<void> {
+    return this.#enqueue(() => this.#write(count, MAX_RECORDS))
   }
 
   /** The topic may also have records that the scenario's own code wrote. */
@@ -121,6 +120,22 @@ export class InputFeed implements Source {
       const records = await new HeldRecords().read(cluster, input.topic, timeoutMs)
       return records.filter((each) => !extras.has(describePosition(each)))
     })
+  }
+
+  /** The records of the transactions that other producers have not committed. */
+  async readUncommitted(timeoutMs: number): Promise<readonly Item[]> {
+    const { cluster, input } = this.#options
+    const all = await new HeldRecords().read(cluster, input.topic, timeoutMs, 'read_uncommitted')
+    const committed = await this.read(timeoutMs)
+
+    // A record after the last committed one may be in a transaction that is still open.
+    const ends = new Map(committed.map(({ partition, offset }) => [partition, offset]))
+    const known = new Set(
+      [...committed, ...this.extras.map(({ item }) => item)].map(describePosition),
+    )
+    return all.filter(
+      (each) => each.offset < (ends.get(each.partition) ?? 0) && !known.has(describePosition(each)),
+    )
   }
 
   /** Writes records in a transaction that aborts. Returns the first, or null if none is left. */
@@ -140,13 +155,13 @@ export class InputFeed implements Source {
     })
   }
 
-  /** Writes the last records again, and returns the first copy. */
-  duplicate(fault: number): Promise<Item | null> {
+  /** Writes these inputs again, by default the last ones, and returns the first copy. */
+  duplicate(fault: number, chosen?: readonly Item[]): Promise<Item | null> {
     return this.#enqueue(async () => {
-      const first = Math.max(0, this.items.length - DUPLICATED_RECORDS)
-      const originals = this.items.slice(first)
-      const records = originals.map(({ partition }, at) => {
-        const record = this.#records.at(first + at)
+      const originals = chosen ?? this.items.slice(-DUPLICATED_RECORDS)
+      const records = originals.map((original) => {
+        const { partition } = original
+        const record = this.#records.at(this.items.indexOf(original))
         return { ...(typeof record === 'string' ? { value: record } : record), partition }
       })
       const items = await this.#produce(records)
@@ -157,10 +172,19 @@ export class InputFeed implements Source {
     })
   }
 
+  /** The steady feed leaves half of a share for the bursts with which a fault finds work. */
   #available(): number {
+    const share = this.#unreserved() / this.#options.steps
+    return Math.ceil(share * (this.#step - 0.5)) - this.items.length
+  }
+
+  /** The number of records that are not kept as markers. */
+  #unreserved(): number {
     const { count } = this.#records
     if (count === null) return Infinity
-    return Math.ceil((count * this.#step) / (this.#options.steps + 1)) - this.items.length
+
+    const share = count / (this.#options.steps + 1)
+    return count - Math.floor(Math.max(share, Math.min(RESERVED_RECORDS, count / 4)))
   }
 
   #enqueue<T>(write: () => Promise<T>): Promise<T> {
@@ -169,13 +193,12 @@ export class InputFeed implements Source {
     return result
   }
 
-  async #write(count: number): Promise<void> {
-    const end = Math.min(this.items.length + count, this.#records.count ?? MAX_RECORDS)
+  async #write(count: number, limit = this.#records.count ?? MAX_RECORDS): Promise<void> {
+    const end = Math.min(this.items.length + count, limit)
     while (this.items.length < end) {
       const first = this.items.length
       const length = Math.min(CHUNK, end - first)
       const records = Array.from({ length }, (_, at) => this.#records.at(first + at))
-      this.hasUndecodable ||= records.some(isUndecodable)
       this.items.push(...(await this.#produce(records)))
     }
   }

@@ -1,13 +1,11 @@
 // Decides which records a run feeds to the application, and which IDs they have.
 import { randomInt } from 'node:crypto'
 import type { RecordToProduce } from '../../../fixture/index.ts'
-import { MAX_RECORDS } from '../limits.ts'
+import { IDS_PER_RUN } from '../limits.ts'
 import type { Input } from '../scenario.ts'
 
 export type InputRecord = string | RecordToProduce
 
-/** A run's IDs are followed by those of its aborted records. */
-export const IDS_PER_RUN = 2 * MAX_RECORDS
 const PLACEHOLDER = '{id}'
 const UNDECODABLE_EVERY = 10
 /** The ID follows, so that a dead letter with only the original value can be recognized. */

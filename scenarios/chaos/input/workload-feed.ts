@@ -1,12 +1,16 @@
 import { KafketteError } from '../../../src/base/errors.ts'
 import type { HookContext } from '../external/hook-command.ts'
 import { openWorkload, type OpenWorkload } from '../external/workload.ts'
-import { BACKLOG, DEFAULT_RATE, type Source } from './input-feed.ts'
+import { BACKLOG, DEFAULT_RATE } from './input-feed.ts'
+import type { Source } from './source.ts'
 import type { InputPlan } from './input-records.ts'
 import { MAX_RECORDS } from '../limits.ts'
 import { externalItem, type Item } from '../record-id.ts'
-import { formatMs, type RunClock } from '../run-clock.ts'
+import { formatMs } from '../format-ms.ts'
+import type { RunClock } from '../run-clock.ts'
 import type { Workload } from '../scenario.ts'
+
+const MARKERS = 10
 
 export interface WorkloadFeedOptions {
   readonly clock: RunClock
@@ -23,13 +27,16 @@ export class WorkloadFeed implements Source {
   readonly items: Item[] = []
   /** When each ID was accepted. */
   readonly acceptedMs = new Map<string, number>()
+  isExhausted = false
   readonly #workload: OpenWorkload
   readonly #clock: RunClock
   readonly #plan: InputPlan
   readonly #timeoutMs: number
   readonly #isBehind: WorkloadFeedOptions['isBehind']
   #offered = 0
-  #isFinishing = false
+  #lastAccepted = 0
+  /** The steady feed pauses at this number of accepted IDs. */
+  #wanted = Infinity
 
   constructor(workload: Workload, context: HookContext, options: WorkloadFeedOptions) {
     const { clock, plan, ports, onAssigned } = options
@@ -41,6 +48,7 @@ export class WorkloadFeed implements Source {
       ports,
       onAccepted: (id, assignedId) => {
         if (assignedId !== id) onAssigned(id, assignedId)
+        this.#lastAccepted = Math.max(this.#lastAccepted, Number(id) - (plan.firstId ?? 1) + 1)
         this.acceptedMs.set(id, clock.nowMs())
         this.items.push(externalItem('the workload', this.items.length, { id, value: null }))
       },
@@ -48,15 +56,19 @@ export class WorkloadFeed implements Source {
     })
   }
 
-  /** Why the service last rejected an ID, as the end of a message. */
-  get problem(): string {
+  /** Why the service last rejected an ID. */
+  describeProblem(): readonly string[] {
     const { lastProblem } = this.#workload
-    return lastProblem === null ? '' : `; the last failure was: ${lastProblem}`
+    return lastProblem === null ? [] : [`the last failure was: ${lastProblem}`]
+  }
+
+  get offered(): number {
+    return this.#offered - this.#lastAccepted
   }
 
   async run(): Promise<void> {
-    while (!this.#isFinishing) {
-      this.#offer(1)
+    while (!this.isExhausted) {
+      if (this.items.length < this.#wanted) this.#offer(1)
       await this.#clock.sleep(
         (1000 / DEFAULT_RATE) * (this.#isBehind?.() === true ? BACKLOG.slowdown : 1),
       )
@@ -71,19 +83,28 @@ export class WorkloadFeed implements Source {
     return Promise.resolve(this.#offer(count))
   }
 
+  pause(): void {
+    this.#wanted = 0
+  }
+
+  mark(count = MARKERS): Promise<void> {
+    this.#wanted = Math.max(this.#wanted, this.items.length + count)
+    return Promise.resolve()
+  }
+
   /** Waits until the service has accepted this many IDs. */
   async awaitAccepted(count: number): Promise<void> {
     for (let last = -1; this.items.length < count;) {
       last = this.items.length
       if (await this.#clock.until(this.#timeoutMs, () => this.items.length > last)) continue
       const text = `the service accepted no ID of the workload for ${formatMs(this.#timeoutMs)}`
-      throw new KafketteError('APPLICATION', text + this.problem)
+      throw new KafketteError('APPLICATION', [text, ...this.describeProblem()].join('; '))
     }
   }
 
   async finish(): Promise<void> {
-    await this.awaitAccepted(this.#plan.count ?? 1)
-    this.#isFinishing = true
+    if (this.isExhausted) return
+    this.isExhausted = true
     await this.#workload.finish()
   }
 

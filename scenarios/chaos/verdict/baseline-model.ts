@@ -2,7 +2,7 @@
 import { ConfigError } from '../../../src/base/errors.ts'
 import { describeField, fieldsOf, findDifference, type Fields } from './record-fields.ts'
 import { idOf, quote, type Item } from '../record-id.ts'
-import { DEAD_LETTER, type Final, type Output, type OutputModel, type Target } from './target.ts'
+import type { Final, Output, OutputModel, Target } from './target.ts'
 
 /** The longest cycle of IDs in which a filter or a route is recognized, such as `id % 10`. */
 const MAX_CYCLE = 40
@@ -43,8 +43,7 @@ export function learn(
   if (lacksValues(primary) && target.isSink && (values !== undefined || target.isFinal)) {
     throw new ConfigError(`${target.name} lists only IDs, so there are no values to compare`)
   }
-  const isDeadLetter = ({ topic }: Item): boolean =>
-    target.isDeadLetter(topic) || DEAD_LETTER.test(topic)
+  const isDeadLetter = ({ topic }: Item): boolean => target.isDeadLetter(topic)
   if (target.place === '*' && primary.every(isDeadLetter)) {
     return {
       problem: `the application wrote only dead letters, to ${quote(primary[0]?.topic ?? '')}, so its main path would not be tested. Give it valid input with --records`,
@@ -58,6 +57,8 @@ export function learn(
   }
   const samples = observations.flatMap(samplesOf)
   const lesson = learnOutputs(first, samples, period)
+  if (target.comparison.guarantee === 'exactly-once') return lesson
+
   const mayHaveCopies = observations.some(({ hasRedelivery }) => hasRedelivery === true)
   return 'problem' in lesson && mayHaveCopies
     ? learnOutputs(first, samples.map(withoutCopies), period)
@@ -97,6 +98,14 @@ function learnOutputs(
   // Without these fields, a duplicate of one output could hide the loss of its sibling.
   const telling = new Set(samples.flatMap(tellingFields).filter((field) => !varying.has(field)))
   const isCompared = (field: string): boolean => values === 'baseline' || telling.has(field)
+  const isExact = target.comparison.guarantee === 'exactly-once'
+  const repeated = isExact ? samples.find((each) => hasCopies(each, isCompared)) : undefined
+  if (repeated !== undefined) {
+    return {
+      problem: `even without faults, record ${quote(repeated.id)} had ${describeRoute(repeated)}, and nothing tells the copies apart. That violates exactly-once delivery, unless they differ in a field or column that the output does not show`,
+    }
+  }
+
   const firsts = new Map([...classes].map(([name, [sample]]) => [name, sample]))
   const expected = (id: string): readonly Output[] | undefined => {
     const sample = firsts.get(classOf(id))
@@ -109,9 +118,13 @@ function learnOutputs(
   const unmatched = new Set(
     primaryOf(first).flatMap(({ topic }) => (topics.includes(topic) ? [] : quote(topic))),
   )
-  const note = `. The records in ${[...unmatched].join(' and ')} have no input's ID, and are not checked`
+  const note = `. The records in ${[...unmatched].join(' and ')} have no input's ID, and prevent a pass without --ignore-topic`
   return {
     topics: topics.sort(),
+    sideTopics: sideTopicsOf(
+      first,
+      samples.flatMap(({ outputs }) => outputs),
+    ),
     expected,
     isCompared,
     finals: null,
@@ -125,25 +138,6 @@ export function isUniform(observation: Observation): boolean {
   if (isAggregate(observation)) return false
   const routes = new Set(samplesOf(observation).map(routeOf))
   return routes.size === 1 && !routes.has('')
-}
-
-/**
- * Some filters commit only the records that they forward. Their uncommitted `tail` has no outputs and,
- * unlike that of a stalled application, is about as short as the gaps between earlier outputs.
- */
-export function isFilteredTail(observation: Observation, tail: readonly Item[]): boolean {
-  const samples = samplesOf(observation)
-  const gaps = new Map<number, number>()
-  let longest = 0
-  for (const [index, { partition }] of observation.inputs.entries()) {
-    const gap = gaps.get(partition) ?? 0
-    const hasOutput = samples[index]?.outputs.length !== 0
-    if (hasOutput) longest = Math.max(longest, gap)
-    gaps.set(partition, hasOutput ? 0 : gap + 1)
-  }
-  return [...Map.groupBy(tail, ({ partition }) => partition)].every(
-    ([partition, { length }]) => length <= Math.min(gaps.get(partition) ?? 0, 2 * longest),
-  )
 }
 
 /** False if the user's way of matching records finds no output for any input. */
@@ -171,7 +165,7 @@ export function finalsOf(target: Target, outputs: readonly Item[]): ReadonlyMap<
 }
 
 /** Unless the user has said how to match records, outputs that have no input's ID are aggregates. */
-function isAggregate(observation: Observation): boolean {
+export function isAggregate(observation: Observation): boolean {
   const { target, inputs } = observation
   const { guarantee, match, outputMatch } = target.comparison
   if (guarantee === 'final-value') return true
@@ -205,6 +199,8 @@ function learnFinals([first, ...others]: readonly [Observation, ...Observation[]
   }
   return {
     topics: [...new Set([...finals.values()].map(({ item }) => item.topic))].sort(),
+    sideTopics: sideTopicsOf(first, primaryOf(first)),
+    sample: { inputs: first.inputs, outputs: primaryOf(first) },
     expected: () => undefined,
     isCompared: () => true,
     finals,
@@ -242,8 +238,33 @@ function findObjection(observation: Observation): string | null {
   return null
 }
 
-function primaryOf({ target, outputs }: Observation): readonly Item[] {
+export function primaryOf({ target, outputs }: Observation): readonly Item[] {
   return outputs.filter(({ topic }) => target.isPrimary(topic))
+}
+
+function sideTopicsOf(
+  { target, outputs }: Observation,
+  learned: readonly Item[],
+): readonly string[] {
+  const known = new Set(learned)
+  const compared = new Set(
+    learned.map(({ topic }) => topic).filter((topic) => target.isPrimary(topic)),
+  )
+  const others = outputs.filter((item) => !known.has(item) && !compared.has(item.topic))
+  return [...new Set(others.map(({ topic }) => topic))]
+}
+
+/** Whether two outputs of an input are equal in all of these fields. */
+function hasCopies(sample: Sample, isCompared: (field: string) => boolean): boolean {
+  if (sample.outputs.length < 2) return false
+
+  const outputs = flatten(sample).map(({ topic, fields }) => ({
+    topic,
+    fields: select(fields, isCompared),
+  }))
+  return outputs.some((output, index) =>
+    outputs.slice(0, index).some((each) => isSameOutput(each, output)),
+  )
 }
 
 function lacksValues(items: readonly Item[]): boolean {

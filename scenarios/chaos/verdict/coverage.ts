@@ -1,76 +1,42 @@
-// Decides whether a run without a violation has tested enough to pass.
-import { profileOf } from '../app-profile.ts'
+// Decides whether a run without a violation has tested enough to pass. A fault counts only if it
+// fired and affected records, because an idle application survives anything.
 import { FAULT_KINDS } from '../faults/fault-kinds.ts'
-import type { FaultReport, KindReport } from '../report.ts'
-import type { Scenario } from '../scenario.ts'
-import type { NumberedFault } from '../faults/schedule.ts'
+import { hasFired, reportOf, type FaultRecord } from '../history/fault-record.ts'
+import type { KindReport, Witness } from '../report.ts'
+import type { Rules } from './rules.ts'
 
-/** `reports` is parallel to `faults`. */
-export function coverageOf(
-  faults: readonly NumberedFault[],
-  reports: readonly FaultReport[],
-): readonly KindReport[] {
-  const withKind = faults.flatMap(({ fault }, index) =>
-    // It stays idle for a correct application, so it proves nothing about its kind.
-    fault.kind === undefined || (fault.fault === 'kill-if-ahead' && reports[index]?.missed !== null)
-      ? []
-      : { kind: fault.kind, missed: reports[index]?.missed ?? null },
-  )
-  return [...Map.groupBy(withKind, ({ kind }) => kind)]
+const NO_WITNESS: Readonly<Record<Witness['kind'], string>> = {
+  'in-flight': 'no record was in flight',
+  unreplicated: 'the broker had no unreplicated records',
+  reassigned: 'no record was reassigned',
+}
+
+export function coverageOf(faults: readonly FaultRecord[]): readonly KindReport[] {
+  return [...byKind(faults)]
     .map(([kind, all]) => {
-      const fired = all.filter(({ missed }) => missed === null).length
-      return { kind, fired, missed: fired > 0 ? null : (all[0]?.missed ?? null) }
+      const fired = all.filter((each) => findShortfall(each) === null).length
+      return { kind, fired, missed: fired > 0 ? null : (all.map(findShortfall)[0] ?? null) }
     })
     .sort((a, b) => a.kind.localeCompare(b.kind))
 }
 
 /** Describes what no fault has tested, unless the scenario allows that. */
 export function findUntested(
-  scenario: Scenario,
-  faults: readonly NumberedFault[],
-  reports: readonly FaultReport[],
+  faults: readonly FaultRecord[],
+  rules: Pick<Rules, 'allowUntested' | 'app'>,
 ): string | null {
-  const { allowUntested = [] } = scenario
-  const coverage = coverageOf(faults, reports)
-  for (const [name, kinds] of Map.groupBy(coverage, ({ kind }) => FAULT_KINDS[kind]?.class)) {
-    if (name === undefined || allowUntested.includes(name)) continue
-    if (kinds.some(({ fired }) => fired > 0)) continue
-    const reasons = kinds.map(({ kind, missed }) => `${kind}: ${missed}`).join('; ')
-    return `no fault of the class "${name}" fired (${reasons}). ${allowHint(name)}`
-  }
-  // The faults of one dependency would otherwise hide that the application bypasses another proxy.
-  const aimed = faults.flatMap(({ fault }, index) =>
-    fault.fault === 'dependency' && fault.kind !== undefined
-      ? { target: fault.target, hasFired: reports[index]?.missed === null }
-      : [],
+  const classOf = ({ fault }: FaultRecord): string | undefined =>
+    FAULT_KINDS[fault.kind ?? '']?.class
+  const demanded = faults.filter(
+    (each) => !rules.allowUntested.some((name) => name === classOf(each)),
   )
-  const unused = aimed.find(({ target }) =>
-    aimed.every((each) => each.target !== target || !each.hasFired),
-  )
-  if (unused !== undefined && !allowUntested.includes('dependency')) {
-    return `no fault fired for the dependency ${unused.target}. ${allowHint('dependency')}`
-  }
-  return profileOf(scenario).needsRecordsInFlight ? findIdle(scenario, faults, reports) : null
+
+  return findIdle(demanded, rules) ?? findMissedClass(demanded) ?? findUnusedDependency(demanded)
 }
 
-/** A connector survives any fault while it is idle, so each kind must hit records in flight. */
-function findIdle(
-  { allowUntested = [] }: Scenario,
-  faults: readonly NumberedFault[],
-  reports: readonly FaultReport[],
-): string | null {
-  const all = faults.flatMap(({ fault }, index) =>
-    fault.fault === 'kill-if-ahead' ? [] : { kind: fault.kind, ...(reports[index] as FaultReport) },
-  )
-  for (const [kind, group] of Map.groupBy(all, (each) => each.kind)) {
-    if (group.some(({ missed, inFlight = 1 }) => missed === null && inFlight > 0)) continue
-    const name = FAULT_KINDS[kind ?? '']?.class
-    if (name !== undefined && allowUntested.includes(name)) continue
-    const reason = group.find(({ missed }) => missed !== null)?.missed ?? 'the tasks were idle'
-    const text = `no fault${kind === undefined ? '' : ` of the kind "${kind}"`} hit records in flight (${reason})`
-    return name === undefined ? text : `${text}. ${allowHint(name)}`
-  }
-  return null
+/** The faults that fired without affecting a record, as sentences. */
+export function listIdleFaults(faults: readonly FaultRecord[]): readonly string[] {
+  return faults.filter(isIdle).map((each) => `${nameOf(each)}, because ${findShortfall(each)}`)
 }
 
 export function allowHint(name: string): string {
@@ -78,16 +44,78 @@ export function allowHint(name: string): string {
 }
 
 /** A run proves nothing about the faults that did not fire. */
-export function findMissedFault(
-  faults: readonly NumberedFault[],
-  reports: readonly FaultReport[],
-): string | null {
-  const missed = reports.filter(({ firedMs }) => firedMs === null)
-  const required = missed.find(({ number }) =>
-    faults.some((each) => each.number === number && each.fault.optional !== true),
-  )
+export function findMissedFault(faults: readonly FaultRecord[]): string | null {
+  const missed = faults.filter((each) => !hasFired(each))
+  const required = missed.find(({ fault }) => fault.optional !== true)
   const shown = required ?? (missed.length === faults.length ? missed[0] : undefined)
   if (shown === undefined) return null
-  const reason = `fault ${shown.number} (${shown.description}) did not fire: ${shown.missed}`
+
+  const reason = `${nameOf(shown)} did not fire: ${findShortfall(shown)}`
   return required === undefined ? `no fault fired; ${reason}` : reason
+}
+
+/** Each required fault needs a witness, and so does one fault of each kind that applies. */
+function findIdle(faults: readonly FaultRecord[], { app }: Pick<Rules, 'app'>): string | null {
+  // The schedule for connectors has only the kinds that apply to them.
+  const kinds = [...byKind(faults).values()].filter(
+    (all) => app === 'connectors' || all.some(hasFired),
+  )
+  const required = faults.filter(({ fault }) => fault.optional !== true).map((each) => [each])
+  const groups = [...required, ...kinds, faults.filter(hasFired)]
+
+  const untested = groups.find((all) => all.every((each) => findShortfall(each) !== null))
+  const shown = untested?.find(isIdle) ?? untested?.[0]
+  if (shown === undefined) return null
+
+  const text = `${nameOf(shown)} tested nothing, because ${findShortfall(shown)}`
+  const name = FAULT_KINDS[shown.fault.kind ?? '']?.class
+  return name === undefined ? text : `${text}. ${allowHint(name)}`
+}
+
+function findMissedClass(faults: readonly FaultRecord[]): string | null {
+  const classes = Map.groupBy(coverageOf(faults), ({ kind }) => FAULT_KINDS[kind]?.class)
+
+  for (const [name, kinds] of classes) {
+    if (name === undefined || kinds.some(({ fired }) => fired > 0)) continue
+
+    const reasons = kinds.map(({ kind, missed }) => `${kind}: ${missed}`).join('; ')
+    return `no fault of the class "${name}" fired (${reasons}). ${allowHint(name)}`
+  }
+
+  return null
+}
+
+/** The faults of one dependency would otherwise hide that the application bypasses another proxy. */
+function findUnusedDependency(faults: readonly FaultRecord[]): string | null {
+  const byTarget = Map.groupBy(faults, ({ fault }) =>
+    fault.fault === 'dependency' && fault.kind !== undefined ? fault.target : null,
+  )
+  const [unused] =
+    [...byTarget].find(([target, all]) => target !== null && !all.some(hasFired)) ?? []
+
+  if (unused === undefined) return null
+  return `no fault fired for the dependency ${unused}. ${allowHint('dependency')}`
+}
+
+/** `kill-if-ahead` does not fire for a correct application, which says nothing about its kind. */
+function byKind(faults: readonly FaultRecord[]): ReadonlyMap<string, readonly FaultRecord[]> {
+  const counted = faults
+    .filter(({ fault }) => fault.kind !== undefined)
+    .filter((each) => each.fault.fault !== 'kill-if-ahead' || hasFired(each))
+  return Map.groupBy(counted, ({ fault }) => fault.kind ?? '')
+}
+
+/** Why a fault does not count; null if it does. */
+function findShortfall(record: FaultRecord): string | null {
+  const { outcome } = record
+  if (outcome.state !== 'fired') return reportOf(record).missed
+  return outcome.witness?.records === 0 ? NO_WITNESS[outcome.witness.kind] : null
+}
+
+function isIdle(record: FaultRecord): boolean {
+  return hasFired(record) && findShortfall(record) !== null
+}
+
+function nameOf(record: FaultRecord): string {
+  return `fault ${record.number} (${reportOf(record).description})`
 }

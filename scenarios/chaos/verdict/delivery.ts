@@ -13,6 +13,24 @@ export interface Delivered {
   readonly outputs: readonly Item[]
 }
 
+/** An input that lacks outputs. */
+export interface Missing extends Delivered {
+  /** The places of those outputs. */
+  readonly missing: readonly string[]
+  /** The input of the run, if `input` is its copy in the topic between two connectors. */
+  readonly origin?: Item
+}
+
+/** The way from one input partition to one topic or sink. The numbers are input offsets, or -1. */
+export interface Route {
+  readonly partition: number
+  readonly place: string
+  /** The last input that should take it, the last that did, and the last that went elsewhere. */
+  readonly expected: number
+  readonly reached: number
+  readonly detoured: number
+}
+
 /** The comparison of the outputs with the input. */
 export interface Delivery {
   readonly target: Target
@@ -20,8 +38,7 @@ export interface Delivery {
   readonly outputs: number
   /** The inputs that have at least one output. */
   readonly delivered: readonly Delivered[]
-  /** `missing` lists the places of the outputs that they lack. */
-  readonly lost: readonly (Delivered & { readonly missing: readonly string[] })[]
+  readonly lost: readonly Missing[]
   readonly duplicated: readonly Delivered[]
   /**
    * Each record is in the output after `overtakenBy`, which follows it in the input. If `isSplit`, the
@@ -33,14 +50,33 @@ export interface Delivery {
   })[]
   /** Output records whose ID is missing, or is not in the input. */
   readonly unexpected: readonly Item[]
+  /** Those that also belong to no ID that was rejected, or was in an earlier run. */
+  readonly unmatched: readonly Item[]
   /** Records of aborted transactions that have an output. */
   readonly aborted: readonly Delivered[]
   /** Outputs with the wrong value. `record` is null for the final value of a key. */
   readonly wrong: readonly { readonly record: Delivered | null; readonly problem: string }[]
   /** The number of inputs that have a dead letter in place of their usual outputs. */
   readonly deadLettered: number
-  /** Inputs that have an output although they had none in the baseline. */
-  readonly unlearned: readonly Delivered[]
+  /** Outputs that the baseline did not predict. If `isDiverted`, they replace the predicted ones. */
+  readonly unpredicted: readonly {
+    readonly id: string
+    readonly topic: string
+    readonly isDiverted: boolean
+  }[]
+  readonly routes: readonly Route[]
+}
+
+/** The comparison for one input. */
+interface Result {
+  readonly record: Delivered
+  readonly places: readonly string[]
+  readonly missing: readonly string[]
+  /** What it has in place of the missing outputs. */
+  readonly detour: 'dead-letter' | 'unpredicted' | null
+  readonly unpredictedTopic: string | null
+  readonly hasSurplus: boolean
+  readonly problem: string | null
 }
 
 const NOTHING = {
@@ -52,19 +88,23 @@ const NOTHING = {
   aborted: [],
   wrong: [],
   deadLettered: 0,
-  unlearned: [],
+  unmatched: [],
+  unpredicted: [],
+  routes: [],
 }
 
 /**
  * Both lists must be sorted by partition and offset. Throws `ConfigError` unless every input record
  * has a unique ID, because a duplicate could otherwise hide a loss. `aborted` are the records of
- * aborted transactions that the application may have seen.
+ * aborted transactions that the application may have seen, and `strays` those of topics that the
+ * baseline did not have.
  */
 export function compareDelivery(
   target: Target,
   inputs: readonly Item[],
   outputs: readonly Item[],
   aborted: readonly Item[] = [],
+  strays: readonly Item[] = [],
 ): Delivery {
   const totals = { ...NOTHING, target, inputs: inputs.length, outputs: outputs.length }
   const ghosts = findForwarded(target, aborted, inputs, outputs)
@@ -83,15 +123,17 @@ export function compareDelivery(
     for (const id of ids) byId.get(id)?.outputs.push(item)
     return !ids.some((id) => byId.has(id) || ghostIds.has(id)) && target.isPrimary(item.topic)
   })
-  const results = records.map((record) => ({ record, ...compareOutputs(target, record) }))
-  const where = (test: (result: (typeof results)[number]) => boolean): readonly Delivered[] =>
+  for (const [id, items] of target.groupOutputs(strays)) byId.get(id)?.outputs.push(...items)
+
+  const results = records.map((record) => compareOutputs(target, record))
+  const where = (test: (result: Result) => boolean): readonly Delivered[] =>
     results.filter(test).map(({ record }) => record)
   const duplicated = where(({ hasSurplus }) => hasSurplus)
   return {
     ...totals,
     delivered: records.filter((record) => record.outputs.length > 0),
-    lost: results.flatMap(({ record, missing }) =>
-      missing.length > 0 ? { ...record, missing } : [],
+    lost: results.flatMap(({ record, missing, detour }) =>
+      missing.length > 0 && detour === null ? { ...record, missing } : [],
     ),
     duplicated,
     reordered: target.comparison.guarantee === 'ordered' ? findReordered(target, records) : [],
@@ -99,9 +141,32 @@ export function compareDelivery(
     unexpected: inputs[0]?.partition === -1 ? [] : unexpected,
     aborted: [...ghosts, ...duplicated.filter(({ id }) => abortedIds.has(id))],
     wrong: results.flatMap(({ record, problem }) => (problem === null ? [] : { record, problem })),
-    deadLettered: where(({ isDeadLettered }) => isDeadLettered).length,
-    unlearned: where(({ isUnlearned }) => isUnlearned),
+    deadLettered: where(({ detour }) => detour === 'dead-letter').length,
+    unmatched: unexpected.filter((item) => !target.wasOffered(item)),
+    unpredicted: results.flatMap(({ record: { id }, unpredictedTopic: topic, detour }) =>
+      topic === null ? [] : { id, topic, isDiverted: detour === 'unpredicted' },
+    ),
+    routes: findRoutes(results),
   }
+}
+
+function findRoutes(results: readonly Result[]): readonly Route[] {
+  const routes = new Map<string, { -readonly [Key in keyof Route]: Route[Key] }>()
+
+  for (const { record, places, missing, detour } of results) {
+    const { partition, offset } = record.input
+    for (const place of places) {
+      const key = `${partition} ${place}`
+      const route = routes.get(key) ?? { partition, place, expected: -1, reached: -1, detoured: -1 }
+      routes.set(key, route)
+
+      route.expected = offset
+      if (!missing.includes(place)) route.reached = offset
+      else if (detour !== null) route.detoured = offset
+    }
+  }
+
+  return [...routes.values()]
 }
 
 export type DefiniteViolation =
@@ -144,32 +209,26 @@ function findForwarded(
   })
 }
 
-function compareOutputs(
-  target: Target,
-  { id, input, outputs }: Delivered,
-): {
-  readonly missing: readonly string[]
-  readonly hasSurplus: boolean
-  readonly problem: string | null
-  readonly isDeadLettered: boolean
-  readonly isUnlearned: boolean
-} {
+function compareOutputs(target: Target, record: Delivered): Result {
+  const { id, input, outputs } = record
   const { model, comparison } = target
   const { values, ignoreFields } = comparison
   const learned = model?.expected(id)
   const wanted = learned ?? [{ topic: target.place, fields: new Map() }]
   const missing = [...wanted]
-  const result = { hasSurplus: false, problem: null as string | null, isUnlearned: false }
+  const result = { hasSurplus: false, problem: null as string | null }
   const valueOf = (item: Item): Fields =>
     select(fieldsOf(item, id, ignoreFields), (field) => field !== KEY && field !== '(path)')
   const isCompared = wanted.some(({ fields }) => fields.size > 0)
   let deadLetters = 0
+  let unpredictedTopic: string | null = null
+
   for (const item of outputs) {
     const { topic } = item
     const peers = wanted.filter((each) => each.topic === topic || each.topic === '*')
     if (peers.length === 0) {
       if (target.isDeadLetter(topic)) deadLetters += 1
-      else result.isUnlearned ||= wanted.length === 0
+      else if (model?.sideTopics.includes(topic) === false) unpredictedTopic ??= topic
       continue
     }
     const fields = isCompared ? fieldsOf(item, id, ignoreFields) : new Map<string, string>()
@@ -189,12 +248,16 @@ function compareOutputs(
     }
   }
   const isDeadLettered = deadLetters > 0 && missing.length > 0
+  const isDiverted = unpredictedTopic !== null && missing.length > 0
+
   return {
-    ...result,
+    record,
+    places: wanted.map(({ topic }) => topic),
+    unpredictedTopic,
     problem: result.problem?.replaceAll('{id}', () => id) ?? null,
-    missing: isDeadLettered ? [] : missing.map(({ topic }) => topic),
+    missing: missing.map(({ topic }) => topic),
     hasSurplus: result.hasSurplus || deadLetters > Number(isDeadLettered),
-    isDeadLettered,
+    detour: isDeadLettered ? 'dead-letter' : isDiverted ? 'unpredicted' : null,
   }
 }
 

@@ -1,6 +1,6 @@
 // Infers the likely bug from the requests that involved a record.
 import { ErrorCode, isRetriable } from '../../../src/wire/error-codes.ts'
-import type { CommitEntry, EndTxnEntry, FetchEntry, ProduceEntry } from '../watch/evidence.ts'
+import type { CommitEntry, EndTxnEntry, FetchEntry, ProduceEntry } from '../history/evidence.ts'
 import type { Cause } from '../report.ts'
 
 /** The requests that involved one record, each list in order of time. */

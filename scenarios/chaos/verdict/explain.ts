@@ -16,8 +16,12 @@ import {
   type LossContext,
   type RecordHistory,
 } from './diagnose.ts'
-import { fetchesOf, wasReadUncommitted, type Evidence, type Shutdown } from '../watch/evidence.ts'
-import type { ExtraRecord } from '../input/input-feed.ts'
+import { fetchesOf, wasReadUncommitted, type Evidence, type Shutdown } from '../history/evidence.ts'
+import { reportOf } from '../history/fault-record.ts'
+import type { ExtraRecord, History } from '../history/history.ts'
+import { listShutdowns } from '../history/processes.ts'
+import type { ScheduledFault } from '../scenario.ts'
+import type { Rules } from './rules.ts'
 import { EvidenceIndex, shorten } from './record-history.ts'
 import { quote } from '../record-id.ts'
 import type { Cause, FaultReport, RecordPosition, Violation, ViolationKind } from '../report.ts'
@@ -47,6 +51,24 @@ export interface RunEvidence {
 }
 
 type Lost = Delivery['lost'][number]
+
+export function evidenceOf(history: History, { hasRequests, app }: Rules): RunEvidence {
+  const { events, faults, contents } = history
+  const numbersOf = (...names: readonly ScheduledFault['fault'][]): readonly number[] =>
+    faults.flatMap(({ fault, number }) => (names.includes(fault.fault) ? number : []))
+
+  return {
+    evidence: events,
+    faults: faults.map(reportOf),
+    hasRequests,
+    isConnect: app === 'connectors',
+    extras: contents.extras,
+    acceptedMs: contents.acceptedMs,
+    shutdowns: listShutdowns(history),
+    dependencyFaults: numbersOf('dependency', 'registry-outage'),
+    rebalanceFaults: numbersOf('scale-out', 'scale-in', 'rebalance'),
+  }
+}
 
 /** Returns null if the delivery meets its guarantee. */
 export function explainDelivery(delivery: Delivery, run: RunEvidence): Violation | null {

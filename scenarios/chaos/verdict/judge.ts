@@ -1,163 +1,235 @@
-import type { Cluster } from '../../../fixture/index.ts'
-import { inspect } from 'node:util'
-import { ConfigError, messageOf } from '../../../src/base/errors.ts'
-import { AGGREGATE_HINT } from './baseline-model.ts'
-import { definiteViolation, type Delivery } from './delivery.ts'
-import { explainDelivery, plainViolation, type RunEvidence } from './explain.ts'
-import type { OutputWatch } from '../watch/output-watch.ts'
+// The verdict of a run, as a pure function of its history.
+import { formatMs } from '../format-ms.ts'
+import type { TimeoutEntry } from '../history/evidence.ts'
+import { hasFired } from '../history/fault-record.ts'
+import { eventsOf, type History } from '../history/history.ts'
 import { quote } from '../record-id.ts'
-import type {
-  Cause,
-  CheckReport,
-  NegativeControlReport,
-  Violation,
-  ViolationKind,
-} from '../report.ts'
-import type { CustomExpectation, DeliveryExpectation, RunContext } from '../scenario.ts'
+import type { CheckReport, RecordPosition, Violation } from '../report.ts'
+import {
+  describeDiversion,
+  findDetour,
+  findParked,
+  findUnaccounted,
+  listUncompared,
+} from './accounting.ts'
+import { ENDED_EARLY, findIncomplete } from './completeness.ts'
+import { allowHint, findMissedFault, findUntested, listIdleFaults } from './coverage.ts'
+import { addTallies, tallyOf, type Tally } from './tally.ts'
+import { evidenceOf, explainDelivery, plainViolation } from './explain.ts'
+import { Findings } from './findings.ts'
+import { findRiskySettings } from './risky-settings.ts'
+import type { Rules } from './rules.ts'
+import { explainCrashLoop, explainStall } from './stall.ts'
 
-/** Collects the results of a run's expectations. The first violation is the one that is reported. */
-export class Judge {
-  readonly checks: CheckReport[] = []
-  readonly warnings: string[] = []
-  violation: Violation | null = null
-  /** Why the run is inconclusive if it has no violation. */
-  doubt: string | null = null
-  readonly #evidence: () => RunEvidence
+export type Conclusion =
+  | { readonly verdict: 'pass' }
+  | { readonly verdict: 'fail'; readonly violation: Violation }
+  | { readonly verdict: 'inconclusive' | 'error'; readonly reason: string }
 
-  constructor(evidence: () => RunEvidence) {
-    this.#evidence = evidence
+export interface Judgement {
+  readonly conclusion: Conclusion
+  /** The comparisons that have a result, and the scenario's own checks. */
+  readonly tallies: readonly Tally[]
+  readonly checks: readonly CheckReport[]
+  readonly warnings: readonly string[]
+  /** What a pass does not cover, apart from whole kinds of fault. */
+  readonly untested: readonly string[]
+}
+
+/** The results of the comparisons. Without a violation or a doubt, they are proven to hold. */
+interface Comparisons {
+  readonly violation: Violation | null
+  readonly doubt: string | null
+  readonly tallies: readonly Tally[]
+}
+
+const PRECEDENCE: readonly Conclusion['verdict'][] = ['fail', 'error', 'inconclusive']
+
+/** Judges the history of one cluster. `combine` then requires that the faults have tested enough. */
+export function judge(history: History, rules: Rules): Judgement {
+  const isLearning = rules.targets.some(({ isBaseline }) => isBaseline)
+  const hasReading = eventsOf(history, 'reading').length > 0
+  const findings = hasReading && !isLearning ? new Findings(history, rules) : null
+  const comparisons = findings && judgeComparisons(history, rules, findings)
+  const lacksReading = !hasReading && rules.input !== 'none'
+
+  const conclusion = mostSevere([
+    comparisons?.violation && { verdict: 'fail', violation: comparisons.violation },
+    ...history.events.map((entry) => judgeEvent(entry, history, rules, findings)),
+    doubtOf(lacksReading ? ENDED_EARLY : comparisons?.doubt),
+  ])
+  const customChecks = eventsOf(history, 'check')
+    .filter(({ result }) => result !== 'undecided')
+    .map(({ name, result, detail }) => ({ name, passed: result === 'passed', detail }))
+
+  return {
+    conclusion,
+    tallies: comparisons?.tallies ?? [],
+    checks: customChecks,
+    warnings: listWarnings(history, rules),
+    untested: [...listUncompared(history, rules), ...listIdleFaults(history.faults)],
+  }
+}
+
+/** Combines the parts of a schedule, and requires that their faults together have tested enough. */
+export function combine(
+  parts: readonly Judgement[],
+  faults: History['faults'],
+  rules: Pick<Rules, 'allowUntested' | 'app'>,
+): Judgement {
+  let conclusion = mostSevere(parts.map((part) => part.conclusion))
+  if (conclusion.verdict === 'pass') {
+    const missed = findMissedFault(faults)
+    conclusion = mostSevere([
+      missed === null ? null : { verdict: 'error', reason: missed },
+      doubtOf(findUntested(faults, rules)),
+    ])
   }
 
-  fail(kind: ViolationKind, summary: string, cause?: Cause, suspects?: readonly number[]): void {
-    const run = this.#evidence()
-    const isSuspect = (fault: number | null): boolean => suspects?.includes(fault ?? 0) ?? true
-    const faults = run.faults.filter(({ number }) => isSuspect(number))
-    const sinceMs =
-      suspects === undefined ? 0 : Math.min(...faults.map(({ firedMs }) => firedMs ?? Infinity))
-    const evidence = run.evidence.filter(({ atMs }) => atMs >= sinceMs)
-    this.violation ??= plainViolation(kind, summary, { ...run, faults, evidence }, cause)
+  return {
+    conclusion,
+    tallies: addTallies(parts.map(({ tallies }) => tallies)),
+    checks: parts.flatMap(({ checks }) => checks),
+    warnings: [...new Set(parts.flatMap(({ warnings }) => warnings))],
+    untested: [...new Set(parts.flatMap(({ untested }) => untested))],
   }
+}
 
-  /**
-   * Looks for a violation between two faults, and returns whether it found one. A missing record may
-   * still be waiting for a retry in the application, so it is certainly lost only if the application
-   * has exited since, or if a broker had acknowledged it.
-   */
-  async checkSoFar(
-    watch: OutputWatch,
-    since: { hasExited: boolean; hasLostBroker: boolean; isStillUp: () => Promise<boolean> },
-  ): Promise<boolean> {
-    const deliveries = await watch.compareSoFar(since.hasExited || since.hasLostBroker)
-    // An application with an outbox needs time to send it, which a restart in the meantime takes away.
-    const hadTime = await since.isStillUp()
-    const isCertain = deliveries.some((delivery) => {
-      if (definiteViolation(delivery) !== null) return true
-      if (delivery.lost.length === 0 || !hadTime) return false
-      return since.hasExited || explainDelivery(delivery, this.#evidence())?.cause === 'weak-acks'
+function mostSevere(conclusions: readonly (Conclusion | null | undefined)[]): Conclusion {
+  const found = PRECEDENCE.flatMap(
+    (verdict) => conclusions.find((each) => each?.verdict === verdict) ?? [],
+  )
+  return found[0] ?? { verdict: 'pass' }
+}
+
+function doubtOf(reason: string | null | undefined): Conclusion | null {
+  return typeof reason === 'string' ? { verdict: 'inconclusive', reason } : null
+}
+
+function judgeComparisons(history: History, rules: Rules, findings: Findings): Comparisons {
+  const evidence = evidenceOf(history, rules)
+  const diversions: string[] = []
+
+  const results = findings.proven.map((delivery) => {
+    const parked = findParked(history, delivery)
+    const lost = delivery.lost.filter(({ id }) => {
+      const topic = parked.get(id)
+      if (topic !== undefined) diversions.push(describeDiversion(id, topic))
+      return topic === undefined
     })
-    if (isCertain) this.checkDeliveries(deliveries)
-    return isCertain
-  }
+    return { delivery, violation: explainDelivery({ ...delivery, lost }, evidence) }
+  })
+  const doubt =
+    diversions[0] ??
+    findUnaccounted(history, rules, findings.deliveries) ??
+    findIncomplete(history, rules, findings)
 
-  checkDeliveries(deliveries: readonly Delivery[]): void {
-    for (const delivery of deliveries) {
-      const violation = explainDelivery(delivery, this.#evidence())
-      const { target, unlearned } = delivery
-      const { guarantee, cluster } = target.comparison as DeliveryExpectation
-      const place = `${target.name}${cluster === undefined ? '' : ` on ${cluster}`}`
-      const name = target.isFinal ? `final values in ${place}` : `${guarantee} delivery to ${place}`
-      if (unlearned[0] !== undefined) {
-        this.doubt ??= `the baseline is not repeatable: record ${quote(unlearned[0].id)} has an output, but the baseline predicted none`
-      }
-      const minOutputs = target.model?.minOutputs ?? 0
-      if (delivery.outputs < minOutputs) {
-        this.doubt ??= `${place} has ${delivery.outputs} records, but it had ${minOutputs} in the baseline. ${AGGREGATE_HINT}`
-      }
-      this.checks.push({ name, passed: violation === null, detail: describeCounts(delivery) })
-      this.violation ??= violation
-    }
-  }
+  // A comparison that is neither violated nor complete has no result.
+  const tallies = results
+    .filter(({ violation }) => violation !== null || doubt === null)
+    .map(({ delivery, violation }) => tallyOf(delivery, violation === null))
 
-  async checkCustom(
-    { name, check }: CustomExpectation,
-    cluster: Cluster,
-    run: RunContext,
-  ): Promise<void> {
-    let report: CheckReport
-    let result: unknown
-    try {
-      result = await check(cluster, run)
-      report =
-        result === false
-          ? { name, passed: false, detail: 'it returned false' }
-          : { name, passed: true, detail: typeof result === 'string' ? result : '' }
-    } catch (error) {
-      report = { name, passed: false, detail: messageOf(error) }
-    }
-    const mistake = describeMistake(result)
-    if (mistake !== null) {
-      throw new ConfigError(
-        `check ${quote(name)} returned ${mistake}; to fail, throw or return false`,
-      )
-    }
-    if (isAmbiguous(result)) {
-      const value = inspect(result, { maxArrayLength: 5, depth: 1, breakLength: Infinity })
-      this.doubt ??= `check ${quote(name)} returned ${value}, which could mean a pass or a failure; return a boolean, or throw to fail`
-      return
-    }
-    this.checks.push(report)
-    if (!report.passed) this.fail('check', `Check ${quote(name)} failed: ${report.detail}`)
+  return {
+    violation: results.find((each) => each.violation !== null)?.violation ?? null,
+    doubt,
+    tallies,
   }
 }
 
-/** A list may be the missing IDs or the stored ones, and the same goes for a count. */
-function isAmbiguous(result: unknown): boolean {
-  if (result === null || typeof result === 'number' || typeof result === 'bigint') return true
-  // This is what `Promise.all` makes of several checks that have passed.
-  const hasPassed = (each: unknown): boolean => each === undefined || each === true
-  if (Array.isArray(result) && result.length > 0 && result.every(hasPassed)) return false
-  return typeof result === 'object' && Symbol.iterator in result
-}
+function judgeEvent(
+  entry: History['events'][number],
+  history: History,
+  rules: Rules,
+  findings: Findings | null,
+): Conclusion | null {
+  if (entry.kind === 'error') return { verdict: 'error', reason: entry.message }
+  if (entry.kind === 'timeout') return judgeTimeout(entry, history, rules, findings)
 
-/** Recognizes the results of checks that would pass whatever has happened. */
-function describeMistake(result: unknown): string | null {
-  if (typeof result === 'function') return 'a function without calling it'
-  if (result instanceof Error) return `an error (${result.message})`
-  const isComparison = ['missing', 'duplicated', 'reordered'].every((key) => key in Object(result))
-  return isComparison ? 'the result of compareRecords' : null
-}
-
-/** Judges a negative control by the names of what failed in its run. */
-export function judgeFailures(
-  mustFail: readonly string[],
-  failed: readonly string[],
-  label: (name: string) => string,
-  error: string | null = null,
-): Pick<NegativeControlReport, 'isDetected' | 'detail'> {
-  const found = mustFail.filter((name) => failed.includes(name)).map(label)
-  if (found.length > 0)
-    return { isDetected: true, detail: `Failed as expected: ${found.join(', ')}.` }
-  const result = failed.length === 0 ? 'it passed' : `it failed ${failed.map(label).join(', ')}`
-  const instead = error === null ? result : `it ended with an error: ${error}`
-  const expected = mustFail.map(label).join(' or ')
-  return { isDetected: false, detail: `Expected a failure of ${expected}, but ${instead}.` }
-}
-
-function describeCounts(delivery: Delivery): string {
-  const { target, inputs, outputs, lost, duplicated, reordered, unexpected } = delivery
-  const { wrong, deadLettered } = delivery
-  if (target.isFinal) {
-    return `${inputs} input records, ${target.model?.finals?.size} keys, ${wrong.length} wrong`
+  if (entry.kind === 'crash-loop') {
+    return hadFault(history, rules)
+      ? { verdict: 'fail', violation: explainCrashLoop(history, rules, entry) }
+      : { verdict: 'error', reason: entry.message }
   }
-  const counts = [
-    `${inputs} input records`,
-    `${outputs} output records`,
-    `${lost.length} missing`,
-    `${duplicated.length} duplicated`,
-    target.comparison.guarantee === 'ordered' && `${reordered.length} out of order`,
-    target.comparison.values !== undefined && `${wrong.length} with a wrong value`,
-    deadLettered > 0 && `${deadLettered} in a dead letter topic instead`,
-    unexpected.length > 0 && `${unexpected.length} without an input`,
-  ]
-  return counts.filter((count) => count !== false).join(', ')
+
+  if (entry.kind !== 'check' || entry.result === 'passed') return null
+  if (entry.result === 'undecided') return doubtOf(`check ${quote(entry.name)} ${entry.detail}`)
+
+  const summary = `Check ${quote(entry.name)} failed: ${entry.detail}`
+  return {
+    verdict: 'fail',
+    violation: plainViolation('check', summary, evidenceOf(history, rules)),
+  }
+}
+
+/** An expired timer shows a stall at most. */
+function judgeTimeout(
+  timeout: TimeoutEntry,
+  history: History,
+  rules: Rules,
+  findings: Findings | null,
+): Conclusion {
+  const { contents } = history
+  const detour = findDetour(findings?.deliveries ?? [])
+  if (detour !== null) return { verdict: 'inconclusive', reason: detour }
+
+  const gaps = findings?.gaps ?? []
+  const lacksMarkers =
+    contents.isExhausted && gaps.length > 0 && gaps.every((gap) => gap.isReleased)
+  if (findings !== null && lacksMarkers) {
+    return {
+      verdict: 'inconclusive',
+      reason: findIncomplete(history, rules, findings) ?? ENDED_EARLY,
+    }
+  }
+
+  // Without a fault, a consumer that still fetches may be a filter that does not commit.
+  if (hadFault(history, rules) || (rules.hasRequests && hasStoppedFetching(history, timeout))) {
+    return { verdict: 'fail', violation: explainStall(history, rules, timeout) }
+  }
+
+  const text = `without any fault, the application made no progress for ${formatMs(timeout.quietMs)}, although input remained`
+  return { verdict: 'error', reason: [text + commitHint(history), ...timeout.details].join('\n') }
+}
+
+/** Whether an application that has written outputs left a partition unread for half of the stall. */
+function hasStoppedFetching(history: History, { atMs, quietMs }: TimeoutEntry): boolean {
+  const { inputs, outputs } = history.contents
+  const fetches = eventsOf(history, 'fetch')
+  const tails = new Map(inputs.map((input) => [input.partition, input]))
+  const isUnread = ({ topic, partition, offset }: RecordPosition): boolean => {
+    const last = fetches.findLast((each) => each.topic === topic && each.partition === partition)
+    return last !== undefined && last.to < offset && last.atMs < atMs - quietMs / 2
+  }
+
+  return outputs.some(({ length }) => length > 0) && [...tails.values()].some(isUnread)
+}
+
+function commitHint(history: History): string {
+  if (history.contents.inputs[0]?.partition === -1) return ''
+
+  return eventsOf(history, 'commit').some(({ error }) => error === 'NONE')
+    ? '. If it skips records on purpose, it must commit their offsets too'
+    : `. It never committed. ${allowHint('commits')}`
+}
+
+function hadFault({ faults }: History, { hasUndecodable }: Rules): boolean {
+  return hasUndecodable || faults.some(hasFired)
+}
+
+function listWarnings(history: History, { targets, app }: Rules): readonly string[] {
+  const warnings = eventsOf(history, 'warning').map(({ message }) => message)
+
+  const hasCopies = history.faults.some(
+    (each) => each.fault.fault === 'duplicate-input' && hasFired(each),
+  )
+  const allowsCopies = targets.every(
+    ({ isFinal, comparison }) => !isFinal && comparison.guarantee !== 'exactly-once',
+  )
+  if (hasCopies && targets.length > 0 && allowsCopies) {
+    warnings.push(
+      'The guarantee allows duplicates, so the duplicate input did not test idempotence; use --expect exactly-once',
+    )
+  }
+
+  return [...warnings, ...findRiskySettings(history.events, app !== 'connectors')]
 }

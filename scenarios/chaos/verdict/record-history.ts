@@ -1,7 +1,13 @@
 // Selects the evidence that involves one record, and describes it.
 import type { Delivered } from './delivery.ts'
 import type { RecordHistory } from './diagnose.ts'
-import { fetchesOf, type Evidence, type Outcome, type ProduceEntry } from '../watch/evidence.ts'
+import {
+  fetchesOf,
+  type Evidence,
+  type Outcome,
+  type ProduceEntry,
+  type RequestEntry,
+} from '../history/evidence.ts'
 import { quote } from '../record-id.ts'
 import type { FaultReport, RecordPosition, TimelineEntry } from '../report.ts'
 import type { Target } from './target.ts'
@@ -169,7 +175,7 @@ export class EvidenceIndex {
     return { timeline: shorten(timeline), suspects: numbers }
   }
 
-  #describe(entry: Evidence, record: string, id: string): string {
+  #describe(entry: RequestEntry, record: string, id: string): string {
     switch (entry.kind) {
       case 'fetch': {
         const isolation = entry.isReadCommitted ? 'read_committed' : 'read_uncommitted'
@@ -196,8 +202,6 @@ export class EvidenceIndex {
       }
       case 'end-txn':
         return `EndTxn: ${describeOutcome(entry, entry.isCommit ? 'committed' : 'aborted')}`
-      default:
-        return entry.text
     }
   }
 }

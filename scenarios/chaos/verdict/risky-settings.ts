@@ -1,4 +1,4 @@
-import type { Evidence } from '../watch/evidence.ts'
+import type { Evidence } from '../history/evidence.ts'
 import { quote } from '../record-id.ts'
 
 /** Lists the client settings in the application's requests that can lose or duplicate records. */

@@ -1,12 +1,8 @@
 // Says where the outputs of one expectation are, and how its records are identified.
-import { IDS_PER_RUN } from '../input/input-records.ts'
+import { IDS_PER_RUN } from '../limits.ts'
 import type { Fields } from './record-fields.ts'
 import { describeMatch, idOf, quote, textOf, type Item, type RecordContent } from '../record-id.ts'
 import type { Comparison, DeliveryExpectation, SinkExpectation } from '../scenario.ts'
-
-export const DEAD_LETTER = /(^|[^a-z])(dlt|dlq|dead.?letters?)($|[^a-z])/i
-/** Kafka Streams keeps its state and its intermediate records in these topics. */
-const STREAMS_INTERNAL = /-(changelog|repartition)$/
 
 const ID_AS_NUMBER = /(?<!\d)[1-9]\d{7,9}(?!\d)/g
 const ID_AS_WORD = /(?<![\da-z])[1-9]\d{7,9}(?![\da-z])/gi
@@ -20,11 +16,15 @@ export interface Output {
 /** What a baseline predicts. */
 export interface OutputModel {
   readonly topics: readonly string[]
+  /** The other topics that had records, and those that had records beside the named output. */
+  readonly sideTopics: readonly string[]
   /** Undefined for an input that the baseline does not cover. */
   readonly expected: (id: string) => readonly Output[] | undefined
   readonly isCompared: (field: string) => boolean
   /** For an aggregate, the last value of each key; otherwise null. */
   readonly finals: ReadonlyMap<string, Final> | null
+  /** For an aggregate, the records of the baseline. */
+  readonly sample?: { readonly inputs: readonly Item[]; readonly outputs: readonly Item[] }
   /** For an aggregate that the user has not declared, its number of outputs if that is repeatable. */
   readonly minOutputs?: number
   /** Whether every output was a tombstone, which leaves only the input to compare values with. */
@@ -46,6 +46,8 @@ export interface TargetOptions {
   readonly isBaseline?: boolean
   /** The first ID, if the inputs are generated with IDs that are unique per run. */
   readonly firstId?: number | null
+  /** The first IDs of earlier runs, whose records the application may still have stored. */
+  readonly earlierIds?: readonly number[]
   /** Whether an ID must not adjoin a letter, because the outputs may have hexadecimal tokens. */
   readonly needsWholeWords?: boolean
   /** The IDs of a workload, by the IDs that the service assigned to them. */
@@ -81,21 +83,38 @@ export class Target {
     return this.comparison.guarantee === 'final-value' || (this.model?.finals ?? null) !== null
   }
 
+  get isBaseline(): boolean {
+    return this.#options.isBaseline === true
+  }
+
   /** Whether the user named this place as the output. */
   isPrimary(topic: string): boolean {
-    return this.place === '*' ? !STREAMS_INTERNAL.test(topic) : topic === this.place
+    return this.place === '*' || topic === this.place
   }
 
   isDeadLetter(topic: string): boolean {
-    if (this.comparison.deadLetters?.includes(topic) === true) return true
-    return this.model !== null && topic !== this.place && DEAD_LETTER.test(topic)
+    return this.comparison.deadLetters?.includes(topic) === true
   }
 
   /** Whether the records of this topic are compared. */
   covers(topic: string): boolean {
-    if (topic === this.place || this.isDeadLetter(topic)) return true
-    if (this.#options.isBaseline === true) return !STREAMS_INTERNAL.test(topic)
+    if (topic === this.place || this.isDeadLetter(topic) || this.isBaseline) return true
     return this.model?.topics.includes(topic) ?? false
+  }
+
+  /** Whether there is a baseline, and the application did not write to this topic in it. */
+  isNew(topic: string): boolean {
+    return !this.covers(topic) && this.model?.sideTopics.includes(topic) === false
+  }
+
+  /** Whether a record can belong to an ID that the service rejected, or to an earlier run. */
+  wasOffered(record: RecordContent): boolean {
+    const { firstId = null, earlierIds = [], assigned } = this.#options
+    // The runner never learns the ID that a service assigned in a request that failed.
+    if (assigned !== undefined && assigned.size > 0) return true
+
+    const own = assigned === undefined || firstId === null ? [] : [firstId]
+    return [...own, ...earlierIds].some((first) => findIds(record, first).length > 0)
   }
 
   inputId(item: Item): string | null {

@@ -23,13 +23,18 @@ export class HeldRecords {
   }
 
   /** Like `cluster.read`, but keeps the bytes of a record without their text. */
-  async read(cluster: Cluster, topic: string, timeoutMs?: number): Promise<readonly Item[]> {
+  async read(
+    cluster: Cluster,
+    topic: string,
+    timeoutMs?: number,
+    isolation?: 'read_uncommitted',
+  ): Promise<readonly Item[]> {
     const items: Item[] = []
     const accept = (record: ReadRecord): boolean => {
       items.push(this.add(decodeItem(record)))
       return false
     }
-    await cluster.readWith(topic, { timeoutMs }, { accept })
+    await cluster.readWith(topic, { timeoutMs, isolation }, { accept })
     return items.sort((a, b) => a.partition - b.partition || a.offset - b.offset)
   }
 }

@@ -5,7 +5,7 @@ import { DependencyProxy } from '../external/dependency-proxy.ts'
 import type { HookContext } from '../external/hook-command.ts'
 import { isNotCreatedYet, openSink, type OpenSink, type SinkRow } from '../external/sink.ts'
 import { externalItem, quote, type Item } from '../record-id.ts'
-import { comparisonsOf, inputOf, SINK_URL } from '../scenario-fields.ts'
+import { comparisonsOf, SINK_URL } from '../scenario-fields.ts'
 import type { DeliveryExpectation, Scenario } from '../scenario.ts'
 import { Target, type TargetOptions } from '../verdict/target.ts'
 import { HeldRecords } from './held-records.ts'
@@ -14,8 +14,6 @@ export interface OutputsOptions {
   readonly scenario: Scenario
   readonly environment: RunEnvironment
   readonly timeoutMs: number
-  /** The topics that the application has written to so far. */
-  readonly written: ReadonlySet<string>
 }
 
 export class Outputs {
@@ -95,17 +93,21 @@ export class Outputs {
     return this.#problems.get(target) ?? (hasEarlier ? stale : null)
   }
 
-  /** Reads the sink or the topic of a target, and the other topics that it covers. */
-  async read(target: Target, held: HeldRecords): Promise<readonly Item[]> {
-    const { scenario, environment, timeoutMs, written } = this.#options
+  /** Reads the topic of a target, and those of the `written` topics that it covers. */
+  async readTopics(
+    target: Target,
+    written: readonly string[],
+    held: HeldRecords,
+  ): Promise<readonly Item[]> {
+    const { environment, timeoutMs } = this.#options
     const named = target.isSink || target.place === '*' ? [] : [target.place]
-    const others = [...written].filter((topic) => topic !== inputOf(scenario)?.topic)
-    const topics = new Set([...named, ...others.filter((topic) => target.covers(topic))])
+    const topics = new Set([...named, ...written.filter((topic) => target.covers(topic))])
     const { cluster } = target.comparison as DeliveryExpectation
-    const records = await Promise.all(
-      [...topics].map((topic) => environment.readOutput(topic, cluster, timeoutMs, held)),
+
+    const reads = [...topics].map((topic) =>
+      environment.readOutput(topic, cluster, timeoutMs, held),
     )
-    return [...(await this.readSink(target, held)), ...records.flat()]
+    return (await Promise.all(reads)).flat()
   }
 
   /** Leaves out the rows that are older than the run. */

@@ -1,38 +1,39 @@
 // Follows the application through its input. It uses the requests, which is cheaper than reading the
 // topics and works while brokers are down, but is not exact enough for a verdict.
 import { topicPartitionKey } from '../../../src/base/topic-partition.ts'
-import type { CommitEntry, EndTxnEntry, ProduceEntry } from './evidence.ts'
+import type { CommitEntry, EndTxnEntry, Outcome, ProduceEntry } from '../history/evidence.ts'
 import type { Outputs } from './outputs.ts'
 import { textOf, type Item } from '../record-id.ts'
 import type { RecordPosition } from '../report.ts'
 import type { Traffic } from './traffic.ts'
 import type { Target } from '../verdict/target.ts'
+import type { Source } from '../input/source.ts'
+import { GroupCommits } from './group-commits.ts'
 
-/** How many outputs each input has in one target. */
+const RECENT_INPUTS = 200
+
+/** How many outputs each input has in one topic or sink. */
 type Counts = Map<string, number>
 type Write = ProduceEntry | CommitEntry
 
 export class Progress {
   readonly #traffic: Pick<Traffic, 'evidence' | 'fetched'>
   readonly #outputs: Outputs
-  readonly #stored = new Map<Target, Counts>()
+  readonly #stored = new Map<Target, Map<string, Counts>>()
   readonly #ids = new WeakMap<Item, readonly (string | null)[]>()
-  /** The next offsets by partition. */
-  readonly #fetched = new Map<string, number>()
-  /** These may include the offsets of a transaction that the coordinator has aborted. */
-  readonly #transacted = new Map<string, number>()
-  readonly #committed = new Map<string, number>()
+  /** The last record that was fetched from each partition. */
+  readonly #fetched = new Map<string, RecordPosition>()
+  readonly #commits = new GroupCommits()
   /** What had been fetched when an aggregate last changed. */
-  #aggregated = new Map<string, number>()
+  #aggregated = new Map<string, RecordPosition>()
   readonly #lastRows = new Map<Target, string>()
   /** The writes of open transactions, by producer ID. */
   readonly #transactions = new Map<number, Write[]>()
-  /** The records that a share group has acknowledged. */
-  readonly #acknowledged = new Set<string>()
   /** The last record that the application wrote to each partition. */
   readonly #tails = new Map<string, RecordPosition>()
   /** By input ID, its latest copy in a topic that the application consumes, such as a retry topic. */
   readonly #forwarded = new Map<string | null, RecordPosition>()
+  readonly #deadLetters = new Set<string | null>()
   #unanswered: (Write | EndTxnEntry)[] = []
   #next = 0
 
@@ -44,7 +45,9 @@ export class Progress {
   /** Takes in the new requests. */
   update(): void {
     for (const entry of this.#traffic.evidence.slice(this.#next)) {
-      if (entry.kind === 'fetch') raise(this.#fetched, entry, entry.to + 1)
+      if (entry.kind === 'fetch') this.#noteFetch({ ...entry, offset: entry.to })
+      else if (entry.kind === 'subscription') this.#commits.subscribe(entry.group, entry.topic)
+      else if (entry.kind === 'process' && entry.change === 'started') this.#commits.onStart()
       else if ('error' in entry) this.#unanswered.push(entry)
     }
     this.#next = this.#traffic.evidence.length
@@ -60,7 +63,7 @@ export class Progress {
       if (entry.error !== 'NONE' && !isAssumed) return entry.error === null
       if (entry.kind === 'end-txn') this.#endTransaction(entry)
       else if (entry.isTransactional) this.#addToTransaction(entry)
-      else this.#apply(entry)
+      else this.#apply(entry, entry)
       return false
     })
   }
@@ -72,7 +75,7 @@ export class Progress {
       // A sink may be unreadable for a moment, and the comparison reports one that stays so.
       const rows = await this.#outputs.readSink(target).catch(() => [])
       if (target.isFinal && rows.length > 0) this.#noteRows(target, rows)
-      const counts = this.#countsOf(target)
+      const counts = this.#countsOf(target, target.place)
       const ids = Map.groupBy(
         rows.flatMap((row) => target.outputIds(row)),
         String,
@@ -81,39 +84,53 @@ export class Progress {
     }
   }
 
-  /** The last record that the application wrote to each partition of these topics. */
-  tailsOf(topics: readonly string[]): readonly RecordPosition[] {
-    return [...this.#tails.values()].filter(({ topic }) => topics.includes(topic))
+  get tails(): readonly RecordPosition[] {
+    return [...this.#tails.values()]
   }
 
   /**
-   * Counts the records that connectors must not lose in a crash: those that a sink has fetched and
-   * not committed, and those of a source that Kafka has not acknowledged. `api` is a request that is
-   * being held, and selects one of the two.
+   * Counts the records that the application has received and not finished. `api` is a request that is
+   * being held, and `partitions` are those of one instance.
    */
-  countInFlight(items: readonly Item[], api?: string): number {
+  countInFlight(
+    { items, offered }: Pick<Source, 'items' | 'offered'>,
+    { api, partitions }: { readonly api?: string; readonly partitions?: ReadonlySet<string> },
+  ): number {
     this.update()
-    let count = 0
-    if (api !== 'Produce') {
-      for (const [key, next] of this.#fetched)
-        count += Math.max(0, next - (this.#committed.get(key) ?? 0))
-    }
-    const topic = this.#outputs.targets.find(({ isSink }) => !isSink)
-    if (topic === undefined || (api !== undefined && api !== 'Produce')) return count
-    const written = this.#countsOf(topic)
-    const unwritten =
-      items.length - 1 - items.findLastIndex((item) => written.has(topic.inputId(item) ?? ''))
-    return count + Math.max(unwritten, Number(api === 'Produce'))
+    const isOwn = ({ topic, partition }: RecordPosition): boolean =>
+      partition < 0 || (partitions?.has(topicPartitionKey(topic, partition)) ?? true)
+
+    const uncommitted = [...this.#fetched.values()]
+      .filter(isOwn)
+      .map((last) => Math.max(0, last.offset + 1 - this.#commits.confirmedOffset(last)))
+      .reduce((sum, count) => sum + count, 0)
+    // A sink is not read here, so only a topic can show that an output is outstanding.
+    const unwritten = items
+      .slice(-RECENT_INPUTS)
+      .filter(
+        (item) => isOwn(item) && this.isReleased(item) && this.#hasOutputs(item, false) === false,
+      )
+
+    return Math.max(uncommitted + unwritten.length + offered, Number(api === 'Produce'))
   }
 
-  isFetched(item: Item): boolean {
+  isFetched(item: RecordPosition): boolean {
     return isPast(this.#fetched, item)
   }
 
-  /** Whether a commit or the outputs prove that the application has processed an input. */
+  /** Whether nothing will deliver this input again. */
+  isReleased(item: RecordPosition): boolean {
+    return item.partition < 0 || this.#commits.has(item)
+  }
+
+  /** Whether an input has its usual outputs. Null if it needs none, or if they cannot be recognized. */
+  hasArrived(item: Item): boolean | null {
+    return this.#hasOutputs(item, true)
+  }
+
+  /** Whether a commit or the outputs show that the application has processed an input. */
   isProcessed(item: Item): boolean {
-    if (this.#isStored(item) === true) return true
-    return item.partition >= 0 && (isPast(this.#transacted, item) || this.#isReleased(item))
+    return this.#isStored(item) === true || (item.partition >= 0 && this.isReleased(item))
   }
 
   /** Also true for an input that has no output to wait for, once the application has received it. */
@@ -122,43 +139,64 @@ export class Progress {
     if (this.#isStored(item) === false) return false
     if (item.partition < 0) return true
     // An input may leave an aggregate unchanged, which only a commit can tell from a stall.
-    const hasCommits = this.#committed.size + this.#transacted.size + this.#acknowledged.size > 0
-    const isAggregated = hasCommits && this.#outputs.targets.some(({ isFinal }) => isFinal)
+    const isAggregated =
+      !this.#commits.isEmpty && this.#outputs.targets.some(({ isFinal }) => isFinal)
     return isPast(isAggregated ? this.#aggregated : this.#fetched, item)
   }
 
   /** Whether a crash would lose this input: nothing will deliver it again, and it lacks an output. */
   isAhead(item: Item): boolean {
-    if (!this.#isReleased(item) || this.#isStored(item) !== false) return false
-    const copies = this.#ids.get(item)?.flatMap((id) => this.#forwarded.get(id) ?? []) ?? []
-    return copies.every((copy) => this.#isReleased(copy))
+    if (item.partition >= 0 && this.#commits.hasTransactions) return false
+    if (!this.isReleased(item) || this.#isStored(item) !== false) return false
+
+    const copies = this.#idsOf(item).flatMap((id) => this.#forwarded.get(id) ?? [])
+    return copies.every((copy) => this.isReleased(copy))
   }
 
   /** Whether no crash can lose this input any more. */
   isSafe(item: Item): boolean {
-    return this.#isStored(item) ?? this.#isReleased(item)
+    return this.#isStored(item) ?? this.isReleased(item)
   }
 
-  #isReleased(item: RecordPosition): boolean {
-    if (item.partition < 0 || isPast(this.#committed, item)) return true
-    return this.#acknowledged.size > 0 && this.#acknowledged.has(recordKey(item, item.offset))
-  }
-
-  /** Null if the input needs no output, or if its outputs cannot be recognized. */
+  /** Like `hasArrived`, but a dead letter counts too. */
   #isStored(item: Item): boolean | null {
-    const { targets } = this.#outputs
-    const ids = this.#ids.get(item) ?? targets.map((target) => target.inputId(item))
-    this.#ids.set(item, ids)
+    const hasArrived = this.hasArrived(item)
+    return hasArrived === false
+      ? this.#idsOf(item).some((id) => this.#deadLetters.has(id))
+      : hasArrived
+  }
+
+  #hasOutputs(item: Item, includesSinks: boolean): boolean | null {
     let result: boolean | null = null
-    for (const [index, target] of targets.entries()) {
-      const [id, counts] = [ids[index] ?? '', this.#countsOf(target)]
-      const wanted = target.model?.expected(id)?.length ?? 1
-      if (target.isFinal || wanted === 0 || (counts.size === 0 && !target.isSink)) continue
-      const found = counts.get(id) ?? counts.get(target.aliasOf(id)) ?? 0
-      if (found < wanted) return false
-      result = true
+
+    for (const [index, target] of this.#outputs.targets.entries()) {
+      if (target.isFinal || (target.isSink && !includesSinks)) continue
+
+      const id = this.#idsOf(item)[index] ?? ''
+      const wanted = target.model?.expected(id) ?? [{ topic: target.place }]
+      for (const { topic } of wanted) {
+        const counts = this.#countsOf(target, topic)
+        if (counts.size === 0 && !(target.isSink && topic === target.place)) continue
+
+        const found = counts.get(id) ?? counts.get(target.aliasOf(id)) ?? 0
+        if (found < wanted.filter((each) => each.topic === topic).length) return false
+        result = true
+      }
     }
+
     return result
+  }
+
+  /** Its ID in each target. */
+  #idsOf(item: Item): readonly (string | null)[] {
+    const ids = this.#ids.get(item) ?? this.#outputs.targets.map((target) => target.inputId(item))
+    this.#ids.set(item, ids)
+    return ids
+  }
+
+  #noteFetch(last: RecordPosition): void {
+    if (!this.isFetched(last))
+      this.#fetched.set(topicPartitionKey(last.topic, last.partition), last)
   }
 
   #noteRows(target: Target, rows: readonly Item[]): void {
@@ -174,13 +212,15 @@ export class Progress {
     this.#transactions.set(producerId, writes)
   }
 
-  #endTransaction({ producerId, isCommit }: EndTxnEntry): void {
-    if (isCommit) for (const entry of this.#transactions.get(producerId) ?? []) this.#apply(entry)
+  #endTransaction(end: EndTxnEntry): void {
+    const { producerId, isCommit } = end
+    if (isCommit)
+      for (const entry of this.#transactions.get(producerId) ?? []) this.#apply(entry, end)
     this.#transactions.delete(producerId)
   }
 
-  #apply(entry: Write): void {
-    if (entry.kind === 'commit') return this.#commit(entry)
+  #apply(entry: Write, outcome: Outcome): void {
+    if (entry.kind === 'commit') return this.#commits.add(entry, outcome)
     this.#notePositions(entry)
     this.#store(entry)
   }
@@ -199,47 +239,27 @@ export class Progress {
 
   #store({ topic, records }: ProduceEntry): void {
     for (const target of this.#outputs.targets.filter((each) => each.covers(topic))) {
-      const counts = this.#countsOf(target)
+      const counts = this.#countsOf(target, topic)
       if (target.isFinal) this.#aggregated = new Map(this.#fetched)
-      const weight = target.isDeadLetter(topic) ? Infinity : 1
+
       for (const id of records.flatMap((record) => target.sentIds(record))) {
-        counts.set(id, (counts.get(id) ?? 0) + weight)
+        counts.set(id, (counts.get(id) ?? 0) + 1)
+        if (target.isDeadLetter(topic)) this.#deadLetters.add(id)
       }
     }
   }
 
-  #commit(entry: CommitEntry): void {
-    const { from, offset, isTransactional } = entry
-    if (from === undefined)
-      raise(isTransactional ? this.#transacted : this.#committed, entry, offset)
-    else for (let at = from; at < offset; at += 1) this.#acknowledged.add(recordKey(entry, at))
-  }
-
-  #countsOf(target: Target): Counts {
-    const counts = this.#stored.get(target) ?? new Map<string, number>()
-    this.#stored.set(target, counts)
+  #countsOf(target: Target, place: string): Counts {
+    const places = this.#stored.get(target) ?? new Map<string, Counts>()
+    const counts = places.get(place) ?? new Map<string, number>()
+    this.#stored.set(target, places.set(place, counts))
     return counts
   }
 }
 
-type Partition = Pick<Item, 'topic' | 'partition'>
-
-function raise(
-  offsets: Map<string, number>,
-  { topic, partition }: Partition,
-  offset: number,
-): void {
-  const key = topicPartitionKey(topic, partition)
-  offsets.set(key, Math.max(offset, offsets.get(key) ?? 0))
-}
-
 function isPast(
-  offsets: ReadonlyMap<string, number>,
+  lasts: ReadonlyMap<string, RecordPosition>,
   { topic, partition, offset }: RecordPosition,
 ): boolean {
-  return offset < (offsets.get(topicPartitionKey(topic, partition)) ?? 0)
-}
-
-function recordKey({ topic, partition }: Partition, offset: number): string {
-  return `${topicPartitionKey(topic, partition)}@${offset}`
+  return offset <= (lasts.get(topicPartitionKey(topic, partition))?.offset ?? -1)
 }

@@ -13,7 +13,13 @@ import type { TxnOffsetCommitRequest } from '../../../src/wire/messages/28-txn-o
 import type { ShareFetchResponse } from '../../../src/wire/messages/78-share-fetch.ts'
 import type { ShareAcknowledgeRequest } from '../../../src/wire/messages/79-share-acknowledge.ts'
 import { forEachBatch, readBatchHeader, readRecords } from '../../../src/wire/record-batch.ts'
-import type { CommitEntry, Evidence, FetchEntry, ProduceEntry, RequestEntry } from './evidence.ts'
+import type {
+  CommitEntry,
+  Evidence,
+  FetchEntry,
+  ProduceEntry,
+  RequestEntry,
+} from '../history/evidence.ts'
 import { headerTexts } from '../record-id.ts'
 
 export const EVIDENCE_APIS = [
@@ -42,6 +48,7 @@ export function requestEntries(info: ArrivedRequest, body: unknown, atMs: number
         partitions.map(({ partitionIndex, committedOffset }) => ({
           ...PENDING,
           kind: 'commit',
+          group: (body as OffsetCommitRequest).groupId,
           atMs,
           topic: topicName(info, name, topicId),
           partition: partitionIndex,
@@ -143,7 +150,7 @@ function fencingOf(request: TxnOffsetCommitRequest): Partial<CommitEntry> {
 
 function acknowledgementEntries(
   info: ArrivedRequest,
-  { topics }: ShareAcknowledgeRequest,
+  { topics, groupId }: ShareAcknowledgeRequest,
   atMs: number,
 ): CommitEntry[] {
   return topics.flatMap(({ topicId, partitions }) =>
@@ -154,7 +161,12 @@ function acknowledgementEntries(
           if (!ACCEPT_AND_REJECT.has(type)) return []
           const from = firstOffset + index
           const offset = (types.length === 1 ? lastOffset : from) + 1
-          const place = { atMs, topic: topicName(info, '', topicId), partition }
+          const place = {
+            atMs,
+            topic: topicName(info, '', topicId),
+            partition,
+            group: groupId ?? '',
+          }
           return { ...PENDING, ...place, kind: 'commit', from, offset, isTransactional: false }
         }),
       ),
@@ -173,9 +185,9 @@ export function eventEntry(event: RecordedEvent, atMs: number): Evidence | null 
   }
   if (event.kind !== 'replica.truncated' || event.fields.to >= event.fields.from) return null
   const { topic, partition, from, to } = event.fields
-  const broker = event.node.replace('broker-', 'Broker ')
-  const text = `${broker} truncates ${topic}-${partition} from offset ${from} to ${to}`
-  return { kind: 'log', atMs, topic, partition, text }
+  const broker = Number(event.node.replace('broker-', ''))
+  const text = `Broker ${broker} truncates ${topic}-${partition} from offset ${from} to ${to}`
+  return { kind: 'log', atMs, topic, partition, text, truncated: { broker, records: from - to } }
 }
 
 function produceEntries(

@@ -7,8 +7,9 @@ import type {
   RecordedEvent,
 } from '../../../fixture/index.ts'
 import { topicPartitionKey } from '../../../src/base/topic-partition.ts'
-import type { Evidence, RequestEntry } from './evidence.ts'
+import type { Evidence, RequestEntry } from '../history/evidence.ts'
 import {
+  EVIDENCE_APIS,
   eventEntry,
   fetchEntries,
   noteResults,
@@ -19,6 +20,7 @@ import type { ObservedUse } from '../report.ts'
 import type { RunClock } from '../run-clock.ts'
 import type { FaultTiming, RequestName } from '../scenario.ts'
 import { requestsOf } from '../scenario-fields.ts'
+import { TOPIC_APIS, TopicEvidence } from './topic-evidence.ts'
 
 /** A request or its response, which waits until one of the two methods is called. */
 export interface HeldRequest {
@@ -51,8 +53,8 @@ type Decision = 'drop' | undefined
 
 /** Watches the application's requests and the cluster's events, for evidence and for triggers. */
 export class Traffic {
-  /** In order of time. */
-  readonly evidence: Evidence[] = []
+  /** The events of the run's history. */
+  readonly evidence: Evidence[]
   /** The topics that the application has produced to, and fetched from. */
   readonly written = new Set<string>()
   readonly fetched = new Set<string>()
@@ -60,6 +62,7 @@ export class Traffic {
   lastFetchMs = Infinity
   readonly #seen = new Set<RequestName>()
   readonly #topicNames = new Map<string, string>()
+  readonly #topics = new TopicEvidence()
   #isTransactional = false
   #hasCommitted = false
   readonly #clock: RunClock
@@ -67,14 +70,15 @@ export class Traffic {
   readonly #held = new Set<HeldRequest>()
   readonly #entries = new WeakMap<ArrivedRequest, readonly RequestEntry[]>()
 
-  constructor(clock: RunClock) {
+  constructor(clock: RunClock, evidence: Evidence[]) {
+    this.evidence = evidence
     this.#clock = clock
   }
 
-  /** Starts to watch these requests of the clients that match `clientId`. */
-  watch(cluster: Cluster, apis: Iterable<RequestName>, clientId: RegExp | undefined): void {
+  /** Starts to watch the requests of the clients that match `clientId`. */
+  watch(cluster: Cluster, triggers: Iterable<RequestName>, clientId: RegExp | undefined): void {
     cluster.observe({
-      api: [...apis],
+      api: [...new Set([...EVIDENCE_APIS, ...TOPIC_APIS, ...triggers])],
       clientId,
       onRequest: (request) => this.#abortOnError(() => this.#onRequest(request)),
       onResponse: (response) => this.#abortOnError(() => this.#onResponse(response)),
@@ -161,7 +165,7 @@ export class Traffic {
     }
     const entries = requestEntries(request, request.body, this.#clock.nowMs())
     this.#entries.set(request, entries)
-    this.evidence.push(...entries)
+    this.evidence.push(...this.#topics.entriesOf(request, this.#clock.nowMs()), ...entries)
     for (const api of this.#apisOf(request)) this.#seen.add(api)
     for (const entry of entries) {
       if (entry.kind === 'produce' && entry.topic !== '') this.written.add(entry.topic)

@@ -7,7 +7,9 @@ import {
 import { compareDelivery, definiteViolation } from '../../../../scenarios/chaos/verdict/delivery.ts'
 import type { Comparison } from '../../../../scenarios/chaos/index.ts'
 import { InputRecords, isUndecodable } from '../../../../scenarios/chaos/input/input-records.ts'
-import { Judge } from '../../../../scenarios/chaos/verdict/judge.ts'
+import { NO_CONTENTS } from '../../../../scenarios/chaos/history/history.ts'
+import { findUnaccounted } from '../../../../scenarios/chaos/verdict/accounting.ts'
+import { explainDelivery } from '../../../../scenarios/chaos/verdict/explain.ts'
 import { externalItem, type Item } from '../../../../scenarios/chaos/record-id.ts'
 import { findIds, Target, type OutputModel } from '../../../../scenarios/chaos/verdict/target.ts'
 
@@ -56,10 +58,14 @@ function compare(baseline: App, app: App, options: Options = {}, period: number 
   return compareDelivery(run.target, run.inputs, run.outputs)
 }
 
-function judge(...args: Parameters<typeof compare>): Judge {
-  const result = new Judge(() => ({ evidence: [], faults: [], hasRequests: false }))
-  result.checkDeliveries([compare(...args)])
-  return result
+function judge(...args: Parameters<typeof compare>) {
+  const delivery = compare(...args)
+  const history = { events: [], faults: [], contents: NO_CONTENTS }
+  const rules = { targets: [delivery.target], allowUntested: [] } as never
+  return {
+    violation: explainDelivery(delivery, { evidence: [], faults: [], hasRequests: false }),
+    doubt: findUnaccounted(history, rules, [delivery]),
+  }
 }
 
 const problem = (text: string) => ({ problem: expect.stringContaining(text) as string })
@@ -105,7 +111,7 @@ describe('fan-out and routing', () => {
 
   it.each(['*', 'out'])('find a misrouted record with the output %s', (output) => {
     expect(compare(route, route, { output }).lost).toEqual([])
-    expect(compare(route, copy, { output }).lost[0]?.missing).toEqual(['large'])
+    expect(judge(route, copy, { output }).doubt).toContain('went to "out" instead')
   })
 
   it('are not confused with a redelivery in the baseline', () => {
@@ -116,32 +122,52 @@ describe('fan-out and routing', () => {
     })
   })
 
+  it('cannot excuse equal copies from exactly-once delivery', () => {
+    const options = { guarantee: 'exactly-once' } as const
+    expect(learn([observe(parts('a', 'a'), options)], 1)).toEqual(
+      problem('nothing tells the copies apart'),
+    )
+    expect(learn([observe(parts('a', 'b'), options)], 1)).toHaveProperty('topics', ['out'])
+  })
+
+  it.each(['prices', 'price-changelog', 'price-repartition'])(
+    'are checked in a topic named %s',
+    (topic) => {
+      const both: App = (id) => [...copy(id, 0), [topic, id, {}]]
+      expect(compare(both, except(both, 5, copy)).lost).toMatchObject([{ missing: [topic] }])
+    },
+  )
+
   it('name the topics that cannot be checked', () => {
     const app: App = (id) => [...copy(id, 0), ['metrics', null, 1]]
     expect(learn([observe(app)], 1)).toHaveProperty(
       'summary',
-      expect.stringContaining(`"metrics" have no input's ID, and are not checked`),
+      expect.stringContaining(`"metrics" have no input's ID, and prevent a pass`),
     )
   })
 })
 
 describe('a dead letter', () => {
   const reject: App = (id) => [['in.DLT', id, 'invalid']]
+  const declared = { deadLetters: ['in.DLT'] }
 
   it('counts in place of the outputs, but not in addition to them', () => {
-    expect(compare(copy, except(copy, 1, reject))).toMatchObject({ lost: [], deadLettered: 1 })
+    expect(compare(copy, except(copy, 1, reject), declared)).toMatchObject({
+      lost: [],
+      deadLettered: 1,
+    })
     const both = except(copy, 1, (id) => [...copy(id, 0), ...reject(id, 0)])
-    expect(definiteViolation(compare(copy, both, { guarantee: 'exactly-once' }))).toBe('duplicated')
+    expect(definiteViolation(compare(copy, both, { ...declared, guarantee: 'exactly-once' }))).toBe(
+      'duplicated',
+    )
   })
 
-  it('must be declared if the name of its topic is unusual', () => {
-    const app = except(copy, 1, (id) => [['parked', id, {}]])
-    expect(compare(copy, app).lost).toHaveLength(1)
-    expect(compare(copy, app, { deadLetters: ['parked'] }).lost).toEqual([])
+  it('must be declared, whatever the name of its topic', () => {
+    expect(compare(copy, except(copy, 1, reject)).deadLettered).toBe(0)
   })
 
   it('for every input is no baseline', () => {
-    expect(learn([observe(reject)], 1)).toEqual(problem('only dead letters'))
+    expect(learn([observe(reject, declared)], 1)).toEqual(problem('only dead letters'))
   })
 
   it('is recognized by its undecodable value alone', () => {

@@ -2,27 +2,30 @@
 import { describe, expect, it } from 'vitest'
 import { coverageOf, findUntested } from '../../../../scenarios/chaos/verdict/coverage.ts'
 import type { Scenario, ScheduledFault } from '../../../../scenarios/chaos/index.ts'
-import { Judge } from '../../../../scenarios/chaos/verdict/judge.ts'
+import { runCustomCheck } from '../../../../scenarios/chaos/custom-check.ts'
 import { findRiskySettings } from '../../../../scenarios/chaos/verdict/risky-settings.ts'
-import { emptyReport, numberFaults } from '../../../../scenarios/chaos/faults/schedule.ts'
+import { numberFaults, type FaultRecord } from '../../../../scenarios/chaos/history/fault-record.ts'
 
-const ofKind = (kind: string): ScheduledFault => ({ fault: 'rebalance', kind })
+const ofKind = (kind: string): ScheduledFault => ({ fault: 'rebalance', kind, optional: true })
 
-function runOf(fired: readonly ScheduledFault[], missed: readonly ScheduledFault[]) {
-  const faults = numberFaults([...fired, ...missed])
-  const reports = faults.map((each, index) => {
-    return { ...emptyReport(each), missed: index < fired.length ? null : 'it was idle' }
-  })
-  return [faults, reports] as const
+function runOf(fired: readonly ScheduledFault[], missed: readonly ScheduledFault[], records = 1) {
+  const witness = { kind: 'in-flight', records } as const
+  return numberFaults([...fired, ...missed]).map((each, index): FaultRecord => ({
+    ...each,
+    outcome:
+      index < fired.length
+        ? { state: 'fired', firedMs: 0, endedMs: 1, broker: null, witness }
+        : { state: 'missed', reason: 'it was idle' },
+  }))
 }
 
-const untested = (run: ReturnType<typeof runOf>, allowUntested?: Scenario['allowUntested']) =>
-  findUntested({ faults: [], expect: [], allowUntested }, ...run)
+const untested = (run: readonly FaultRecord[], allowUntested: Scenario['allowUntested'] = []) =>
+  findUntested(run, { allowUntested, app: 'command' })
 
 describe('coverage', () => {
   it('counts the faults of each kind, and needs only one kind of each class', () => {
     const run = runOf([ofKind('scale')], [ofKind('scale'), ofKind('app-stop')])
-    expect(coverageOf(...run)).toEqual([
+    expect(coverageOf(run)).toEqual([
       { kind: 'app-stop', fired: 0, missed: 'it was idle' },
       { kind: 'scale', fired: 1, missed: null },
     ])
@@ -38,14 +41,35 @@ describe('coverage', () => {
 
   it('names a dependency that was never used', () => {
     const on = (target: string) =>
-      ({ fault: 'dependency', kind: 'dependency', effect: 'refuse', target }) as const
+      ({
+        fault: 'dependency',
+        kind: 'dependency',
+        effect: 'refuse',
+        target,
+        optional: true,
+      }) as const
     const run = runOf([on('API')], [on('API'), on('DATABASE')])
     expect(untested(run)).toContain('the dependency DATABASE')
     expect(untested(run, ['dependency'])).toBeNull()
   })
 
+  it('needs a witness for each kind that fired, and for each required fault', () => {
+    const busy = runOf([ofKind('scale')], [])
+    const withIdle = (fault: ScheduledFault) => [...busy, ...runOf([fault], [], 0)]
+
+    expect(untested(withIdle(ofKind('scale')))).toBeNull()
+    expect(untested(withIdle(ofKind('app-stop')))).toContain('no record was in flight')
+    expect(untested(withIdle(ofKind('app-stop')), ['application'])).toBeNull()
+    expect(untested(withIdle({ fault: 'rebalance' }))).toContain('tested nothing')
+  })
+
+  it('needs every kind for connectors', () => {
+    const run = runOf([ofKind('worker-kill')], [ofKind('worker-stop')])
+    expect(findUntested(run, { allowUntested: [], app: 'connectors' })).toContain('fault 2')
+  })
+
   it('omits an idle kill-if-ahead', () => {
-    expect(coverageOf(...runOf([], [{ fault: 'kill-if-ahead', kind: 'app-kill' }]))).toEqual([])
+    expect(coverageOf(runOf([], [{ fault: 'kill-if-ahead', kind: 'app-kill' }]))).toEqual([])
   })
 })
 
@@ -61,9 +85,12 @@ it.each([
   ['3 rows', false],
   [undefined, false],
 ])('a check that returns %o is inconclusive: %s', async (result, isInconclusive) => {
-  const judge = new Judge(() => ({ evidence: [], faults: [], hasRequests: true }))
-  await judge.checkCustom({ name: 'rows', check: () => result }, null as never, null as never)
-  expect([judge.doubt !== null, judge.checks.length]).toEqual([isInconclusive, +!isInconclusive])
+  const checked = await runCustomCheck(
+    { name: 'rows', check: () => result },
+    null as never,
+    null as never,
+  )
+  expect(checked.result).toBe(isInconclusive ? 'undecided' : 'passed')
 })
 
 it.each([

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { ReadRecord } from '../../../../fixture/client/text-record.ts'
 import { compareDelivery } from '../../../../scenarios/chaos/verdict/delivery.ts'
-import type { Evidence, ProduceEntry } from '../../../../scenarios/chaos/watch/evidence.ts'
+import type { Evidence, ProduceEntry } from '../../../../scenarios/chaos/history/evidence.ts'
 import { explainDelivery } from '../../../../scenarios/chaos/verdict/explain.ts'
 import { idOf } from '../../../../scenarios/chaos/record-id.ts'
 import { Target } from '../../../../scenarios/chaos/verdict/target.ts'

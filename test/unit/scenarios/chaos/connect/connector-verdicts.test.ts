@@ -1,18 +1,14 @@
 // Tests the schedule for connectors, and which of its runs count as a loss or as inconclusive.
 import { describe, expect, it } from 'vitest'
-import {
-  findNotOvertaken,
-  refineDeliveries,
-} from '../../../../../scenarios/chaos/connect/pipeline-deliveries.ts'
+import { refineDeliveries } from '../../../../../scenarios/chaos/verdict/pipeline-deliveries.ts'
 import { describeFault } from '../../../../../scenarios/chaos/faults/describe-fault.ts'
-import { emptyReport, numberFaults } from '../../../../../scenarios/chaos/faults/schedule.ts'
+import { NodeClock } from '../../../../../src/real/node-clock.ts'
 import type { InjectorOptions } from '../../../../../scenarios/chaos/faults/firing.ts'
 import { WorkerFaults } from '../../../../../scenarios/chaos/faults/worker-faults.ts'
 import { RunClock } from '../../../../../scenarios/chaos/run-clock.ts'
 import { connectorFaults, type Scenario } from '../../../../../scenarios/chaos/index.ts'
 import { externalItem } from '../../../../../scenarios/chaos/record-id.ts'
 import { scheduleOf } from '../../../../../scenarios/chaos/validate-faults.ts'
-import { findUntested } from '../../../../../scenarios/chaos/verdict/coverage.ts'
 import {
   compareDelivery,
   describePosition,
@@ -42,23 +38,6 @@ it('rejects a fault of a worker without connectors', () => {
   expect(() => scheduleOf({ ...SINK, app: ['app'], faults }, 1)).toThrow('requires connectors')
 })
 
-it('is inconclusive unless each kind of fault hits records in flight', () => {
-  const faults = numberFaults(scheduleOf(SINK, 1))
-  const untested = (idle: string, scenario = SINK) => {
-    const reports = faults.map((each) => ({
-      ...emptyReport(each),
-      missed: null,
-      inFlight: each.fault.kind === idle ? 0 : 1,
-    }))
-    return findUntested(scenario, faults, reports)
-  }
-  expect(untested('none')).toBeNull()
-  expect(untested('worker-stop')).toMatch(
-    /"worker-stop" hit records in flight \(the tasks were idle/,
-  )
-  expect(untested('worker-stop', { ...SINK, allowUntested: ['application'] })).toBeNull()
-})
-
 it('does not count a task restart that the workers reject', async () => {
   const task = { id: 0, state: 'RUNNING', worker_id: 'worker' }
   const connect = {
@@ -68,10 +47,15 @@ it('does not count a task restart that the workers reject', async () => {
       return { a: { status: { name: 'a', connector: task, tasks: [task] } } }
     },
   }
-  const options = { environment: { cluster: { connect } }, clock: new RunClock(), supervisor: {} }
+  const options = {
+    environment: { cluster: { connect } },
+    clock: new RunClock(new NodeClock()),
+    workers: {},
+    source: null,
+  }
   const faults = new WorkerFaults({ ...options, timeoutMs: 1 } as unknown as InjectorOptions)
   await expect(
-    faults.restartTasks({}, { number: 1, held: null, log: () => undefined }),
+    faults.restartTasks({ witness: () => undefined, number: 1, held: null, log: () => undefined }),
   ).rejects.toThrow('no worker accepted the restart of task 0 of "a"')
 })
 
@@ -91,7 +75,7 @@ describe('a pipeline', () => {
       compareDelivery(new Target({ sink: () => [], guarantee }), inputs, items('the sink', sink)),
     ]
     const positions = inputs.slice(0, required?.length).map(describePosition)
-    return refineDeliveries(deliveries, required === undefined ? null : new Set(positions))
+    return refineDeliveries(deliveries, (input) => positions.includes(describePosition(input)))
   }
   const lostIn = (...args: Parameters<typeof compare>) =>
     compare(...args).map(({ lost }) =>
@@ -108,11 +92,6 @@ describe('a pipeline', () => {
   it('requires only the records from the first one in the topic to the end of the faults', () => {
     expect(lostIn('abcde', 'bc', 'bc', 'abc')).toEqual([[], []])
     expect(lostIn('abcde', 'bc', 'b', 'abcd').map(({ length }) => length)).toEqual([1, 1])
-  })
-
-  it("waits for a source's record until a later one has arrived", () => {
-    const pending = findNotOvertaken(compare('abcd', 'ac', 'ac'))
-    expect(pending.map(({ keyBytes }) => String(keyBytes))).toEqual(['d'])
   })
 
   it('does not take a part of a resume token for an ID', () => {

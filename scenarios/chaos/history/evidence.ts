@@ -1,6 +1,8 @@
-// What a run observed, from which `explain.ts` reconstructs the history of one record.
+// The events of a history.
 import type { RecordContent } from '../record-id.ts'
 import type { RecordPosition } from '../report.ts'
+import type { Reading } from './reading.ts'
+import type { RunState } from './run-state.ts'
 
 interface PartitionEntry {
   readonly atMs: number
@@ -40,6 +42,7 @@ export interface ProduceEntry extends PartitionEntry, Outcome {
 
 export interface CommitEntry extends PartitionEntry, Outcome {
   readonly kind: 'commit'
+  readonly group: string
   /** The offset that follows the committed records. */
   readonly offset: number
   /** For a share group's acknowledgement, the first of those records. */
@@ -60,6 +63,8 @@ export interface EndTxnEntry extends Outcome {
 /** A leader election or a truncation. */
 export interface LogEntry extends PartitionEntry {
   readonly kind: 'log'
+  /** For a truncation, the broker and the number of records that it removed. */
+  readonly truncated?: { readonly broker: number; readonly records: number }
   readonly text: string
 }
 
@@ -76,11 +81,80 @@ export interface ActionEntry {
 export interface Shutdown {
   readonly isGraceful: boolean
   readonly fromMs: number
-  toMs: number
+  readonly toMs: number
 }
 
+/** The first request that uses a topic in this way. */
+export interface TopicEntry {
+  readonly kind: 'topic'
+  readonly atMs: number
+  readonly topic: string
+  readonly use: 'create' | 'produce' | 'fetch' | 'list-offsets'
+}
+
+/** An OffsetFetch request, with which a group begins to consume a topic. */
+export interface SubscriptionEntry {
+  readonly kind: 'subscription'
+  readonly atMs: number
+  readonly group: string
+  readonly topic: string
+}
+
+export interface ProcessEntry {
+  readonly kind: 'process'
+  readonly atMs: number
+  /** Such as "instance 1" or "worker 2". It stays the same across restarts. */
+  readonly name: string
+  /** `stopping` and `killed` are signals, and `exited` follows them. */
+  readonly change: 'started' | 'stopping' | 'killed' | 'exited'
+  /** Present if it exited without a signal. */
+  readonly crash?: { readonly message: string; readonly output: string }
+}
+
+/** The runner has given up waiting for the application. A reading precedes this entry. */
+export interface TimeoutEntry {
+  readonly kind: 'timeout'
+  readonly atMs: number
+  readonly quietMs: number
+  /** The instance whose consumer has also stopped sending requests. */
+  readonly silent: string | null
+  /** Paragraphs for the report, such as the end of the application's output. */
+  readonly details: readonly string[]
+}
+
+/** The result of a scenario's own check. */
+export interface CheckEntry {
+  readonly kind: 'check'
+  readonly atMs: number
+  readonly name: string
+  readonly result: 'passed' | 'failed' | 'undecided'
+  readonly detail: string
+}
+
+interface MessageEntry<Kind> {
+  readonly kind: Kind
+  readonly atMs: number
+  readonly message: string
+}
+
+/** The runner has given up restarting the application. */
+export type CrashLoopEntry = MessageEntry<'crash-loop'>
+
 export type RequestEntry = FetchEntry | ProduceEntry | CommitEntry | EndTxnEntry
-export type Evidence = RequestEntry | LogEntry | ActionEntry
+export type Evidence =
+  | RequestEntry
+  | TopicEntry
+  | SubscriptionEntry
+  | LogEntry
+  | ActionEntry
+  | ProcessEntry
+  | Reading
+  | TimeoutEntry
+  | CheckEntry
+  | CrashLoopEntry
+  | MessageEntry<'error'>
+  | MessageEntry<'warning'>
+  | { readonly kind: 'state'; readonly atMs: number; readonly state: RunState }
 
 /** The responses that delivered a record. */
 export function fetchesOf(

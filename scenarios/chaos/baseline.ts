@@ -1,26 +1,25 @@
 // Runs the application without faults, as often as it takes to learn its outputs.
-import type { RunOutcome } from '../app-outcome.ts'
-import { isUniform, learn, type Observation } from './baseline-model.ts'
-import { isGenerated, periodOf, type InputPlan } from '../input/input-records.ts'
-import { comparisonsOf, inputOf } from '../scenario-fields.ts'
-import type { Scenario } from '../scenario.ts'
-import type { OutputModel } from './target.ts'
+import type { Learned, RunOutcome } from './app-outcome.ts'
+import { isUniform, learn } from './verdict/baseline-model.ts'
+import { isGenerated, periodOf, type InputPlan } from './input/input-records.ts'
+import { comparisonsOf, inputOf } from './scenario-fields.ts'
+import type { Scenario } from './scenario.ts'
+import type { OutputModel } from './verdict/target.ts'
 
 /** Three times the longest cycle that a model recognizes. */
 const SAMPLE_RECORDS = 120
 /** If no pattern extends to other IDs, every run is limited to the same generated records. */
 const REPLAY_RECORDS = 600
 
-export interface Baseline {
+export interface Baseline extends Omit<Learned, 'observations'> {
   /** One for each expectation that is not a custom check. */
   readonly models: readonly OutputModel[]
   /** The input that every run must repeat; null if the models extend to new IDs. */
   readonly replay: InputPlan | null
 }
 
-export interface BaselineRun {
+export interface BaselineRun extends Learned {
   readonly outcome: RunOutcome
-  readonly observations: readonly Observation[]
   readonly plan: InputPlan
 }
 
@@ -44,7 +43,12 @@ export async function learnBaseline(
       if ('problem' in lesson) return { ...outcome, verdict: 'inconclusive', error: lesson.problem }
       models.push(lesson)
     }
-    return { models, replay: extent === null ? plan : null }
+    return {
+      models,
+      replay: extent === null ? plan : null,
+      latencyMs: Math.max(...runs.map(({ latencyMs }) => latencyMs)),
+      isStateless: runs.every(({ isStateless }) => isStateless),
+    }
   }
   const comparisons = comparisonsOf(scenario)
   if (period !== null && comparisons.every(({ guarantee }) => guarantee !== 'final-value')) {

@@ -1,0 +1,110 @@
+// The one interface through which the runner reaches a service or Connect workers.
+import { KafketteError } from '../../../src/base/errors.ts'
+import type { RunEnvironment } from '../environment.ts'
+import { hasFired, isActive } from '../history/fault-record.ts'
+import type { Recorder } from '../history/recorder.ts'
+import type { FaultStep } from '../report.ts'
+import type { RunClock } from '../run-clock.ts'
+import { actsOnApp, inputOf } from '../scenario-fields.ts'
+import type { RunContext, Scenario } from '../scenario.ts'
+
+/** The default `terminationGracePeriodSeconds` of Kubernetes. */
+export const GRACE_MS = 30_000
+/** A fault is logged by a poll, which a process that exits at once can beat. */
+const LOG_DELAY_MS = 200
+
+/** It records the starts and the exits of its processes in the run's history. */
+export interface Application {
+  readonly pacing: Pacing
+  /** How often it has failed on its own, and was restarted. */
+  readonly crashes: number
+  /** Patterns of the topics in which its runtime keeps offsets and heartbeats. */
+  readonly ownTopics: readonly string[]
+  /** Creates what the sinks need before they are first read. */
+  prepare?(): Promise<void>
+  /** `env` has the variables that lead to the cluster and the proxies. */
+  start(env: Readonly<Record<string, string>>): Promise<void>
+  /** Called between its first output and the faults. */
+  awaitSteady(): Promise<void>
+  /** A new fault may cause a new crash, which is not part of a crash loop. */
+  onFault?(): void
+  /** Whether every consumer has shown since then that it works. */
+  checkConsumers?(sinceMs: number): Promise<'working' | 'waiting' | 'restarted'>
+  /** Names a process whose consumer has sent no request since then. `isFetching` is about any process. */
+  findSilent?(sinceMs: number, isFetching: boolean): string | undefined
+  /** Ends every process and starts it again. Returns false if one is down or has a fault. */
+  restart(how: Restart): Promise<boolean>
+  /** Stops for good, by force after `graceMs`. Safe to call twice. */
+  stop(graceMs: number): Promise<void>
+  /** Removes what `prepare` has created. */
+  cleanUp?(): Promise<void>
+  /** The end of the output of this process, or of the last to fail, as a paragraph. */
+  describeOutput(name?: string): readonly string[]
+  /** The process groups that it runs in, if they are its own. */
+  listProcesses?(): readonly number[]
+  listPorts?(): readonly number[]
+}
+
+export interface Restart {
+  /** 0 kills the processes. */
+  readonly graceMs: number
+  readonly log: (step: FaultStep, text: string) => void
+  /** Continues the sentence about the signal. */
+  readonly reason: string
+  /** Called between the exit and the start. */
+  readonly whileDown?: () => unknown
+}
+
+/** How fast the runner proceeds. No verdict depends on these. */
+export interface Pacing {
+  /** The shortest pause between two reads of the outputs. */
+  readonly pollMs: number
+  /** The input slows down above this backlog, unless there has been no progress for `quietMs`. */
+  readonly backlog: { readonly records: number; readonly quietMs: number }
+  /** How long a fault of a dependency or the registry waits for a request to affect. */
+  readonly hitTimeoutMs: number
+  /** How often `kill-if-ahead` may fire in a run. */
+  readonly maxKillsIfAhead: number
+}
+
+export interface ApplicationOptions {
+  readonly scenario: Scenario
+  readonly environment: RunEnvironment
+  readonly clock: RunClock
+  readonly history: Recorder
+  readonly run: RunContext
+  readonly timeoutMs: number
+  /** Reports a failure and its restart. */
+  readonly log: (text: string) => void
+  readonly onOutput: ((text: string) => void) | undefined
+}
+
+/** The application cannot continue after a fault. */
+export class AppFailure extends KafketteError {
+  constructor(message: string) {
+    super('APPLICATION', message)
+  }
+}
+
+export function withOutput(app: Application, message: string): string {
+  return [message, ...app.describeOutput()].join('\n')
+}
+
+/** Throws unless a fault, or undecodable input, can have caused this failure. */
+export async function requireFault(
+  app: Application,
+  { clock, history, scenario }: ApplicationOptions,
+  failure: string,
+): Promise<void> {
+  const hasFault = (): boolean =>
+    history.faults.some(hasFired) ||
+    (inputOf(scenario)?.undecodable === true && history.events.some(({ kind }) => kind === 'fetch'))
+
+  if (await clock.until(LOG_DELAY_MS, hasFault)) return
+  throw new KafketteError('APPLICATION', withOutput(app, `${failure} before the first fault`))
+}
+
+/** Whether a fault is active that can keep the application from starting. */
+export function isUnderFault({ faults }: Recorder): boolean {
+  return faults.some((each) => isActive(each) && !actsOnApp(each.fault))
+}

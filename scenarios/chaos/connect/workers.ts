@@ -1,0 +1,65 @@
+import type { Cluster } from '../../../fixture/index.ts'
+import type { Restart } from '../app/application.ts'
+import type { ProcessEntry } from '../history/evidence.ts'
+import type { Recorder } from '../history/recorder.ts'
+import type { RunClock } from '../run-clock.ts'
+import { readStates, type InstanceState, type Worker } from './task-states.ts'
+
+const POLL_MS = 200
+
+/** Stops and starts the Connect workers of a run. */
+export class Workers {
+  /** One fault or restart at a time acts on the workers. */
+  isClaimed = false
+  readonly #cluster: Cluster
+  readonly #clock: RunClock
+  readonly #history: Recorder | null
+
+  /** `history` is null if the workers only run beside the application. */
+  constructor(cluster: Cluster, clock: RunClock, history: Recorder | null) {
+    this.#cluster = cluster
+    this.#clock = clock
+    this.#history = history
+  }
+
+  get all(): readonly Worker[] {
+    return this.#cluster.connect.workers
+  }
+
+  async restart(
+    workers: readonly Worker[],
+    { graceMs, log, reason, whileDown }: Restart,
+  ): Promise<void> {
+    const name = workers.length === 1 ? `Worker ${workers[0]?.number}` : 'Every worker'
+    log('injected', `${name} ${graceMs === 0 ? 'is killed' : 'shuts down'}${reason}`)
+    await this.end(workers, graceMs > 0)
+    await whileDown?.()
+
+    this.#clock.signal.throwIfAborted()
+    log('undone', `${name} restarts`)
+    this.record(workers, 'started')
+    await Promise.all(workers.map((worker) => worker.start()))
+  }
+
+  async end(workers: readonly Worker[], isGraceful: boolean): Promise<void> {
+    this.record(workers, isGraceful ? 'stopping' : 'killed')
+    await Promise.all(workers.map((worker) => (isGraceful ? worker.stop() : worker.kill())))
+    this.record(workers, 'exited')
+  }
+
+  record(workers: readonly Worker[], change: ProcessEntry['change']): void {
+    for (const { number } of workers) {
+      this.#history?.add({ kind: 'process', name: `worker ${number}`, change })
+    }
+  }
+
+  /** Waits until every task has started on a worker that responds, or has failed. */
+  awaitAssignment(limitMs: number): Promise<boolean> {
+    const isAssigned = ({ state, worker }: InstanceState): boolean =>
+      state === 'FAILED' || (worker !== undefined && state !== 'UNASSIGNED')
+    const areAssigned = async (): Promise<boolean> =>
+      (await readStates(this.#cluster, this.#clock))?.every(isAssigned) ?? false
+
+    return this.#clock.until(limitMs, areAssigned, POLL_MS)
+  }
+}

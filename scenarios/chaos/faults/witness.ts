@@ -1,0 +1,90 @@
+// Counts the records that one firing of a fault affects.
+import type { Evidence } from '../history/evidence.ts'
+import type { FaultStep, Witness } from '../report.ts'
+import { actsOnApp, actsOnWorkers, isCustom, isInline } from '../scenario-fields.ts'
+import type { ScheduledFault } from '../scenario.ts'
+import { EVIDENCE_APIS } from '../watch/request-evidence.ts'
+import type { HeldRequest } from '../watch/traffic.ts'
+import { BURST_RECORDS, type InjectorOptions } from './firing.ts'
+
+const ENDING = new Set<unknown>(['kill', 'stop', 'scale-in', 'rolling-restart', 'restart-task'])
+const REASSIGNING = new Set<unknown>(['rebalance', 'scale-out', 'scale-in'])
+/** The requests with which the application writes or commits records that it has received. */
+const WORK_APIS = new Set<unknown>(EVIDENCE_APIS.filter((api) => api !== 'Fetch'))
+/** The events of a broker in another process arrive a little later. */
+const EVENT_DELAY_MS = 1000
+
+export class WitnessCounter {
+  readonly #options: InjectorOptions
+  readonly #fault: ScheduledFault
+  readonly #held: HeldRequest | null
+  readonly #firstEvent: number
+  #broker: number | null = null
+  #inFlight = 0
+  /** The injector's own count, which replaces all others. */
+  #known: number | null = null
+  /** The number of inputs when the fault began. */
+  #inputs: number | null = null
+  #writing: Promise<void> = Promise.resolve()
+
+  constructor(options: InjectorOptions, fault: ScheduledFault, held: HeldRequest | null) {
+    this.#options = options
+    this.#fault = fault
+    this.#held = held
+    this.#firstEvent = options.history.events.length
+  }
+
+  add(records: number): void {
+    this.#known = (this.#known ?? 0) + records
+  }
+
+  onStep(step: FaultStep, broker: number | undefined): void {
+    const { source, progress, clock } = this.#options
+    this.#broker = broker ?? null
+    if (source === null || step !== 'injected') return
+
+    this.#inFlight = Math.max(
+      this.#inFlight,
+      progress.countInFlight(source, { api: this.#held?.api }),
+    )
+    if (this.#inputs !== null || this.#isInstant()) return
+
+    this.#inputs = source.items.length
+    if (this.#inFlight > 0 || this.#known !== null || isCustom(this.#fault)) return
+    this.#writing = source.burst(BURST_RECORDS).catch((error: unknown) => clock.abort(error))
+  }
+
+  /** Call this when the fault has ended. Returns null if the runner cannot see the records. */
+  async finish(): Promise<Witness | null> {
+    const { source, scenario, clock, history } = this.#options
+    const fault = this.#fault
+    if (fault.fault === 'kill' && fault.unreplicated === true) {
+      const count = (): number =>
+        countTruncated(history.events.slice(this.#firstEvent), this.#broker)
+      await clock.until(EVENT_DELAY_MS, () => count() > 0)
+      return { kind: 'unreplicated', records: count() }
+    }
+
+    if (source === null || isCustom(fault) || !isInline(scenario)) return null
+
+    await this.#writing
+    const arrived = this.#inputs === null ? 0 : source.items.length + source.offered - this.#inputs
+    const kind = REASSIGNING.has(fault.fault) ? 'reassigned' : 'in-flight'
+    return { kind, records: this.#known ?? this.#inFlight + arrived }
+  }
+
+  /** The end of a process affects only what it has then. Other faults also affect later input. */
+  #isInstant(): boolean {
+    const fault = this.#fault
+    const isAtWork = this.#held === null || WORK_APIS.has(this.#held.api)
+    return (actsOnApp(fault) || actsOnWorkers(fault)) && ENDING.has(fault.fault) && isAtWork
+  }
+}
+
+/** A broker that returns truncates the records that it alone had. */
+function countTruncated(events: readonly Evidence[], broker: number | null): number {
+  return events
+    .filter((entry) => entry.kind === 'log')
+    .filter(({ topic, truncated }) => truncated?.broker === broker && !topic.startsWith('__'))
+    .reduce((sum, { truncated }) => sum + (truncated?.records ?? 0), 0)
+}

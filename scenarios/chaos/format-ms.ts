@@ -1,0 +1,4 @@
+/** Formats a duration for messages. */
+export function formatMs(durationMs: number): string {
+  return durationMs < 1000 ? `${durationMs} ms` : `${Number((durationMs / 1000).toFixed(1))} s`
+}

@@ -1,0 +1,67 @@
+import { describeFault } from '../faults/describe-fault.ts'
+import type { FaultReport, Witness } from '../report.ts'
+import type { ScheduledFault } from '../scenario.ts'
+
+/** A fault with its position in the seed's full schedule. */
+export interface NumberedFault {
+  readonly number: number
+  /** Faults that overlap have the same step. */
+  readonly step: number
+  readonly fault: ScheduledFault
+}
+
+export interface Fired {
+  readonly state: 'fired'
+  readonly firedMs: number
+  readonly undoneMs?: number
+  /** Null while the fault is active. */
+  readonly endedMs: number | null
+  readonly broker: number | null
+  /** Null if the runner cannot see the affected records, as with a custom fault. */
+  readonly witness: Witness | null
+}
+
+export type FaultOutcome =
+  | { readonly state: 'pending' }
+  | { readonly state: 'missed'; readonly reason: string }
+  | Fired
+
+export interface FaultRecord extends NumberedFault {
+  readonly outcome: FaultOutcome
+}
+
+export function numberFaults(schedule: readonly ScheduledFault[]): readonly NumberedFault[] {
+  let step = 0
+  return schedule.map((fault, index) => {
+    if (schedule[index - 1]?.overlaps !== true) step += 1
+    return { fault, number: index + 1, step }
+  })
+}
+
+export function hasFired({ outcome }: FaultRecord): boolean {
+  return outcome.state === 'fired'
+}
+
+export function isActive({ outcome }: FaultRecord): boolean {
+  return outcome.state === 'fired' && outcome.endedMs === null
+}
+
+export function reportOf({ number, fault, outcome }: FaultRecord): FaultReport {
+  const description = describeFault(fault)
+  if (outcome.state !== 'fired') {
+    const missed = outcome.state === 'missed' ? outcome.reason : 'the run ended first'
+    return { number, description, firedMs: null, endedMs: null, broker: null, missed }
+  }
+
+  const { firedMs, undoneMs, endedMs, broker, witness } = outcome
+  return {
+    number,
+    description,
+    firedMs,
+    endedMs,
+    broker,
+    missed: null,
+    ...(undoneMs !== undefined && { undoneMs }),
+    ...(witness !== null && { witness, inFlight: witness.records }),
+  }
+}

@@ -1,0 +1,59 @@
+// Everything that a run has observed. The verdict and the diagnosis are functions of this data.
+import type { Item } from '../record-id.ts'
+import type { RecordPosition } from '../report.ts'
+import type { Evidence } from './evidence.ts'
+import type { FaultRecord } from './fault-record.ts'
+
+export interface History {
+  /** In the order in which they happened. A verdict depends on that order, but not on the times. */
+  readonly events: readonly Evidence[]
+  readonly faults: readonly FaultRecord[]
+  /** The records of the last reading. Each earlier reading has left a summary in `events`. */
+  readonly contents: Contents
+}
+
+export interface Contents {
+  /** Sorted by partition and offset. */
+  readonly inputs: readonly Item[]
+  /** The inputs that left the log before they were committed, and therefore need no output. */
+  readonly deleted: readonly Item[]
+  readonly extras: readonly ExtraRecord[]
+  /** The records of the transactions that the scenario's own code has aborted. */
+  readonly aborted: readonly Item[]
+  /** When a service accepted each ID of its workload. */
+  readonly acceptedMs: ReadonlyMap<string, number>
+  /** Whether there can be no further input. */
+  readonly isExhausted: boolean
+  /** One list for each target. */
+  readonly outputs: readonly (readonly Item[])[]
+  /** What the application wrote to topics that no target covers. */
+  readonly others: readonly Item[]
+}
+
+/** A record that a fault wrote in addition to the input. */
+export interface ExtraRecord {
+  readonly item: Item
+  /** The input that it is a copy of; null if it has its own ID. */
+  readonly original: RecordPosition | null
+  readonly isAborted: boolean
+  /** The number of that fault. */
+  readonly fault: number
+}
+
+export const NO_CONTENTS: Contents = {
+  inputs: [],
+  deleted: [],
+  extras: [],
+  aborted: [],
+  acceptedMs: new Map(),
+  isExhausted: false,
+  outputs: [],
+  others: [],
+}
+
+export function eventsOf<Kind extends Evidence['kind']>(
+  { events }: Pick<History, 'events'>,
+  kind: Kind,
+): readonly Extract<Evidence, { kind: Kind }>[] {
+  return events.filter((entry): entry is Extract<Evidence, { kind: Kind }> => entry.kind === kind)
+}

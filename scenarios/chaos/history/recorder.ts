@@ -1,0 +1,53 @@
+import { assert, present } from '../../../src/base/assert.ts'
+import type { FaultReport } from '../report.ts'
+import type { Evidence } from './evidence.ts'
+import {
+  reportOf,
+  type FaultOutcome,
+  type FaultRecord,
+  type NumberedFault,
+} from './fault-record.ts'
+import { NO_CONTENTS, type Contents, type History } from './history.ts'
+import { NEXT_STATES, type RunState } from './run-state.ts'
+
+type Untimed<Entry> = Entry extends unknown ? Omit<Entry, 'atMs'> : never
+
+/** The history of a run while it is being written. */
+export class Recorder implements History {
+  readonly events: Evidence[] = []
+  readonly faults: readonly (NumberedFault & { outcome: FaultOutcome })[]
+  /** The faults as `RunContext` has them. A hook may keep these objects, so they change in place. */
+  readonly reports: readonly FaultReport[]
+  contents: Contents = NO_CONTENTS
+  readonly #clock: { nowMs(): number }
+  #state: RunState = 'starting'
+
+  constructor(clock: { nowMs(): number }, faults: readonly NumberedFault[]) {
+    this.#clock = clock
+    this.faults = faults.map((each) => ({ ...each, outcome: { state: 'pending' } }))
+    this.reports = this.faults.map(reportOf)
+  }
+
+  add(entry: Untimed<Evidence>): void {
+    this.events.push({ ...entry, atMs: this.#clock.nowMs() })
+  }
+
+  enter(state: RunState): void {
+    assert(NEXT_STATES[this.#state].includes(state), `a run went from ${this.#state} to ${state}`)
+    this.#state = state
+    this.add({ kind: 'state', state })
+  }
+
+  /** Returns a copy that later events do not change. */
+  end(): History {
+    this.enter('ended')
+    const faults = this.faults.map((each) => ({ ...each }))
+    return { events: [...this.events], faults, contents: this.contents }
+  }
+
+  setOutcome(record: FaultRecord, outcome: FaultOutcome): void {
+    const index = this.faults.indexOf(record)
+    present(this.faults[index], 'the fault').outcome = outcome
+    Object.assign(present(this.reports[index], 'the fault'), reportOf(record))
+  }
+}

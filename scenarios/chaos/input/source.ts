@@ -1,0 +1,25 @@
+import type { Item } from '../record-id.ts'
+
+/** Where the inputs of a run come from: a topic or a workload. */
+export interface Source {
+  /** The inputs that have been written or accepted, in that order. */
+  readonly items: readonly Item[]
+  /** Whether there can be no further input. */
+  readonly isExhausted: boolean
+  /** The number of inputs that have been offered after the last one that was accepted. */
+  readonly offered: number
+  /** Feeds inputs at a steady rate until `pause` is called. */
+  run(): Promise<void>
+  /** Makes the next share of a list available. */
+  advance(): void
+  /** Adds up to `count` inputs at once. A list gives only a part of its share. */
+  burst(count: number): Promise<void>
+  /** Ends the steady feed. */
+  pause(): void
+  /** Adds a round of markers: a few ordinary inputs for each partition, unless `count` is given. */
+  mark(count?: number): Promise<void>
+  /** Feeds the rest of a list, or ends a workload. Generated records need nothing. */
+  finish(): Promise<void>
+  /** Returns the inputs that a consumer could read now. */
+  read(timeoutMs: number): Promise<readonly Item[]>
+}

@@ -1,0 +1,31 @@
+import type { Scenario } from '../scenario.ts'
+import type { Target } from './target.ts'
+
+/** What a history is judged against: the scenario's declarations, and the baseline's predictions. */
+export interface Rules {
+  readonly targets: readonly Target[]
+  /** `finite` is a list of records, or the replay of a baseline's input. */
+  readonly input: 'none' | 'finite' | 'unlimited'
+  /** Whether the input has undecodable records, which count as a fault. */
+  readonly hasUndecodable: boolean
+  /** Only a command and connectors can be restarted. With `none`, links or connectors do the work. */
+  readonly app: 'command' | 'connectors' | 'function' | 'none'
+  /** False if requests are missing, because brokers ran in other processes or clusters. */
+  readonly hasRequests: boolean
+  readonly allowUntested: NonNullable<Scenario['allowUntested']>
+  readonly ignoreTopics: readonly string[]
+}
+
+export function canRestart({ app }: Rules): boolean {
+  return app === 'command' || app === 'connectors'
+}
+
+/** A sink may store only full batches, so that only further input flushes its last records. */
+export function hasEndlessInput({ app, input }: Rules): boolean {
+  return app === 'connectors' && input === 'unlimited'
+}
+
+/** Only the commits show whether an aggregate or a custom check has all of its input. */
+export function isOpaque({ targets }: Rules): boolean {
+  return targets.length === 0 || targets.some(({ isFinal }) => isFinal)
+}

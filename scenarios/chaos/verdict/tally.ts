@@ -1,0 +1,59 @@
+// The counts of a comparison, as a report shows them.
+import type { CheckReport } from '../report.ts'
+import type { DeliveryExpectation } from '../scenario.ts'
+import type { Delivery } from './delivery.ts'
+
+export interface Tally {
+  readonly name: string
+  readonly passed: boolean
+  readonly counts: Readonly<Record<string, number>>
+}
+
+export function tallyOf(delivery: Delivery, passed: boolean): Tally {
+  const { target, inputs, wrong, deadLettered, unexpected } = delivery
+  const { guarantee, cluster, values } = target.comparison as DeliveryExpectation
+  const place = `${target.name}${cluster === undefined ? '' : ` on ${cluster}`}`
+
+  if (target.isFinal) {
+    const keys = target.model?.finals?.size ?? 0
+    return {
+      name: `final values in ${place}`,
+      passed,
+      counts: { 'input records': inputs, keys, wrong: wrong.length },
+    }
+  }
+
+  const counts = {
+    'input records': inputs,
+    'output records': delivery.outputs,
+    missing: delivery.lost.length,
+    duplicated: delivery.duplicated.length,
+    ...(guarantee === 'ordered' && { 'out of order': delivery.reordered.length }),
+    ...(values !== undefined && { 'with a wrong value': wrong.length }),
+    ...(deadLettered > 0 && { 'in a dead letter topic instead': deadLettered }),
+    ...(unexpected.length > 0 && { 'without an input': unexpected.length }),
+  }
+  return { name: `${guarantee} delivery to ${place}`, passed, counts }
+}
+
+/** Adds up the parts of a schedule. There is no result unless each part has all of its own. */
+export function addTallies([
+  first = [],
+  ...others
+]: readonly (readonly Tally[])[]): readonly Tally[] {
+  if (others.some(({ length }) => length !== first.length)) return []
+
+  return first.map((tally, index) => {
+    const all = [tally, ...others.flatMap((part) => part[index] ?? [])]
+    const counts: Record<string, number> = {}
+    for (const [label, count] of all.flatMap((each) => Object.entries(each.counts))) {
+      counts[label] = (counts[label] ?? 0) + count
+    }
+    return { name: tally.name, passed: all.every(({ passed }) => passed), counts }
+  })
+}
+
+export function checkOf({ name, passed, counts }: Tally): CheckReport {
+  const parts = Object.entries(counts).map(([label, count]) => `${count} ${label}`)
+  return { name, passed, detail: parts.join(', ') }
+}

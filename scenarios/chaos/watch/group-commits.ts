@@ -1,0 +1,77 @@
+import { topicPartitionKey } from '../../../src/base/topic-partition.ts'
+import type { CommitEntry, Outcome } from '../history/evidence.ts'
+import type { RecordPosition } from '../report.ts'
+
+interface Commit {
+  readonly offset: number
+  /** The offset before it, which is all that the application knows until `outcome` is delivered. */
+  readonly previous: number
+  readonly outcome: Outcome
+  /** The records that a share group has acknowledged. `offset` is then their number. */
+  readonly acknowledged: Set<number>
+}
+
+type Partition = Omit<RecordPosition, 'offset'>
+
+/** The offsets of the application's groups, according to its requests. */
+export class GroupCommits {
+  /** Whether a commit was part of a transaction, which the coordinator may have aborted. */
+  hasTransactions = false
+  /** By group and partition. */
+  readonly #commits = new Map<string, Commit>()
+  /** By topic, the groups that consume it, and those that did before the last process started. */
+  readonly #groups = new Map<string, Set<string>>()
+  readonly #outdated = new Set<string>()
+
+  get isEmpty(): boolean {
+    return this.#commits.size === 0
+  }
+
+  /** A new process may use new group IDs. */
+  onStart(): void {
+    for (const topic of this.#groups.keys()) this.#outdated.add(topic)
+  }
+
+  subscribe(group: string, topic: string): void {
+    const known = this.#outdated.delete(topic) ? undefined : this.#groups.get(topic)
+    this.#groups.set(topic, (known ?? new Set<string>()).add(group))
+  }
+
+  /** `outcome` is that of the request which made the commit final. */
+  add(entry: CommitEntry, outcome: Outcome): void {
+    const key = keyOf(entry.group, entry)
+    const { offset: previous = 0, acknowledged = new Set<number>() } = this.#commits.get(key) ?? {}
+    for (let at = entry.from ?? Infinity; at < entry.offset; at += 1) acknowledged.add(at)
+
+    const offset = entry.from === undefined ? Math.max(previous, entry.offset) : acknowledged.size
+    this.#commits.set(key, { offset, previous, outcome, acknowledged })
+    this.hasTransactions ||= entry.isTransactional
+    this.subscribe(entry.group, entry.topic)
+  }
+
+  /** Whether every group has committed this record. */
+  has(record: RecordPosition): boolean {
+    return this.#commitsOf(record).every((commit) => {
+      if (commit === undefined) return false
+      const { acknowledged, offset } = commit
+      return acknowledged.size > 0 ? acknowledged.has(record.offset) : record.offset < offset
+    })
+  }
+
+  /** The offset up to which the application knows that every group has committed. */
+  confirmedOffset(partition: Partition): number {
+    const offsets = this.#commitsOf(partition).map((commit) =>
+      commit?.outcome.isDelivered === true ? commit.offset : (commit?.previous ?? 0),
+    )
+    return Math.min(...offsets)
+  }
+
+  #commitsOf(partition: Partition): readonly (Commit | undefined)[] {
+    const groups = [...(this.#groups.get(partition.topic) ?? [''])]
+    return groups.map((group) => this.#commits.get(keyOf(group, partition)))
+  }
+}
+
+function keyOf(group: string, { topic, partition }: Partition): string {
+  return `${topicPartitionKey(topic, partition)} ${group}`
+}

@@ -1,0 +1,147 @@
+// Takes the readings of a run on real processes.
+import type { RunEnvironment } from '../environment.ts'
+import { eventsOf, type Contents } from '../history/history.ts'
+import { groupsOf, type GroupReading, type Reading } from '../history/reading.ts'
+import type { Recorder } from '../history/recorder.ts'
+import { findTopicRoles, matchesTopic } from '../history/topic-use.ts'
+import type { InputFeed } from '../input/input-feed.ts'
+import type { Source } from '../input/source.ts'
+import type { Item } from '../record-id.ts'
+import { compareContents, summarizeContents } from '../verdict/compare-contents.ts'
+import { describePosition } from '../verdict/delivery.ts'
+import { isCommitted, precedes } from '../verdict/findings.ts'
+import type { Rules } from '../verdict/rules.ts'
+import type { Target } from '../verdict/target.ts'
+import { HeldRecords } from './held-records.ts'
+import type { Outputs } from './outputs.ts'
+import type { Progress } from './progress.ts'
+
+export interface ReaderOptions {
+  readonly environment: RunEnvironment
+  readonly history: Recorder
+  readonly rules: Rules
+  readonly outputs: Outputs
+  readonly progress: Progress
+  readonly source: Source
+  /** The source, if it is a topic. */
+  readonly feed: InputFeed | null
+  readonly acceptedMs: Contents['acceptedMs']
+  readonly timeoutMs: number
+}
+
+export class Reader {
+  readonly #options: ReaderOptions
+  /** Every input so far, by position. Retention and compaction can remove one from the log. */
+  readonly #inputs = new Map<string, Item>()
+  /** Whether each input that has left the log had been committed. */
+  readonly #wasCommitted = new WeakMap<Item, boolean>()
+
+  constructor(options: ReaderOptions) {
+    this.#options = options
+  }
+
+  /** Adds a reading to the history. If it rejects, the history is unchanged. */
+  async read(): Promise<void> {
+    const { environment, history, rules, source, feed, acceptedMs, timeoutMs } = this.#options
+    const { isExhausted } = source
+    const groups = await environment.readGroups()
+    const tails = this.#findTails(groups)
+    const written = await this.#readOutputs()
+    const inputs = await this.#readInputs()
+
+    const extras = [...(feed?.extras ?? [])]
+    let contents: Contents = { ...written, ...inputs, extras, acceptedMs, isExhausted, aborted: [] }
+    const { events, faults } = history
+    const hasUnmatched =
+      !rules.targets.some(({ isBaseline }) => isBaseline) &&
+      compareContents({ events, faults, contents }, rules).some(
+        ({ unmatched }) => unmatched.length > 0,
+      )
+    if (hasUnmatched && feed !== null) {
+      contents = { ...contents, aborted: await feed.readUncommitted(timeoutMs) }
+    }
+
+    history.contents = contents
+    history.add({ kind: 'reading', groups, tails, ...summarizeContents(history, rules) })
+  }
+
+  /** Each connector of a pipeline is compared on its own, so it has no intermediate topics. */
+  #findTails(groups: readonly GroupReading[]): Reading['tails'] {
+    const { rules, progress } = this.#options
+    if (rules.app === 'connectors') return []
+
+    progress.update()
+    return progress.tails.filter(
+      ({ topic }) =>
+        groupsOf(groups, topic).length > 0 && !rules.targets.some(({ place }) => place === topic),
+    )
+  }
+
+  async #readOutputs(): Promise<Pick<Contents, 'outputs' | 'others'>> {
+    const { environment, history, rules, outputs, source, timeoutMs } = this.#options
+    const { targets, ignoreTopics, hasRequests } = rules
+    const { written, internal, readBack } = findTopicRoles(history)
+    const isDeclared = (topic: string): boolean => targets.some((each) => each.isDeadLetter(topic))
+    const topics = [...written]
+      .filter((topic) => topic !== source.items[0]?.topic)
+      .filter(
+        (topic) => isDeclared(topic) || !(internal.has(topic) || matchesTopic(ignoreTopics, topic)),
+      )
+
+    const held = new HeldRecords()
+    const readTarget = async (target: Target, index: number): Promise<readonly Item[]> => [
+      ...(await outputs
+        .readSink(target, held)
+        .catch((error: unknown) => this.#keepRows(index, error))),
+      ...(await outputs.readTopics(target, topics, held)),
+    ]
+    const compared = await Promise.all(targets.map(readTarget))
+
+    const others = (hasRequests && targets.length > 0 ? topics : [])
+      .filter((topic) => !targets.some((each) => each.covers(topic)))
+      .filter((topic) => !readBack.has(topic) || targets.some((each) => each.isNew(topic)))
+      .map((topic) => environment.readOutput(topic, undefined, timeoutMs, held))
+
+    return { outputs: compared, others: (await Promise.all(others)).flat() }
+  }
+
+  /** A sink that the application itself serves ends with it, and keeps the rows that it last had. */
+  #keepRows(index: number, error: unknown): readonly Item[] {
+    const { history } = this.#options
+    const states = new Map(eventsOf(history, 'process').map(({ name, change }) => [name, change]))
+    const hasStopped =
+      states.size > 0 && [...states.values()].every((change) => change === 'exited')
+    if (!hasStopped) throw error
+
+    const message =
+      'A sink could not be read after the application had stopped, so what it stored during its stop was not checked'
+    history.add({ kind: 'warning', message })
+    return history.contents.outputs[index]?.filter(({ partition }) => partition < 0) ?? []
+  }
+
+  async #readInputs(): Promise<Pick<Contents, 'inputs' | 'deleted'>> {
+    const { history, rules, outputs, source, timeoutMs } = this.#options
+    const fed = [...source.items]
+    const inLog = new Set(rules.targets.length === 0 ? fed : await source.read(timeoutMs))
+
+    for (const item of fed) {
+      if (!this.#inputs.has(describePosition(item))) this.#inputs.set(describePosition(item), item)
+    }
+    for (const item of inLog) this.#inputs.set(describePosition(item), item)
+
+    const inputs = [...this.#inputs.values()].sort(
+      (a, b) => a.partition - b.partition || a.offset - b.offset,
+    )
+    for (const target of rules.targets) outputs.assertFresh(target, inputs)
+
+    const previous = eventsOf(history, 'reading').at(-1)
+    const gone = inputs.filter((item) => !inLog.has(item))
+    for (const item of gone.filter((each) => !this.#wasCommitted.has(each))) {
+      const isDue =
+        previous !== undefined && precedes(item, previous) && isCommitted(item, previous, rules)
+      this.#wasCommitted.set(item, isDue)
+    }
+
+    return { inputs, deleted: gone.filter((item) => this.#wasCommitted.get(item) === false) }
+  }
+}
