@@ -60,6 +60,7 @@ export {
   type RequestExchange,
   type RequestInterceptor,
 } from './server/request-exchange.ts'
+export { isRetriable } from '../src/wire/error-codes.ts'
 export type { ApiName, RequestOf, ResponseOf } from '../src/wire/request.ts'
 export { BrokerLoggers, LOGGER_NAMES, type LoggerName } from './telemetry/broker-loggers.ts'
 export { digestAt, digestsOf } from './server/record-digests.ts'

@@ -152,6 +152,15 @@ export class RequestExchange {
     return { topicId, leaderEpoch, endOffset: log.logEndOffset }
   }
 
+  /** The number of Produce requests that wait behind this request on its connection. */
+  get queuedProduceCount(): number {
+    let count = 0
+    for (const frame of this.#queuedFrames) {
+      if (frame.length >= 2 && frame.readInt16BE(0) === produceHandler.api.key) count += 1
+    }
+    return count
+  }
+
   /** The well-formed Produce requests that wait behind this request on its connection. */
   queuedProduces(): readonly RequestExchange[] {
     const handler = produceHandler as RequestHandler<unknown, unknown>

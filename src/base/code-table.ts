@@ -42,7 +42,8 @@ export const ERROR_CODES = {
     UNSUPPORTED: ['A broker process or a Java worker cannot be paused on Windows, a Java worker has no `metrics()`, or a method of `kafkette/testcontainers` needs a real container.', "Use `isolation: 'inline'` to pause a broker, JMX for the metrics, and `startCluster` or a container for the method."],
   },
   'Faults and checks': {
-    CHECK_FAILED: ['A `k.check` method did not pass.', 'Read the message, which describes the problem and how to rerun the test.'],
+    CHECK_FAILED: ['A `k.check` method found a violation, or had nothing to check.', 'Read the message, which describes the problem and how to rerun the test.'],
+    CHECK_INCONCLUSIVE: ['A `k.check` method could neither show nor rule out a violation.', 'Pass the option that the message names, usually `by`, or complete the history.'],
     DENIED: ['A test failed, and the authorizer had denied operations during it.', 'Grant the ACLs that the message lists, unless the denials are intended.'],
     FAULT_HOOK: ['A function that you supplied for a fault threw an error.', 'Fix the function; its error is in `cause`.'],
     FAULT_NOT_FIRED: ['A fault did not fire, or not the expected number of times, so the test did not exercise it.', 'Compare its filter with the requests in the message, or mark the fault `optional`.'],
@@ -197,6 +198,7 @@ export const WARNING_CODES = {
   KAFKETTE_PORT_SHARED: ['Another program is listening on the same port of `::1`, so clients of `localhost` may reach it.', 'Stop that program, choose another port, or connect to 127.0.0.1.'],
   KAFKETTE_SECURITY: ['The cluster is less protected than its options or its data directory suggest.', 'Follow the message; see [what is protected](security.md).'],
   KAFKETTE_SLOW_CRC: ['The native addon for CRC-32C cannot be loaded, so batches are checked in JavaScript.', 'Install without `--omit=optional`, and on the [platform](platforms.md#native-packages) that runs the tests.'],
+  KAFKETTE_ASSUMED_NO_TIMEOUT: ['`k.check.noDuplicates` passed two equal records, although a fault may have delayed the response to the first.', 'Pass `requestTimeoutMs` or `by`.'],
   KAFKETTE_TRIVIAL_CHECK: ['`k.check.exactlyOnce` compares a topic with itself, which proves nothing.', 'Pass different topics as `from` and `into`.'],
   KAFKETTE_UNKNOWN_BROKER: ['A filter names a broker that the cluster has never had.', 'Correct the ID, unless the test adds that broker later.'],
 } satisfies CodeSection
