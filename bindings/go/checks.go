@@ -2,7 +2,8 @@ package kafkette
 
 import "time"
 
-// Checks verifies delivery guarantees. A check also fails if it found nothing to verify.
+// Checks verifies delivery guarantees. A check fails with the code "CHECK_FAILED" for a violation
+// or if it found nothing to verify, and with "CHECK_INCONCLUSIVE" if it cannot decide.
 type Checks struct{ k *Cluster }
 
 // CheckOptions narrows a check. A check rejects an option that does not apply to it.
@@ -10,6 +11,7 @@ type CheckOptions struct {
 	// Topic defaults to every topic that a client produced to.
 	Topic string `json:"topic,omitempty"`
 	// By identifies a record for NoDuplicates and ExactlyOnce: "key" or "value".
+	// For Order, that part must be a decimal integer that ascends.
 	By string `json:"by,omitempty"`
 	// RequestTimeout is the producers' timeout, for Order and NoDuplicates. An equal record that
 	// follows a response this slow counts as a retry.

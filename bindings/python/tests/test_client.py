@@ -141,6 +141,12 @@ def test_finds_the_duplicate_after_a_lost_response(kafka: Cluster) -> None:
         kafka.check.no_duplicates()
 
 
+def test_checks_the_order_of_numbers(kafka: Cluster) -> None:
+    kafka.check.order(kafka.topic(records=["9", "10"]), by="value")
+    with raises("CHECK_FAILED"):
+        kafka.check.order(kafka.topic(records=["10", "9"]), by="value")
+
+
 def test_checks_a_pipeline(kafka: Cluster) -> None:
     kafka.produce("orders", ["a", "b"])
     sink = kafka.topic(records=["b"])

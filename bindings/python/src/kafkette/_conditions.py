@@ -69,6 +69,7 @@ class Waits:
 class Checks:
     """Each method raises `KafketteError` if the guarantee is violated or cannot be verified.
 
+    Its code is `CHECK_FAILED` for a violation, and `CHECK_INCONCLUSIVE` if the check cannot decide.
     `request_timeout` is the producer's request timeout in seconds, which helps to identify retries.
     """
 
@@ -79,10 +80,16 @@ class Checks:
         """Checks that every record acknowledged with acks=all is at its acknowledged offset."""
         self._engine.request("POST", "/check/noAckedLoss", topic=topic)
 
-    def order(self, topic: str | None = None, *, request_timeout: float | None = None) -> None:
-        """Checks that each partition has a producer's records in the order they were sent."""
-        timeout_ms = milliseconds(request_timeout)
-        self._engine.request("POST", "/check/order", topic=topic, requestTimeoutMs=timeout_ms)
+    def order(
+        self,
+        topic: str | None = None,
+        *,
+        by: Literal["key", "value"] | None = None,
+        request_timeout: float | None = None,
+    ) -> None:
+        """Checks that records are in the order of sending or, with `by`, that integers ascend."""
+        arguments = {"topic": topic, "by": by, "requestTimeoutMs": milliseconds(request_timeout)}
+        self._engine.request("POST", "/check/order", **arguments)
 
     def no_duplicates(
         self,

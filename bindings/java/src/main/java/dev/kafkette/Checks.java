@@ -1,9 +1,13 @@
 package dev.kafkette;
 
+import java.time.Duration;
 import java.util.Locale;
 import java.util.Map;
 
-/** Compares what clients sent with what the cluster stores. A violation throws. */
+/**
+ * Compares what clients sent with what the cluster stores. A check throws with the code {@code
+ * CHECK_FAILED} for a violation, and with {@code CHECK_INCONCLUSIVE} if it cannot decide.
+ */
 public record Checks(Kafkette cluster) {
   /** The part that identifies a record. */
   public enum By {
@@ -21,9 +25,19 @@ public record Checks(Kafkette cluster) {
     post("order", Map.of("topic", topic));
   }
 
+  /** Checks that the keys or values, which are decimal integers, ascend in each partition. */
+  public void order(String topic, By by) {
+    post("order", Map.of("topic", topic, "by", by.name().toLowerCase(Locale.ROOT)));
+  }
+
   /** Checks that no retry wrote a record twice. */
   public void noDuplicates(String topic) {
     post("noDuplicates", Map.of("topic", topic));
+  }
+
+  /** Checks that no retry wrote a record twice, given the producers' request timeout. */
+  public void noDuplicates(String topic, Duration requestTimeout) {
+    post("noDuplicates", Map.of("topic", topic, "requestTimeoutMs", requestTimeout.toMillis()));
   }
 
   /** Checks that no key or value repeats. */

@@ -171,6 +171,8 @@ class ClientTest {
     kafka.check().order("orders");
     assertFails("CHECK_FAILED", () -> kafka.check().noDuplicates("orders"));
     assertFails("CHECK_FAILED", () -> kafka.check().noDuplicates("orders", Checks.By.VALUE));
+    assertFails("CHECK_FAILED", () -> kafka.check().noDuplicates("orders", Duration.ofSeconds(30)));
+    assertFails("CHECK_FAILED", () -> kafka.check().order("orders", Checks.By.VALUE));
   }
 
   @Test
