@@ -476,6 +476,18 @@ describe('tidy', () => {
     expect(wrong).toEqual([])
   })
 
+  it('keeps Node modules and real ports out of the judge', () => {
+    const wrong = imports
+      .filter(
+        ([file]) => isIn(file, 'scenarios/chaos/verdict') || isIn(file, 'scenarios/chaos/history'),
+      )
+      .filter(
+        ([, target]) =>
+          isBuiltin(target) || isIn(target, 'src/real') || isIn(target, 'scenarios/chaos/watch'),
+      )
+    expect(wrong).toEqual([])
+  })
+
   it('imports no Node module at all in the folders that also run in a browser', () => {
     const wrong = imports.filter(
       ([file, target]) =>

@@ -412,6 +412,6 @@ async function checkStep(
   const stall = hasKind ? await catchUp.wait() : catchUp.stall
   if (stall !== null) return completion.giveUp(stall.quietMs, stall.silent)
 
-  // Without the wait above, only a kill is likely to have lost an overtaken record.
-  return completion.check(hasKind || step.some(({ fault }) => fault === 'kill'))
+  // Without the wait above, a restart could repair a stall.
+  return completion.check(hasKind)
 }

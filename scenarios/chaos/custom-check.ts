@@ -4,6 +4,7 @@ import { ConfigError, messageOf } from '../../src/base/errors.ts'
 import type { CheckEntry } from './history/evidence.ts'
 import { quote } from './record-id.ts'
 import type { CustomExpectation, RunContext } from './scenario.ts'
+import { isObject } from '../../src/base/is-object.ts'
 
 /** Throws `ConfigError` for a result that would pass whatever has happened. */
 export async function runCustomCheck(
@@ -15,6 +16,10 @@ export async function runCustomCheck(
   try {
     value = await check(cluster, run)
   } catch (error) {
+    // The check may have used another copy of the package, so `instanceof` would not do.
+    if (isObject(error) && error['code'] === 'CHECK_INCONCLUSIVE') {
+      return { result: 'undecided', detail: `could not decide: ${messageOf(error)}` }
+    }
     return { result: 'failed', detail: messageOf(error) }
   }
 

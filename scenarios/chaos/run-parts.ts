@@ -22,6 +22,7 @@ export function isSelfContained(scenario: Scenario, faults: readonly NumberedFau
     connectors,
     clusters,
     cluster?.dataDir,
+    cluster?.port,
   ]
   const hasOwnOutputs = expectationsOf(scenario).every(
     (each) => 'output' in each || ('sink' in each && 'http' in each.sink && each.sink.http === 0),

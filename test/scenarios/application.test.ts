@@ -206,9 +206,11 @@ describe('a scenario', { timeout: 180_000 }, () => {
     expect(violation).toMatchObject({ kind: 'lost', cause: 'weak-acks' })
   })
 
-  it('warns if an unreplicated kill has no write to lose', async ({ expect }) => {
-    const { warnings } = await killDuringSlowWrite(60_000)
-    expect(warnings).toContainEqual(expect.stringContaining('had no unreplicated records'))
+  it('is inconclusive if an unreplicated kill has no write to lose', async ({ expect }) => {
+    expect(await killDuringSlowWrite(60_000)).toMatchObject({
+      verdict: 'inconclusive',
+      error: expect.stringContaining('had no unreplicated records'),
+    })
   })
 
   it('suspects a fault that follows a slow response', async ({ expect }) => {

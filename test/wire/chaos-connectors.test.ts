@@ -116,6 +116,7 @@ describe('connectors under faults', { timeout: 120_000 }, () => {
       ],
       cluster: { connect: { ...CONNECT, plugins: [plugin] } },
       sink: () => stored,
+      timeout: '10s',
       faults: [{ fault: 'restart-task', before: 'OffsetCommit' }],
     })
     expect((await runScenario(scenario)).runs[0]).toMatchObject({
@@ -136,7 +137,7 @@ describe('connectors under faults', { timeout: 120_000 }, () => {
     })
     expect((await runScenario(scenario)).runs[0]).toMatchObject({
       verdict: 'inconclusive',
-      error: 'no fault hit records in flight (the tasks were idle)',
+      error: 'fault 1 (Restart the task) tested nothing, because no record was in flight',
     })
   })
 })

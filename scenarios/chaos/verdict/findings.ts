@@ -40,6 +40,8 @@ export class Findings {
   readonly #history: History
   readonly #rules: Rules
   readonly #readings: readonly Reading[]
+  /** The number of readings before the last start of a process. */
+  readonly #readingsBeforeStart: number
   readonly #routes: readonly TargetRoute[]
   readonly #afterExit = new Map<Reading, readonly Reading[]>()
 
@@ -47,6 +49,7 @@ export class Findings {
     this.#history = history
     this.#rules = rules
     this.#readings = eventsOf(history, 'reading')
+    this.#readingsBeforeStart = countReadingsBeforeStart(history)
     this.last = present(this.#readings.at(-1), 'the last reading')
     this.afterFaults = firstReadingIn(history, 'draining')
 
@@ -129,7 +132,8 @@ export class Findings {
   /**
    * A record can be in three places. The commits show that it is not in a topic, the end of the
    * processes that it is not in memory, and the markers that it is not in a durable queue. One batch
-   * from such a queue can arrive in any order, so it takes two rounds of markers.
+   * from such a queue can arrive in any order, so it takes two rounds of markers. A restart
+   * begins a new batch, so both must follow the last one.
    */
   #isLost({ record, route, isReleased }: Gap): boolean {
     if (!isReleased) return false
@@ -143,7 +147,10 @@ export class Findings {
     const [ended] = released === undefined ? [] : this.#readingsAfterExit(released)
     if (released === undefined || ended === undefined) return false
 
-    const first = canRestart(this.#rules) ? ended : released
+    const earliest = this.#readings.indexOf(canRestart(this.#rules) ? ended : released)
+    const first = this.#readings[Math.max(earliest, this.#readingsBeforeStart)]
+    if (first === undefined) return false
+
     const second = sinceCommit.find((each) => this.#hasArrived(route, first, each))
     return second !== undefined && this.#hasArrived(route, second, this.last)
   }
@@ -228,6 +235,13 @@ function lastOfEachPartition(items: readonly Item[]): readonly Item[] {
     if (item.offset > (last.get(item.partition)?.offset ?? -1)) last.set(item.partition, item)
   }
   return [...last.values()]
+}
+
+function countReadingsBeforeStart({ events }: History): number {
+  const start = events.findLastIndex(
+    (entry) => entry.kind === 'process' && entry.change === 'started',
+  )
+  return eventsOf({ events: events.slice(0, start + 1) }, 'reading').length
 }
 
 function firstReadingIn({ events }: History, state: string): Reading | undefined {

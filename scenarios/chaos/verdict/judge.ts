@@ -62,9 +62,14 @@ export function judge(history: History, rules: Rules): Judgement {
     .filter(({ result }) => result !== 'undecided')
     .map(({ name, result, detail }) => ({ name, passed: result === 'passed', detail }))
 
+  const isStalled = conclusion.verdict === 'fail' && conclusion.violation.kind === 'stalled'
+  const tallies = isStalled
+    ? findings?.deliveries.map((each) => tallyOf(each, false))
+    : comparisons?.tallies
+
   return {
     conclusion,
-    tallies: comparisons?.tallies ?? [],
+    tallies: tallies ?? [],
     checks: customChecks,
     warnings: listWarnings(history, rules),
     untested: [...listUncompared(history, rules), ...listIdleFaults(history.faults)],

@@ -116,7 +116,7 @@ export class Completion {
   /** Waits until no output is missing, and inputs after `since` have taken every route. */
   async #settle(since: Reading): Promise<boolean> {
     const { rules, source, timeoutMs, patienceMs } = this.#options
-    const tried = new Set<string>()
+    let hasTriedProof = false
     let hasPushed = false
 
     const end = await this.#wait(timeoutMs, async (findings, quietMs) => {
@@ -126,9 +126,11 @@ export class Completion {
       if (this.#isStopped || (isDelivered && (isConfirmed || source.isExhausted))) return true
       if (quietMs < patienceMs) return false
 
-      const suspect = gaps.find(isSuspect)?.record.id ?? (wrongValues > 0 && isConsumed ? '' : null)
-      if (suspect !== null && !tried.has(suspect)) {
-        tried.add(suspect)
+      // A restart must not repair a route that has not recovered. The markers of a proof can
+      // overtake each other too, so a second proof waits for the timeout.
+      const mayProve = !hasTriedProof && (isConfirmed || source.isExhausted)
+      if (mayProve && (gaps.some(isSuspect) || (wrongValues > 0 && isConsumed))) {
+        hasTriedProof = true
         return (await this.#proveLoss()) ? 'progress' : 'ended'
       }
 

@@ -5,6 +5,7 @@ import type { Scenario, ScheduledFault } from '../../../../scenarios/chaos/index
 import { runCustomCheck } from '../../../../scenarios/chaos/custom-check.ts'
 import { findRiskySettings } from '../../../../scenarios/chaos/verdict/risky-settings.ts'
 import { numberFaults, type FaultRecord } from '../../../../scenarios/chaos/history/fault-record.ts'
+import { KafketteError } from '../../../../src/base/errors.ts'
 
 const ofKind = (kind: string): ScheduledFault => ({ fault: 'rebalance', kind, optional: true })
 
@@ -106,4 +107,14 @@ it.each([
   expect(findRiskySettings([entry, entry])).toEqual(
     risks.map((text) => expect.stringContaining(text) as string),
   )
+})
+
+it.each([
+  ['CHECK_FAILED', 'failed'],
+  ['CHECK_INCONCLUSIVE', 'undecided'],
+] as const)('a check that rejects with %s is %s', async (code, result) => {
+  const check = () => Promise.reject(new KafketteError(code, 'two equal records'))
+  expect(
+    await runCustomCheck({ name: 'copies', check }, null as never, null as never),
+  ).toMatchObject({ result })
 })
