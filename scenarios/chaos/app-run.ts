@@ -24,7 +24,7 @@ import type { Figures, ScenarioEvent, ScenarioStep } from './report.ts'
 import { RunClock } from './run-clock.ts'
 import { expectationsOf, hasKinds, inputOf, isInline, requestsOf } from './scenario-fields.ts'
 import { createRedactor } from './scenario-secrets.ts'
-import type { Hook, RunContext, Scenario, ScheduledFault } from './scenario.ts'
+import type { Hook, RunContext, Scenario } from './scenario.ts'
 import { judge } from './verdict/judge.ts'
 import { BaselineWatch } from './watch/baseline-watch.ts'
 import { awaitFirstOutput } from './watch/first-output.ts'
@@ -177,7 +177,7 @@ class AppRun {
       ...{ app, workers, outputs, progress, feed },
       source: flow?.source ?? null,
       catchUp: flow?.catchUp ?? null,
-      check: async (step) => flow === null || checkStep(flow, step),
+      check: async (step) => flow === null || checkStep(flow, hasKinds(step)),
     })
     await schedule.runAtStart()
     if (!(await this.#warmUp(session, flow))) return
@@ -225,11 +225,7 @@ class AppRun {
     if (flow === null || !hasKinds(faults)) return true
 
     await this.#clock.sleep(WARM_UP_MS)
-    await flow.catchUp.wait()
-    return checkStep(
-      flow,
-      faults.map(({ fault }) => fault).filter(({ atStart }) => atStart === true),
-    )
+    return checkStep(flow, true)
   }
 
   async #conclude({ app, rules }: AppSession, flow: Flow | null): Promise<void> {
@@ -403,12 +399,8 @@ class AppRun {
   }
 }
 
-/** Resolves with whether the run should continue after these faults. */
-async function checkStep(
-  { catchUp, completion }: Flow,
-  step: readonly ScheduledFault[],
-): Promise<boolean> {
-  const hasKind = step.some(({ kind }) => kind !== undefined)
+/** Resolves with whether the run should continue after a step. */
+async function checkStep({ catchUp, completion }: Flow, hasKind: boolean): Promise<boolean> {
   const stall = hasKind ? await catchUp.wait() : catchUp.stall
   if (stall !== null) return completion.giveUp(stall.quietMs, stall.silent)
 

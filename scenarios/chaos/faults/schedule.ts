@@ -25,7 +25,7 @@ const NUDGE_MS = 1000
 export interface ScheduleOptions extends InjectorOptions {
   readonly log: (text: string, step: ScenarioStep) => void
   /** Checks the application after these faults, and resolves with whether to continue. */
-  readonly check: (after: readonly ScheduledFault[]) => Promise<boolean>
+  readonly check: (after: readonly FaultRecord[]) => Promise<boolean>
 }
 
 /** Arms each fault at its time or after its predecessor, and fires it on its trigger. */
@@ -112,7 +112,7 @@ export class Schedule {
       // Only a restart of the application could hide a stall, so the check can wait for the next step.
       if (hitsBrokers(next) && due.every(hasFired)) return
     }
-    const faults = this.#unchecked.splice(0).map(({ fault }) => fault)
+    const faults = this.#unchecked.splice(0)
     if (faults.length > 0 && !(await check(faults))) this.#isCutShort = this.#hasResult = true
   }
 

@@ -19,22 +19,24 @@ export class GroupCommits {
   hasTransactions = false
   /** By group and partition. */
   readonly #commits = new Map<string, Commit>()
-  /** By topic, the groups that consume it, and those that did before the last process started. */
+  /** By topic, the groups that consume it. */
   readonly #groups = new Map<string, Set<string>>()
+  /** The topics that no group has subscribed to since the last process started. */
   readonly #outdated = new Set<string>()
 
   get isEmpty(): boolean {
     return this.#commits.size === 0
   }
 
-  /** A new process may use new group IDs. */
   onStart(): void {
     for (const topic of this.#groups.keys()) this.#outdated.add(topic)
   }
 
   subscribe(group: string, topic: string): void {
-    const known = this.#outdated.delete(topic) ? undefined : this.#groups.get(topic)
-    this.#groups.set(topic, (known ?? new Set<string>()).add(group))
+    const known = this.#groups.get(topic) ?? new Set<string>()
+    // An application may use a new group ID in each process.
+    if (this.#outdated.delete(topic) && !known.has(group)) known.clear()
+    this.#groups.set(topic, known.add(group))
   }
 
   /** `outcome` is that of the request which made the commit final. */
