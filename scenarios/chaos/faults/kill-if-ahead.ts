@@ -5,6 +5,8 @@ import { quote, type Item } from '../record-id.ts'
 
 const MAX_STALLS = 5
 const POLL_MS = 10
+/** Limits the CPU time that a backlog takes. */
+const SCANNED_PER_MS = 30
 const SINK_POLL_MS = 100
 /** A write that has been unacknowledged for this long is not merely waiting for replication. */
 const STUCK_MS = 150
@@ -47,8 +49,9 @@ export async function killIfAhead(
     progress.update()
     return suspects.find((item) => progress.isAhead(item))
   }
+  const pause = (): Promise<void> => clock.sleep(Math.max(POLL_MS, watched.length / SCANNED_PER_MS))
   const maxKills = app.pacing.maxKillsIfAhead
-  for (; !state.isOver && state.kills < maxKills; await clock.sleep(POLL_MS)) {
+  for (; !state.isOver && state.kills < maxKills; await pause()) {
     if (findAhead().length === 0) continue
     if (hasSink && hasTopic && (await findStuck(0)) === undefined) {
       await clock.sleep(SINK_POLL_MS)

@@ -1,4 +1,3 @@
-import { topicPartitionKey } from '../../../src/base/topic-partition.ts'
 import type { CommitEntry, Outcome } from '../history/evidence.ts'
 import type { RecordPosition } from '../report.ts'
 
@@ -11,44 +10,45 @@ interface Commit {
   readonly acknowledged: Set<number>
 }
 
+/** The commits of one group in one topic, by partition. */
+type Commits = Map<number, Commit>
 type Partition = Omit<RecordPosition, 'offset'>
 
 /** The offsets of the application's groups, according to its requests. */
 export class GroupCommits {
   /** Whether a commit was part of a transaction, which the coordinator may have aborted. */
   hasTransactions = false
-  /** By group and partition. */
-  readonly #commits = new Map<string, Commit>()
+  isEmpty = true
   /** By topic, the groups that consume it. */
-  readonly #groups = new Map<string, Set<string>>()
+  readonly #groups = new Map<string, Map<string, Commits>>()
   /** The topics that no group has subscribed to since the last process started. */
   readonly #outdated = new Set<string>()
-
-  get isEmpty(): boolean {
-    return this.#commits.size === 0
-  }
 
   onStart(): void {
     for (const topic of this.#groups.keys()) this.#outdated.add(topic)
   }
 
-  subscribe(group: string, topic: string): void {
-    const known = this.#groups.get(topic) ?? new Set<string>()
+  subscribe(group: string, topic: string): Commits {
+    const known = this.#groups.get(topic) ?? new Map<string, Commits>()
     // An application may use a new group ID in each process.
     if (this.#outdated.delete(topic) && !known.has(group)) known.clear()
-    this.#groups.set(topic, known.add(group))
+
+    const commits = known.get(group) ?? new Map<number, Commit>()
+    this.#groups.set(topic, known.set(group, commits))
+    return commits
   }
 
   /** `outcome` is that of the request which made the commit final. */
   add(entry: CommitEntry, outcome: Outcome): void {
-    const key = keyOf(entry.group, entry)
-    const { offset: previous = 0, acknowledged = new Set<number>() } = this.#commits.get(key) ?? {}
+    const commits = this.subscribe(entry.group, entry.topic)
+    const { offset: previous = 0, acknowledged = new Set<number>() } =
+      commits.get(entry.partition) ?? {}
     for (let at = entry.from ?? Infinity; at < entry.offset; at += 1) acknowledged.add(at)
 
     const offset = entry.from === undefined ? Math.max(previous, entry.offset) : acknowledged.size
-    this.#commits.set(key, { offset, previous, outcome, acknowledged })
+    commits.set(entry.partition, { offset, previous, outcome, acknowledged })
     this.hasTransactions ||= entry.isTransactional
-    this.subscribe(entry.group, entry.topic)
+    this.isEmpty = false
   }
 
   /** Whether every group has committed this record. */
@@ -68,12 +68,10 @@ export class GroupCommits {
     return Math.min(...offsets)
   }
 
-  #commitsOf(partition: Partition): readonly (Commit | undefined)[] {
-    const groups = [...(this.#groups.get(partition.topic) ?? [''])]
-    return groups.map((group) => this.#commits.get(keyOf(group, partition)))
+  #commitsOf({ topic, partition }: Partition): readonly (Commit | undefined)[] {
+    const groups = this.#groups.get(topic)
+    return groups === undefined
+      ? [undefined]
+      : [...groups.values()].map((each) => each.get(partition))
   }
-}
-
-function keyOf(group: string, { topic, partition }: Partition): string {
-  return `${topicPartitionKey(topic, partition)} ${group}`
 }

@@ -16,10 +16,20 @@ const RECENT_INPUTS = 200
 type Counts = Map<string, number>
 type Write = ProduceEntry | CommitEntry
 
+/** The outputs that an input needs in one topic or sink. */
+interface Need {
+  readonly target: Target
+  readonly id: string
+  readonly counts: Counts
+  readonly copies: number
+  readonly isSink: boolean
+}
+
 export class Progress {
   readonly #traffic: Pick<Traffic, 'evidence' | 'fetched'>
   readonly #outputs: Outputs
   readonly #stored = new Map<Target, Map<string, Counts>>()
+  readonly #needs = new WeakMap<Item, readonly Need[]>()
   readonly #ids = new WeakMap<Item, readonly (string | null)[]>()
   /** The last record that was fetched from each partition. */
   readonly #fetched = new Map<string, RecordPosition>()
@@ -146,8 +156,8 @@ export class Progress {
 
   /** Whether a crash would lose this input: nothing will deliver it again, and it lacks an output. */
   isAhead(item: Item): boolean {
-    if (item.partition >= 0 && this.#commits.hasTransactions) return false
     if (!this.isReleased(item) || this.#isStored(item) !== false) return false
+    if (item.partition >= 0 && this.#commits.hasTransactions) return false
 
     const copies = this.#idsOf(item).flatMap((id) => this.#forwarded.get(id) ?? [])
     return copies.every((copy) => this.isReleased(copy))
@@ -169,22 +179,30 @@ export class Progress {
   #hasOutputs(item: Item, includesSinks: boolean): boolean | null {
     let result: boolean | null = null
 
-    for (const [index, target] of this.#outputs.targets.entries()) {
-      if (target.isFinal || (target.isSink && !includesSinks)) continue
-
-      const id = this.#idsOf(item)[index] ?? ''
-      const wanted = target.model?.expected(id) ?? [{ topic: target.place }]
-      for (const { topic } of wanted) {
-        const counts = this.#countsOf(target, topic)
-        if (counts.size === 0 && !(target.isSink && topic === target.place)) continue
-
-        const found = counts.get(id) ?? counts.get(target.aliasOf(id)) ?? 0
-        if (found < wanted.filter((each) => each.topic === topic).length) return false
-        result = true
-      }
+    for (const { target, id, counts, copies, isSink } of this.#needsOf(item)) {
+      if (isSink ? !includesSinks : counts.size === 0) continue
+      if ((counts.get(id) ?? counts.get(target.aliasOf(id)) ?? 0) < copies) return false
+      result = true
     }
 
     return result
+  }
+
+  /** A backlog is scanned many times, so these are computed once for each input. */
+  #needsOf(item: Item): readonly Need[] {
+    const known = this.#needs.get(item)
+    if (known !== undefined) return known
+
+    const needs = this.#outputs.targets.flatMap((target, index) => {
+      const id = this.#idsOf(item)[index] ?? ''
+      const wanted = target.isFinal ? [] : (target.model?.expected(id) ?? [{ topic: target.place }])
+      return [...Map.groupBy(wanted, ({ topic }) => topic)].map(([place, { length: copies }]) => {
+        const isSink = target.isSink && place === target.place
+        return { target, id, counts: this.#countsOf(target, place), copies, isSink }
+      })
+    })
+    this.#needs.set(item, needs)
+    return needs
   }
 
   /** Its ID in each target. */
