@@ -285,7 +285,7 @@ describe('a run is an error, not a pass,', { timeout: 180_000 }, () => {
     ['for an invalid cluster', { cluster: { brokers: 0 } }, 'Option "brokers"'],
     [
       'if the output has other IDs',
-      { expect: { output: 'invoices', guarantee: 'ordered', match: 'header:id' } },
+      { expect: { output: 'invoices', guarantee: 'exactly-once', match: 'header:id' } },
       'no record in "invoices" matches an input record by header "id"',
     ],
   ])('%s', async ([, change, message], { expect }) => {

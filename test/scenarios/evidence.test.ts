@@ -67,9 +67,9 @@ describe('a service', { timeout: 180_000 }, () => {
   })
 
   it('must declare a topic whose records belong to no input', async () => {
-    const source = `await send('app-metrics', [{ value: 'started' }])\n${RELAY}`
+    const source = `setInterval(() => send('app-metrics', [{ value: 'up' }]), 200)\nawait send('app-metrics', [{ value: 'up' }])\n${RELAY}`
 
-    expect(await run(source)).toMatchObject({
+    expect(await run(source, { baseline: true })).toMatchObject({
       verdict: 'inconclusive',
       error: expect.stringContaining('--ignore-topic app-metrics'),
       checks: [],

@@ -49,7 +49,11 @@ const PRECEDENCE: readonly Conclusion['verdict'][] = ['fail', 'error', 'inconclu
 export function judge(history: History, rules: Rules): Judgement {
   const isLearning = rules.targets.some(({ isBaseline }) => isBaseline)
   const hasReading = eventsOf(history, 'reading').length > 0
-  const findings = hasReading && !isLearning ? new Findings(history, rules) : null
+  // Outputs that match no input, for example, are a mistake in the setup and not a violation.
+  const hasBadSetup =
+    eventsOf(history, 'error').length > 0 &&
+    !eventsOf(history, 'state').some(({ state }) => state === 'injecting')
+  const findings = hasReading && !isLearning && !hasBadSetup ? new Findings(history, rules) : null
   const comparisons = findings && judgeComparisons(history, rules, findings)
   const lacksReading = !hasReading && rules.input !== 'none'
 

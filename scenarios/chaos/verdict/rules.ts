@@ -16,8 +16,9 @@ export interface Rules {
   readonly ignoreTopics: readonly string[]
 }
 
-export function canRestart({ app }: Rules): boolean {
-  return app === 'command' || app === 'connectors'
+/** No marker could show when an application has rebuilt an aggregate, so it is only stopped. */
+export function canRestart(rules: Rules): boolean {
+  return (rules.app === 'command' || rules.app === 'connectors') && !isOpaque(rules)
 }
 
 /** A sink may store only full batches, so that only further input flushes its last records. */

@@ -7,8 +7,9 @@ import { eventsOf, type Contents } from '../history/history.ts'
 import { findTopicRoles } from '../history/topic-use.ts'
 import type { InputFeed } from '../input/input-feed.ts'
 import type { Source } from '../input/source.ts'
-import { quote, type Item } from '../record-id.ts'
+import { quote, textOf, type Item } from '../record-id.ts'
 import {
+  finalsOf,
   hasMatches,
   isAggregate,
   isUniform,
@@ -61,7 +62,7 @@ export class BaselineWatch {
       const isCommitted = isConsumed(observations[0]?.inputs ?? [], reading, rules)
       const topics = eventsOf(history, 'topic').length + eventsOf(history, 'log').length
       const quietMs = timer.measure(
-        [topics, ...observations.map(({ outputs }) => outputs.length)].join(),
+        [topics, ...observations.map(describeOutputs)].join(),
         timeoutMs,
       )
 
@@ -70,7 +71,8 @@ export class BaselineWatch {
 
       const hasOutputs = observations.every((each) => primaryOf(each).length > 0)
       if (hasOutputs && (await this.#isComplete(observations, isCommitted, quietMs))) return true
-      if (quietMs < timeoutMs) continue
+      // An output that never stops changing is reported when the baseline is not repeatable.
+      if (quietMs < timeoutMs && clock.nowMs() - consumedMs < 2 * timeoutMs) continue
       if (!hasOutputs || isCommitted || observations.every(isUniform)) return true
 
       const details = await this.#options.describeStall(null)
@@ -187,4 +189,15 @@ export class BaselineWatch {
       all.some(({ from }, index) => from <= (all[index - 1]?.to ?? -1)),
     )
   }
+}
+
+/** Changes with progress, but not with a heartbeat or with an aggregate that is written again. */
+function describeOutputs(observation: Observation): string {
+  const { target, inputs, outputs } = observation
+  if (isAggregate(observation)) {
+    return [...finalsOf(target, outputs).values()].map(({ item }) => textOf(item.bytes)).join()
+  }
+
+  const ids = new Set(inputs.map((input) => target.inputId(input)))
+  return `${outputs.filter((item) => target.outputIds(item).some((id) => ids.has(id))).length}`
 }

@@ -69,13 +69,14 @@ export class Completion {
     const { last } = await this.#read()
     await this.#mark()
     if (!isOpaque(rules) && !(await this.#settle(last))) return false
-    if (keepsMarkers && canRestart(rules) && !isOpaque(rules)) return true
+    if (keepsMarkers && canRestart(rules)) return true
     if (!(await this.#finish(last))) return false
 
-    // Nothing shows when such an application is ready for the scenario's own checks.
-    const hasCommits = last.groups.some(({ offsets }) => offsets.size > 0)
-    if (rules.targets.length === 0)
-      await clock.sleep(hasCommits || !rules.allowUntested.includes('commits') ? 0 : patienceMs)
+    // Without outputs or commits, nothing shows when the scenario's own checks can begin.
+    const lacksCommits =
+      rules.allowUntested.includes('commits') &&
+      last.groups.every(({ offsets }) => offsets.size === 0)
+    if (rules.targets.length === 0 && lacksCommits) await clock.sleep(patienceMs)
     return true
   }
 
@@ -186,14 +187,15 @@ export class Completion {
 
   /** A stop before the last commit would be one more fault, which the scenario has not asked for. */
   async #awaitIdle(): Promise<boolean> {
-    const { history, rules } = this.#options
+    const { history, rules, source } = this.#options
+    if (!hasEndlessInput(rules)) source.pause()
+
     const { last } = await this.#read()
-    if (this.#isStopped) return this.#stop().then(() => false)
 
     let lagging: readonly string[] = []
     const end = await this.#wait(COMMIT_MS, (findings) => {
       lagging = findings.findLagging(last).map(({ groupId }) => groupId)
-      return lagging.length === 0
+      return this.#isStopped || lagging.length + findings.gaps.length === 0
     })
 
     for (const group of end === 'expired' && !hasEndlessInput(rules) ? lagging : []) {
@@ -268,8 +270,9 @@ export class Completion {
   }
 
   async #stop(): Promise<void> {
+    const { app, rules, timeoutMs } = this.#options
     this.#isStopped = true
-    await this.#options.app.stop(FINAL_GRACE_MS)
+    await app.stop(canRestart(rules) ? FINAL_GRACE_MS : Math.min(GRACE_MS, timeoutMs))
     await this.#read()
   }
 }

@@ -74,8 +74,8 @@ describe('a pipeline', () => {
       ),
       compareDelivery(new Target({ sink: () => [], guarantee }), inputs, items('the sink', sink)),
     ]
-    const positions = inputs.slice(0, required?.length).map(describePosition)
-    return refineDeliveries(deliveries, (input) => positions.includes(describePosition(input)))
+    const positions = new Set(inputs.slice(0, required?.length).map(describePosition))
+    return refineDeliveries(deliveries, (input) => positions.has(describePosition(input)))
   }
   const lostIn = (...args: Parameters<typeof compare>) =>
     compare(...args).map(({ lost }) =>
