@@ -7,7 +7,12 @@ import type { EventSink } from '../../src/ports/events.ts'
 import type { Connection, ConnectionHandler } from '../../src/ports/network.ts'
 import { FrameDecoder } from '../../src/wire/frame.ts'
 import { decodeRequestHeader } from '../../src/wire/request.ts'
-import type { FrameRoute, RequestOrigin, RouteOutcome } from './frame-route.ts'
+import {
+  RequestVersionError,
+  type FrameRoute,
+  type RequestOrigin,
+  type RouteOutcome,
+} from './frame-route.ts'
 import { FREE_BYTES, type BudgetUser, type RequestBudget } from './request-budget.ts'
 import { ResponseWriter } from './response-writer.ts'
 
@@ -188,6 +193,7 @@ export class ServerConnection implements ConnectionHandler, BudgetUser {
       client: `${connection.remote.host}:${connection.remote.port}`,
       listener: listenerName,
       reason: messageOf(error),
+      ...(error instanceof RequestVersionError && error.request),
     })
     // A normal close would wait forever for a client that has stopped reading.
     if (this.#isWriteBlocked) connection.destroy()

@@ -1,3 +1,4 @@
+import { WireError } from '../../src/base/errors.ts'
 import type { Principal } from '../../src/base/principal.ts'
 import type { Address } from '../../src/ports/network.ts'
 import type { RequestContext } from '../api/request-context.ts'
@@ -52,4 +53,18 @@ export interface ProducePipeline {
   accepts(frame: Buffer): boolean
   /** Appends the records of the requests that `dispatch` routes with one write per partition. */
   combine(dispatch: () => void): void
+}
+
+/** A request has a version that the broker does not support. */
+export class RequestVersionError extends WireError {
+  readonly request: {
+    readonly api: string
+    readonly version: number
+    readonly clientId: string | null
+  }
+
+  constructor(message: string, request: RequestVersionError['request']) {
+    super(message)
+    this.request = request
+  }
 }

@@ -9,7 +9,13 @@ import {
 } from '../../src/wire/request.ts'
 import { decodeMessage, type Input } from '../../src/wire/schema.ts'
 import type { RequestQuota } from '../quota/request-quota.ts'
-import type { FrameRoute, ProducePipeline, RequestOrigin, RoutedResponse } from './frame-route.ts'
+import {
+  RequestVersionError,
+  type FrameRoute,
+  type ProducePipeline,
+  type RequestOrigin,
+  type RoutedResponse,
+} from './frame-route.ts'
 import type { ProtocolCap, VersionRange } from './protocol-cap.ts'
 import { emitRequestOutcome } from './request-events.ts'
 import { isNodeClient, RequestExchange, type RequestInterceptor } from './request-exchange.ts'
@@ -73,7 +79,7 @@ export class Router implements FrameRoute {
       throw new WireError(`API key ${apiKey} is not supported on listener ${origin.listenerName}`)
     }
     if (apiVersion < range.minVersion || apiVersion > range.maxVersion) {
-      if (apiKey !== apiVersionsApi.key) throw unsupportedVersion(handler, range, apiVersion)
+      if (apiKey !== apiVersionsApi.key) throw unsupportedVersion(handler, range, header)
       done(this.#rejectApiVersions(range, correlationId))
       return
     }
@@ -219,9 +225,10 @@ function isProduce(frame: Buffer): boolean {
 function unsupportedVersion(
   { api }: AnyHandler,
   { minVersion, maxVersion }: VersionRange,
-  version: number,
+  { apiVersion: version, clientId }: DecodedRequestHeader,
 ): WireError {
-  return new WireError(
+  return new RequestVersionError(
     `${api.name} v${version} is not supported; this broker supports v${minVersion} to v${maxVersion}`,
+    { api: api.name, version, clientId },
   )
 }

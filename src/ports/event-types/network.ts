@@ -13,9 +13,15 @@ type Request = {
 export interface NetworkEvents {
   /**
    * The broker closed a connection from `client` (host:port) because of a failed TLS handshake, a
-   * certificate that no mapping rule matches, or an invalid request.
+   * certificate that no mapping rule matches, or an invalid request. `api`, `version` and `clientId`
+   * identify a request whose version is not supported.
    */
-  'connection.refused': Connection & { reason: string }
+  'connection.refused': Connection & {
+    reason: string
+    api?: string
+    version?: number
+    clientId?: string | null
+  }
   /** A client completed SASL authentication; `sessionLifetimeMs` is 0 if there is no limit. */
   'connection.authenticated': Login & { sessionLifetimeMs: number }
   /** A client renewed its SASL session on the same connection (KIP-368). */
