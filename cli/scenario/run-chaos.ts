@@ -1,3 +1,4 @@
+import { BLOCKED_WARNING, ignoreWarnings } from '../ignore-warnings.ts'
 import { readAppSettings } from './app-settings.ts'
 import { checkFlags, scenarioWords, type ChaosFlags } from './chaos-flags.ts'
 import { chaosScenario } from './chaos-scenario.ts'
@@ -10,6 +11,7 @@ export async function runChaos(
   given: ChaosFlags,
   typed: readonly string[],
 ): Promise<void> {
+  ignoreWarnings(BLOCKED_WARNING)
   checkFlags(given)
   const { flags, notice } = chooseSchedule(given, typed)
   const scenario = chaosScenario(command, flags, readAppSettings(flags), process.env)

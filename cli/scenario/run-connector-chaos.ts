@@ -1,3 +1,4 @@
+import { BLOCKED_WARNING, ignoreWarnings } from '../ignore-warnings.ts'
 import { connectorFaults, connectorScenario } from '../../scenarios/chaos/index.ts'
 import { ConfigError } from '../../src/base/errors.ts'
 import { readAppSettings } from './app-settings.ts'
@@ -6,6 +7,7 @@ import { comparisonOf, sinksOf, workloadOf } from './chaos-scenario.ts'
 import { runAndReport } from './run-and-report.ts'
 
 export async function runConnectorChaos(flags: ChaosFlags): Promise<void> {
+  ignoreWarnings(BLOCKED_WARNING)
   checkFlags(flags)
   const { workers, strict, pluginPath, javaPluginPath, rate, keys, setup, outage } = flags
   const [topic, otherTopic] = new Set([flags.input ?? [], flags.output ?? []].flat())
