@@ -26,6 +26,8 @@ export interface RunReport {
   readonly error: string | null
   /** The reason for the verdict `fail`. */
   readonly violation: Violation | null
+  /** Present if the violation or the error is a stall or a crash loop. */
+  readonly stall?: StallReport
   readonly faults: readonly FaultReport[]
   /** The kinds of fault that fired and those that could not, if the faults have kinds. */
   readonly coverage?: readonly KindReport[]
@@ -105,7 +107,75 @@ export interface ObservedUse {
   readonly writes: readonly string[]
   readonly isTransactional: boolean
   readonly hasCommitted: boolean
+  /** The client libraries that sent their name in ApiVersions. */
+  readonly clients?: readonly ClientSoftware[]
+  /** The request versions that a broker rejected. */
+  readonly unsupported?: readonly UnsupportedRequest[]
 }
+
+export interface ClientSoftware {
+  readonly name: string
+  readonly version: string
+}
+
+export interface UnsupportedRequest {
+  readonly api: string
+  readonly version: number
+}
+
+/** The state of the application when the runner gave up. */
+export interface StallReport {
+  /** Empty for a workload, and if the runner cannot see the requests. */
+  readonly partitions: readonly LaggingPartition[]
+  /** The last crash of the run, with the end of that process's output. */
+  readonly lastCrash: {
+    readonly atMs: number
+    readonly message: string
+    readonly output: string
+  } | null
+}
+
+/** Each offset is that of the next record, as in a commit. */
+export interface LaggingPartition {
+  readonly topic: string
+  readonly partition: number
+  readonly group: string | null
+  /** Null if no member has the partition, in a crash loop, and in a streams group. */
+  readonly owner: { readonly memberId: string; readonly clientId: string } | null
+  readonly committedOffset: number | null
+  readonly fetchedOffset: number | null
+  /** In a crash loop, this is the highest offset that the runner has seen. */
+  readonly endOffset: number
+  /** The request that fails in a loop, or else the last one for this partition. */
+  readonly lastRequest: LastRequest | null
+  readonly pattern: StallPattern
+}
+
+export interface LastRequest {
+  readonly api: string
+  readonly atMs: number
+  /** The offset of a Fetch request. */
+  readonly offset: number | null
+  /** The error of the last response, if it had one. */
+  readonly error: string | null
+  /** How many responses in a row had this result. */
+  readonly count: number
+  /** Whether the latest request has had no response. */
+  readonly isPending: boolean
+}
+
+export type StallPattern =
+  | 'not-assigned'
+  | 'rebalancing'
+  | 'not-fetched'
+  | 'request-loop'
+  | 'refetching'
+  | 'empty-fetches'
+  | 'crashing-at-offset'
+  | 'crashing'
+  | 'fetched-not-processed'
+  | 'fetched-not-committed'
+  | 'committed-without-output'
 
 export interface CheckReport {
   readonly name: string
@@ -153,6 +223,12 @@ export type Cause =
   | 'source-offset-ahead'
   | 'source-ack-before-write'
   | 'task-replay'
+  | 'reordered-retry'
+  | 'commit-on-timer'
+  | 'skipped-records'
+  | 'aborted-not-filtered'
+  | 'kafkajs-dropped-partition'
+  | 'state-not-restored'
   | 'unknown'
 
 export interface Violation {
@@ -170,6 +246,17 @@ export interface Violation {
   /** Present if the evidence fits these causes as well as `cause`. */
   readonly otherCauses?: readonly Cause[]
   readonly remedy: string | null
+  /** True if the evidence points at the client library or a framework. */
+  readonly pointsAtLibrary?: boolean
+  /** Where a final value went wrong. `suspects` then has the faults of that step. */
+  readonly step?: WrongStep
+}
+
+export interface WrongStep {
+  /** The position in the seed's full schedule, from 1. Faults that overlap are one step. */
+  readonly number: number
+  /** Whether the values were right before it and wrong after it. Otherwise, the requests suggest it. */
+  readonly isCertain: boolean
 }
 
 export interface ViolatingRecord {

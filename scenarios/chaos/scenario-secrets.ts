@@ -1,9 +1,9 @@
 import { Redactor } from '../../src/base/redaction.ts'
-import type { RunReport } from './report.ts'
+import type { RunReport, StallReport } from './report.ts'
 import type { Scenario } from './scenario.ts'
 import { commandOf, connectorsOf, expectationsOf } from './scenario-fields.ts'
 
-type Findings = Pick<RunReport, 'error' | 'violation' | 'checks'>
+type Findings = Pick<RunReport, 'error' | 'violation' | 'checks' | 'stall'>
 
 /** Knows the secrets that the application is given, and may therefore print. */
 export function createRedactor(scenario: Scenario): Redactor {
@@ -38,7 +38,7 @@ export function createRedactor(scenario: Scenario): Redactor {
 /** Changes only free text, because a password such as "lost" must not change a violation's kind. */
 export function redactFindings(
   redactor: Redactor,
-  { error, violation, checks }: Findings,
+  { error, violation, checks, stall }: Findings,
 ): Findings {
   return {
     error: error === null ? null : redactor.redact(error),
@@ -50,6 +50,27 @@ export function redactFindings(
         text: redactor.redact(entry.text),
       })),
     },
+    ...(stall !== undefined && { stall: redactStall(redactor, stall) }),
     checks: checks.map((check) => ({ ...check, detail: redactor.redact(check.detail) })),
+  }
+}
+
+function redactStall(redactor: Redactor, { partitions, lastCrash }: StallReport): StallReport {
+  const redact = (text: string): string => redactor.redact(text)
+
+  return {
+    partitions: partitions.map((each) => ({
+      ...each,
+      group: each.group && redact(each.group),
+      owner: each.owner && {
+        memberId: redact(each.owner.memberId),
+        clientId: redact(each.owner.clientId),
+      },
+    })),
+    lastCrash: lastCrash && {
+      ...lastCrash,
+      message: redact(lastCrash.message),
+      output: redact(lastCrash.output),
+    },
   }
 }

@@ -71,7 +71,7 @@ export async function shrinkSchedule(
 /** Whether an unawaited send reaches a broker before the crash is a matter of timing. */
 function bugsOf({ cause, otherCauses = [] }: Violation): readonly Cause[] {
   return [cause, ...otherCauses].map((each) =>
-    each === 'unawaited-send' ? 'commit-before-processing' : each,
+    each === 'unawaited-send' || each === 'commit-on-timer' ? 'commit-before-processing' : each,
   )
 }
 

@@ -1,6 +1,6 @@
 // The events of a history.
 import type { RecordContent } from '../record-id.ts'
-import type { RecordPosition } from '../report.ts'
+import type { ClientSoftware, RecordPosition } from '../report.ts'
 import type { Reading } from './reading.ts'
 import type { RunState } from './run-state.ts'
 
@@ -23,6 +23,7 @@ export interface Outcome {
 /** A Fetch response with the input records from offset `from` to offset `to`, inclusive. */
 export interface FetchEntry extends PartitionEntry {
   readonly kind: 'fetch'
+  readonly clientId?: string | null
   readonly from: number
   readonly to: number
   readonly isReadCommitted: boolean
@@ -32,6 +33,8 @@ export interface FetchEntry extends PartitionEntry {
 
 export interface ProduceEntry extends PartitionEntry, Outcome {
   readonly kind: 'produce'
+  readonly clientId?: string | null
+  readonly version?: number
   readonly broker: number
   readonly acks: number
   readonly producerId: number
@@ -63,6 +66,8 @@ export interface EndTxnEntry extends Outcome {
 /** A leader election or a truncation. */
 export interface LogEntry extends PartitionEntry {
   readonly kind: 'log'
+  /** For an election, the new leader, or -1. */
+  readonly leader?: number
   /** For a truncation, the broker and the number of records that it removed. */
   readonly truncated?: { readonly broker: number; readonly records: number }
   readonly text: string
@@ -75,6 +80,8 @@ export interface ActionEntry {
   readonly text: string
   /** The number of the responsible fault. */
   readonly fault: number | null
+  /** Whether it undoes that fault. */
+  readonly isUndo?: boolean
 }
 
 /** The period between a signal and the end of a process. */
@@ -98,6 +105,52 @@ export interface SubscriptionEntry {
   readonly atMs: number
   readonly group: string
   readonly topic: string
+}
+
+/** The first ApiVersions request of a client. Versions before 3 do not name the software (KIP-511). */
+export interface ClientEntry {
+  readonly kind: 'client'
+  readonly atMs: number
+  readonly clientId: string | null
+  readonly requestVersion: number
+  readonly software: ClientSoftware | null
+}
+
+/** The first request of an API version for which a broker closed the connection. */
+export interface UnsupportedEntry {
+  readonly kind: 'unsupported'
+  readonly atMs: number
+  readonly api: string
+  readonly version: number
+  readonly reason: string
+}
+
+/** A consumer without a valid offset begins to fetch at `offset`, the end of the partition. */
+export interface ResetEntry extends PartitionEntry {
+  readonly kind: 'reset'
+  readonly offset: number
+}
+
+/**
+ * A client's latest request of one API for one partition. The entry is added at the first request, and
+ * changes in place until a timeout or a crash loop, so that a request loop takes no memory.
+ */
+export interface LastRequestEntry {
+  readonly kind: 'last-request'
+  readonly atMs: number
+  readonly api: string
+  readonly clientId: string | null
+  readonly group: string | null
+  /** Null, with partition -1, if the request has no partitions. */
+  readonly topic: string | null
+  readonly partition: number
+  /** The offset of a Fetch request. */
+  offset: number | null
+  lastMs: number
+  /** The error of the last response, or `NONE`, and how many responses in a row had it at this offset. */
+  result: string | null
+  count: number
+  isPending: boolean
 }
 
 export interface ProcessEntry {
@@ -145,6 +198,10 @@ export type Evidence =
   | RequestEntry
   | TopicEntry
   | SubscriptionEntry
+  | ClientEntry
+  | UnsupportedEntry
+  | ResetEntry
+  | LastRequestEntry
   | LogEntry
   | ActionEntry
   | ProcessEntry
@@ -169,4 +226,10 @@ export function fetchesOf(
 
 export function wasReadUncommitted(evidence: readonly Evidence[], record: RecordPosition): boolean {
   return fetchesOf(evidence, record).some(({ isReadCommitted }) => !isReadCommitted)
+}
+
+type InPartition = Pick<LastRequestEntry, 'topic' | 'partition'>
+
+export function isSamePartition(a: InPartition, b: InPartition): boolean {
+  return a.topic === b.topic && a.partition === b.partition
 }

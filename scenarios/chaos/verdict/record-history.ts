@@ -1,21 +1,18 @@
 // Selects the evidence that involves one record, and describes it.
-import type { Delivered } from './delivery.ts'
-import type { RecordHistory } from './diagnose.ts'
 import {
   fetchesOf,
+  isSamePartition,
   type Evidence,
   type Outcome,
   type ProduceEntry,
   type RequestEntry,
+  type ResetEntry,
 } from '../history/evidence.ts'
 import { quote } from '../record-id.ts'
-import type { FaultReport, RecordPosition, TimelineEntry } from '../report.ts'
+import type { RecordPosition } from '../report.ts'
+import type { Delivered } from './delivery.ts'
+import type { RecordHistory } from './diagnose.ts'
 import type { Target } from './target.ts'
-
-/** A fault can cause a loss shortly after the record's last response, as an unreplicated kill does. */
-const AFTERMATH_MS = 100
-const HELD_MS = 2000
-const MAX_LINES = 24
 
 /** An index of a run's evidence for one target. */
 export class EvidenceIndex {
@@ -107,26 +104,26 @@ export class EvidenceIndex {
       produces,
       commits: shown.filter(({ atMs }, index) => atMs >= sinceMs || index === final),
       transactionEnds,
+      reset:
+        missing === undefined ? undefined : this.#findReset(input, fetches.at(-1), commits[final]),
     }
   }
 
-  /**
-   * The requests of the histories, and the faults and elections that overlap them. `culprit` is the
-   * number of the responsible fault, if that is known.
-   */
-  timelineOf(
-    histories: ReadonlyMap<string, RecordHistory>,
-    faults: readonly FaultReport[],
-    culprit: number | undefined,
-    {
-      acceptedMs,
-      acceptor = 'The service',
-      exitsMs = [],
-    }: { acceptedMs?: number; acceptor?: string; exitsMs?: readonly number[] } = {},
-  ): { readonly timeline: readonly TimelineEntry[]; readonly suspects: readonly number[] } {
+  /** The reset that skipped a record between its last delivery and its commit. */
+  #findReset(input: RecordPosition, fetch?: Evidence, commit?: Evidence): ResetEntry | undefined {
+    const evidence = this.#evidence
+    return evidence
+      .slice(fetch && evidence.indexOf(fetch), commit && evidence.indexOf(commit))
+      .filter((entry) => entry.kind === 'reset')
+      .find((entry) => isSamePartition(entry, input) && entry.offset > input.offset)
+  }
+
+  /** The lines of a timeline for the histories, which are given by record ID. */
+  describe(histories: ReadonlyMap<string, RecordHistory>): ReadonlyMap<Evidence, string> {
     const texts = new Map<Evidence, string>()
     for (const [id, history] of histories) {
       const { fetches, abortedFetches, produces, commits, transactionEnds } = history
+      if (history.reset !== undefined) texts.set(history.reset, describeReset(history.reset))
       const requests = [...fetches, ...produces, ...commits, ...transactionEnds]
       for (const entry of abortedFetches) {
         texts.set(entry, this.#describe(entry, `the aborted copy of record ${quote(id)}`, id))
@@ -135,44 +132,7 @@ export class EvidenceIndex {
         if (!texts.has(entry)) texts.set(entry, this.#describe(entry, `record ${quote(id)}`, id))
       }
     }
-    const times = [...texts.keys()].flatMap((entry) =>
-      'respondedMs' in entry ? [entry.atMs, entry.respondedMs ?? entry.atMs] : entry.atMs,
-    )
-    if (acceptedMs !== undefined) times.push(acceptedMs)
-    const [fromMs, lastMs] = [Math.min(...times), Math.max(...times)]
-    const suspectsUntil = (endMs: number): readonly FaultReport[] =>
-      faults.filter(({ number, firedMs, endedMs }) =>
-        culprit !== undefined
-          ? number === culprit
-          : firedMs !== null && firedMs <= endMs && (endedMs ?? Infinity) >= fromMs,
-      )
-    // A record that the application still held is lost when its process ends. A much later exit
-    // matters only if no other fault can explain the loss.
-    const heldMs = suspectsUntil(lastMs + AFTERMATH_MS).length > 0 ? HELD_MS : Infinity
-    const exitMs = exitsMs.find((atMs) => atMs >= lastMs && atMs - lastMs <= heldMs)
-    const toMs = (exitMs ?? lastMs) + AFTERMATH_MS
-    const suspects = suspectsUntil(toMs)
-    const numbers = suspects.map(({ number }) => number)
-    const untilMs = Math.max(toMs, ...suspects.map(({ endedMs }) => endedMs ?? Infinity))
-    const produces = [...histories.values()].flatMap((history) => history.produces)
-    const isContext = (entry: Evidence): boolean => {
-      if (entry.kind === 'action' && entry.fault !== null) return numbers.includes(entry.fault)
-      if (entry.atMs < fromMs || entry.atMs > untilMs) return false
-      if (entry.kind === 'log') return produces.some((each) => isSamePartition(each, entry))
-      return entry.kind === 'action'
-    }
-    const timeline = this.#evidence.flatMap((entry) => {
-      const text = 'text' in entry && isContext(entry) ? entry.text : texts.get(entry)
-      return text === undefined ? [] : [{ atMs: entry.atMs, text }]
-    })
-    if (acceptedMs !== undefined) {
-      const text = `${acceptor} accepts record ${quote([...histories.keys()][0] ?? '')}`
-      timeline.splice(timeline.findLastIndex(({ atMs }) => atMs <= acceptedMs) + 1, 0, {
-        atMs: acceptedMs,
-        text,
-      })
-    }
-    return { timeline: shorten(timeline), suspects: numbers }
+    return texts
   }
 
   #describe(entry: RequestEntry, record: string, id: string): string {
@@ -217,17 +177,6 @@ function producerSettings({ acks, producerId, isTransactional }: ProduceEntry): 
   return `acks=${acks === -1 ? 'all' : acks}, ${kind}`
 }
 
-function isSamePartition(
-  a: Omit<RecordPosition, 'offset'>,
-  b: Omit<RecordPosition, 'offset'>,
-): boolean {
-  return a.topic === b.topic && a.partition === b.partition
-}
-
-/** Keeps the start and the end of a long timeline. */
-export function shorten(timeline: readonly TimelineEntry[]): readonly TimelineEntry[] {
-  const omitted = timeline.length - MAX_LINES
-  if (omitted <= 1) return timeline
-  const atMs = timeline[MAX_LINES / 2]?.atMs ?? 0
-  return timeline.toSpliced(MAX_LINES / 2, omitted, { atMs, text: `(${omitted} more entries)` })
+export function describeReset({ topic, partition, offset }: ResetEntry): string {
+  return `The consumer has no valid offset for ${topic}-${partition}, and starts at the latest offset, ${offset}`
 }

@@ -1,3 +1,4 @@
+import { describeUnsupported } from '../history/clients.ts'
 import type { Evidence } from '../history/evidence.ts'
 import { quote } from '../record-id.ts'
 
@@ -10,6 +11,7 @@ export function findRiskySettings(
 }
 
 function riskOf(entry: Evidence, choosesClientSettings: boolean): string | null {
+  if (entry.kind === 'unsupported') return `A ${describeUnsupported(entry)}`
   if (entry.kind === 'produce' && entry.acks !== -1) {
     return `The producer for ${quote(entry.topic)} uses acks=${entry.acks}, so a leader failure can lose acknowledged records`
   }

@@ -123,7 +123,16 @@ export function fetchEntries(
       let to = -1
       if (records !== null) forEachBatch(records, ({ lastOffset }) => (to = lastOffset))
       if (from === undefined || to < from) return []
-      return { kind: 'fetch', atMs, topic, partition, from, to, isReadCommitted }
+      return {
+        kind: 'fetch',
+        atMs,
+        topic,
+        partition,
+        from,
+        to,
+        isReadCommitted,
+        clientId: info.clientId,
+      }
     })
   })
 }
@@ -181,7 +190,7 @@ export function eventEntry(event: RecordedEvent, atMs: number): Evidence | null 
     const name = `${topic}-${partition}`
     const text =
       leader < 0 ? `${name} has no leader` : `Broker ${leader} is elected leader of ${name}`
-    return { kind: 'log', atMs, topic, partition, text }
+    return { kind: 'log', atMs, topic, partition, text, leader }
   }
   if (event.kind !== 'replica.truncated' || event.fields.to >= event.fields.from) return null
   const { topic, partition, from, to } = event.fields
@@ -200,7 +209,8 @@ function produceEntries(
       const batch = bytes === null ? null : decodeBatch(Buffer.from(bytes))
       if (batch === null) return []
       const place = { atMs, topic: topicName(info, name, topicId), partition, broker: info.broker }
-      return { ...PENDING, ...place, ...batch, kind: 'produce', acks, baseOffset: -1 }
+      const client = { clientId: info.clientId, version: info.version }
+      return { ...PENDING, ...place, ...client, ...batch, kind: 'produce', acks, baseOffset: -1 }
     }),
   )
 }
@@ -224,6 +234,6 @@ function decodeBatch(
 }
 
 /** Newer request versions identify a topic only by its ID. */
-function topicName({ topics }: ArrivedRequest, name: string, id: string): string {
+export function topicName({ topics }: ArrivedRequest, name: string, id: string): string {
   return name === '' ? (topics.find((topic) => topic.id === id)?.name ?? '') : name
 }

@@ -6,7 +6,10 @@ import type {
   ObserverResult,
   RecordedEvent,
 } from '../../../fixture/index.ts'
+import { KafketteError } from '../../../src/base/errors.ts'
 import { topicPartitionKey } from '../../../src/base/topic-partition.ts'
+import { describeUnsupported, listClients } from '../history/clients.ts'
+import { CLIENT_APIS, ClientEvidence } from './client-evidence.ts'
 import type { Evidence, RequestEntry } from '../history/evidence.ts'
 import {
   EVIDENCE_APIS,
@@ -16,7 +19,7 @@ import {
   requestEntries,
   shareFetchEntries,
 } from './request-evidence.ts'
-import type { ObservedUse } from '../report.ts'
+import type { ObservedUse, UnsupportedRequest } from '../report.ts'
 import type { RunClock } from '../run-clock.ts'
 import type { FaultTiming, RequestName } from '../scenario.ts'
 import { requestsOf } from '../scenario-fields.ts'
@@ -63,6 +66,9 @@ export class Traffic {
   readonly #seen = new Set<RequestName>()
   readonly #topicNames = new Map<string, string>()
   readonly #topics = new TopicEvidence()
+  readonly #clients: ClientEvidence
+  readonly #unsupported = new Map<string, UnsupportedRequest>()
+  #appIds: RegExp | undefined
   #isTransactional = false
   #hasCommitted = false
   readonly #clock: RunClock
@@ -73,12 +79,14 @@ export class Traffic {
   constructor(clock: RunClock, evidence: Evidence[]) {
     this.evidence = evidence
     this.#clock = clock
+    this.#clients = new ClientEvidence(evidence)
   }
 
   /** Starts to watch the requests of the clients that match `clientId`. */
   watch(cluster: Cluster, triggers: Iterable<RequestName>, clientId: RegExp | undefined): void {
+    this.#appIds = clientId
     cluster.observe({
-      api: [...new Set([...EVIDENCE_APIS, ...TOPIC_APIS, ...triggers])],
+      api: [...new Set([...EVIDENCE_APIS, ...TOPIC_APIS, ...CLIENT_APIS, ...triggers])],
       clientId,
       onRequest: (request) => this.#abortOnError(() => this.#onRequest(request)),
       onResponse: (response) => this.#abortOnError(() => this.#onResponse(response)),
@@ -86,6 +94,7 @@ export class Traffic {
   }
 
   onEvent(event: RecordedEvent): void {
+    this.#noteUnsupported(event)
     const entry = eventEntry(event, this.#clock.nowMs())
     if (entry !== null) this.evidence.push(entry)
     const topic = 'topic' in event.fields ? event.fields.topic : undefined
@@ -143,6 +152,26 @@ export class Traffic {
       writes: [...this.written].sort(),
       isTransactional: this.#isTransactional,
       hasCommitted: this.#hasCommitted,
+      clients: listClients(this.evidence),
+      unsupported: [...this.#unsupported.values()],
+    }
+  }
+
+  /** Before the first fault, such a request ends the run, because every later wait would expire. */
+  #noteUnsupported(event: RecordedEvent): void {
+    if (event.kind !== 'connection.refused') return
+
+    const { api, version, clientId, reason } = event.fields
+    const key = `${api} ${version}`
+    if (api === undefined || version === undefined || this.#unsupported.has(key)) return
+    if (this.#appIds?.test(clientId ?? '') === false) return
+
+    const entry = { kind: 'unsupported', atMs: this.#clock.nowMs(), api, version, reason } as const
+    this.#unsupported.set(key, { api, version })
+    this.evidence.push(entry)
+
+    if (!this.evidence.some((each) => each.kind === 'action' && each.fault !== null)) {
+      this.#clock.abort(new KafketteError('APPLICATION', `a ${describeUnsupported(entry)}`))
     }
   }
 
@@ -163,6 +192,7 @@ export class Traffic {
         this.#topicNames.set(id, name)
       }
     }
+    this.#clients.onRequest(request, this.#clock.nowMs())
     const entries = requestEntries(request, request.body, this.#clock.nowMs())
     this.#entries.set(request, entries)
     this.evidence.push(...this.#topics.entriesOf(request, this.#clock.nowMs()), ...entries)
@@ -179,6 +209,7 @@ export class Traffic {
     noteResults(entries, response.request, response.body, this.#clock.nowMs())
     this.#hasCommitted ||= entries.some((each) => each.kind === 'commit' && each.error === 'NONE')
     const deliver = (): undefined => {
+      this.#clients.onResponse(response)
       for (const entry of entries) if (entry.kind !== 'fetch') entry.isDelivered = true
       if (response.api === 'ShareFetch') {
         this.evidence.push(

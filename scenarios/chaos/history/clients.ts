@@ -1,0 +1,42 @@
+// What the requests show about the application's client libraries.
+import type { ClientSoftware } from '../report.ts'
+import type { Evidence, ProduceEntry, UnsupportedEntry } from './evidence.ts'
+
+/** The highest request versions of kafkajs 2.2.4, which does not send its name. */
+const KAFKAJS = { apiVersions: 2, produce: 7 }
+
+export function listClients(events: readonly Evidence[]): readonly ClientSoftware[] {
+  return distinctClients(
+    events.flatMap((entry) => (entry.kind === 'client' && entry.software) || []),
+  )
+}
+
+export function distinctClients(clients: readonly ClientSoftware[]): readonly ClientSoftware[] {
+  return [...new Map(clients.map((client) => [describeClient(client), client])).values()]
+}
+
+export function describeClient({ name, version }: ClientSoftware): string {
+  return `${name} ${version}`
+}
+
+export function isFromKafkajs(events: readonly Evidence[], send: ProduceEntry): boolean {
+  return (
+    send.version === KAFKAJS.produce &&
+    events.some(
+      (entry) =>
+        entry.kind === 'client' &&
+        entry.clientId === send.clientId &&
+        entry.requestVersion === KAFKAJS.apiVersions,
+    )
+  )
+}
+
+export function describeUnsupported({ reason }: UnsupportedEntry): string {
+  return `broker rejected a request of the application: ${reason}. Upgrade the client, or configure it for the broker's Kafka version`
+}
+
+/** For a report whose evidence points at the library. */
+export function blameLibrary(events: readonly Evidence[]): string {
+  const names = listClients(events).map(describeClient).join(', ')
+  return `The evidence points at the client library${names === '' ? '' : ` (${names})`} or its framework rather than at your code; check its known issues and later releases.`
+}

@@ -1,0 +1,195 @@
+// Finds the partitions in which a stalled application lags, and what its requests show about each.
+import { topicPartitionKey } from '../../../src/base/topic-partition.ts'
+import {
+  isSamePartition,
+  type Evidence,
+  type FetchEntry,
+  type LastRequestEntry,
+} from '../history/evidence.ts'
+import { eventsOf } from '../history/history.ts'
+import { groupsOf, hasCommitted, type GroupReading } from '../history/reading.ts'
+import type { LaggingPartition, LastRequest, RecordPosition, StallPattern } from '../report.ts'
+
+/** This many equal responses in a row are a loop. */
+const LOOP = 3
+const REBALANCING = new Set([
+  'PreparingRebalance',
+  'CompletingRebalance',
+  'Assigning',
+  'Reconciling',
+])
+const WRITES = new Set(['Produce', 'AddPartitionsToTxn'])
+
+export interface StallEvidence {
+  /** The events before the runner gave up. */
+  readonly events: readonly Evidence[]
+  readonly inputTopic: string | undefined
+  /** The inputs that lack an output. */
+  readonly missing: readonly RecordPosition[]
+  /** A request that has not been repeated since then has stopped. */
+  readonly recentMs: number
+  /** The crashes during the stall. */
+  readonly crashes: readonly Evidence[]
+  /** No reading precedes the end of a crash loop, so the last one is out of date. */
+  readonly isCrashLoop: boolean
+}
+
+export function findLaggingPartitions(stall: StallEvidence): readonly LaggingPartition[] {
+  const reading = eventsOf(stall, 'reading').at(-1)
+
+  return endsOf(stall).flatMap((end) => {
+    const groups = groupsOf(reading?.groups ?? [], end.topic)
+    return (groups.length > 0 ? groups : [undefined]).flatMap(
+      (group) => examine(stall, end, group) ?? [],
+    )
+  })
+}
+
+/** The offset after the last record of each input partition and intermediate partition. */
+function endsOf(stall: StallEvidence): readonly RecordPosition[] {
+  const { inputTopic, isCrashLoop } = stall
+  const reading = eventsOf(stall, 'reading').at(-1)
+  const fetches = isCrashLoop
+    ? eventsOf(stall, 'fetch').filter(({ topic }) => topic === (inputTopic ?? topic))
+    : []
+
+  const ends = [
+    ...[...(reading?.ends ?? [])].map(([partition, offset]) => ({
+      topic: inputTopic ?? '',
+      partition,
+      offset,
+    })),
+    ...(reading?.tails ?? []).map((tail) => ({ ...tail, offset: tail.offset + 1 })),
+    ...fetches.map(({ topic, partition, to }) => ({ topic, partition, offset: to + 1 })),
+  ]
+    .filter(({ partition, offset }) => partition >= 0 && Number.isFinite(offset))
+    .sort((a, b) => a.partition - b.partition || a.offset - b.offset)
+  return [
+    ...new Map(ends.map((end) => [topicPartitionKey(end.topic, end.partition), end])).values(),
+  ]
+}
+
+function examine(
+  stall: StallEvidence,
+  end: RecordPosition,
+  group: GroupReading | undefined,
+): LaggingPartition | null {
+  const committedOffset = committedOffsetOf(stall, end, group)
+  const missing = stall.missing.filter(
+    (each) => isSamePartition(each, end) && each.offset < end.offset,
+  )
+  const isCommitted = (committedOffset ?? 0) >= end.offset
+  if (isCommitted && (missing.length === 0 || stall.isCrashLoop || hasLaggingGroup(stall, end)))
+    return null
+
+  const members = stall.isCrashLoop ? [] : (group?.members ?? [])
+  const owner = members.find(({ partitions }) =>
+    partitions.some((each) => isSamePartition(each, end)),
+  )
+  // A Fetch request has no group, so only the client ID can tell two consumers apart.
+  const isOwn = ({ clientId }: FetchEntry | LastRequestEntry): boolean =>
+    owner === undefined ||
+    group?.protocolType === 'share' ||
+    (clientId ?? owner.clientId) === owner.clientId
+  const fetches = eventsOf(stall, 'fetch').filter(
+    (each) => isSamePartition(each, end) && isOwn(each),
+  )
+  const lastFetch = fetches.at(-1)
+  const fetchedOffset = lastFetch === undefined ? null : lastFetch.to + 1
+
+  const requests = eventsOf(stall, 'last-request')
+    .filter((each) => each.group === null || group === undefined || each.group === group.groupId)
+    .sort((a, b) => a.lastMs - b.lastMs)
+  const own = requests.filter(
+    (each) =>
+      each.api === 'ShareFetch' ||
+      (isSamePartition(each, end) && isOwn(each) && !WRITES.has(each.api)),
+  )
+  const shared = requests.filter(({ topic, api }) => topic === null || WRITES.has(api))
+  const isRecent = ({ lastMs }: LastRequestEntry): boolean => lastMs >= stall.recentMs
+  const loop = [...shared, ...own].findLast(
+    (each) => isRecent(each) && each.result !== 'NONE' && each.count >= LOOP,
+  )
+  const fetching = own.findLast(
+    (each) => isRecent(each) && ['Fetch', 'ShareFetch'].includes(each.api),
+  )
+
+  const findPattern = (): StallPattern => {
+    if (isCommitted) return 'committed-without-output'
+    if (stall.crashes.length > 1 || stall.isCrashLoop)
+      return crashesAtOneOffset(stall, fetches) ? 'crashing-at-offset' : 'crashing'
+    if (loop !== undefined) return 'request-loop'
+    if (REBALANCING.has(group?.state ?? '')) return 'rebalancing'
+    if (owner === undefined && ['consumer', 'share'].includes(group?.protocolType ?? ''))
+      return 'not-assigned'
+
+    const fetched = fetchedOffset ?? 0
+    if (fetching !== undefined && fetching.count >= LOOP && (fetching.offset ?? Infinity) < fetched)
+      return 'refetching'
+    if (missing.some(({ offset }) => offset >= (committedOffset ?? 0) && offset < fetched))
+      return 'fetched-not-processed'
+    if (fetched >= end.offset) return 'fetched-not-committed'
+    return fetching === undefined ? 'not-fetched' : 'empty-fetches'
+  }
+
+  const last = loop ?? own.at(-1)
+  return {
+    topic: end.topic,
+    partition: end.partition,
+    group: group?.groupId ?? null,
+    owner: owner === undefined ? null : { memberId: owner.memberId, clientId: owner.clientId },
+    committedOffset,
+    fetchedOffset,
+    endOffset: end.offset,
+    lastRequest: last === undefined ? null : reportRequest(last),
+    pattern: findPattern(),
+  }
+}
+
+/** A missing output may be the work of another group, or of a later stage. */
+function hasLaggingGroup(stall: StallEvidence, end: RecordPosition): boolean {
+  const { groups = [], tails = [] } = eventsOf(stall, 'reading').at(-1) ?? {}
+  return [{ ...end, offset: end.offset - 1 }, ...tails].some((last) =>
+    groupsOf(groups, last.topic).some((group) => !hasCommitted(group, last)),
+  )
+}
+
+function committedOffsetOf(
+  stall: StallEvidence,
+  end: RecordPosition,
+  group: GroupReading | undefined,
+): number | null {
+  const read = group?.offsets.get(topicPartitionKey(end.topic, end.partition)) ?? null
+  if (!stall.isCrashLoop) return read
+
+  const commit = eventsOf(stall, 'commit')
+    .filter((each) => isSamePartition(each, end) && each.group === (group?.groupId ?? each.group))
+    .findLast(({ error, isTransactional }) => error === 'NONE' && !isTransactional)
+  return commit?.offset ?? read
+}
+
+/** Whether the last process that crashed began with a record that its predecessor had also fetched. */
+function crashesAtOneOffset({ crashes }: StallEvidence, fetches: readonly FetchEntry[]): boolean {
+  const fetchesBefore = (crash: number): readonly FetchEntry[] =>
+    fetches.filter(
+      ({ atMs }) =>
+        atMs > (crashes.at(crash - 1)?.atMs ?? -1) && atMs <= (crashes.at(crash)?.atMs ?? -1),
+    )
+
+  const [first] = fetchesBefore(-1)
+  return (
+    first !== undefined &&
+    fetchesBefore(-2).some(({ from, to }) => from <= first.from && first.from <= to)
+  )
+}
+
+function reportRequest({
+  api,
+  lastMs,
+  offset,
+  result,
+  count,
+  isPending,
+}: LastRequestEntry): LastRequest {
+  return { api, atMs: lastMs, offset, error: result === 'NONE' ? null : result, count, isPending }
+}

@@ -1,0 +1,169 @@
+// Selects the faults and cluster events that belong beside a record's requests.
+import { isSamePartition, type ActionEntry, type Evidence } from '../history/evidence.ts'
+import type { FaultReport, TimelineEntry, Violation } from '../report.ts'
+
+const MAX_LINES = 24
+
+export type Timeline = Pick<Violation, 'timeline' | 'suspects'>
+
+/** One firing of a fault. A fault such as `kill-if-ahead` fires several times, far apart. */
+interface Episode {
+  readonly fault: number
+  readonly fromMs: number
+  readonly toMs: number
+  readonly actions: readonly ActionEntry[]
+}
+
+export interface TimelineOptions {
+  /** The number of the responsible fault, if that is known. */
+  readonly culprit?: number
+  readonly accepted?: TimelineEntry
+  /** Where a lost record may have been after its last request. */
+  readonly heldIn?: 'process' | 'leader'
+  /** When a reading first had the output of a later input. */
+  readonly overtakenMs?: number
+}
+
+export class FaultHistory {
+  readonly #events: readonly Evidence[]
+  readonly #episodes: readonly Episode[]
+
+  constructor(events: readonly Evidence[], faults: readonly FaultReport[]) {
+    const actions = events.filter((entry) => entry.kind === 'action')
+    this.#events = events
+    this.#episodes = faults.flatMap((fault) => episodesOf(fault, actions))
+  }
+
+  hasFaultAt(atMs: number): boolean {
+    return this.#during(atMs, atMs).length > 0
+  }
+
+  wasActive(numbers: readonly number[] | undefined, fromMs: number, toMs: number): boolean {
+    return this.#during(fromMs, this.#loggedBy(toMs)).some(({ fault }) => numbers?.includes(fault))
+  }
+
+  /** `texts` describes the record's own events. */
+  timelineOf(texts: ReadonlyMap<Evidence, string>, options: TimelineOptions): Timeline {
+    const { culprit, accepted } = options
+    const own = [...texts.keys()]
+    const times = [...own, ...(accepted === undefined ? [] : [accepted])].flatMap((entry) =>
+      'respondedMs' in entry ? [entry.atMs, entry.respondedMs ?? entry.atMs] : entry.atMs,
+    )
+    if (times.length === 0) return { timeline: [], suspects: [] }
+
+    const fromMs = Math.min(...times)
+    const toMs = this.#findEndMs(own, fromMs, Math.max(...times), options)
+    let episodes = this.#during(fromMs, toMs)
+    if (culprit !== undefined) episodes = this.#episodes.filter(({ fault }) => fault === culprit)
+    else if (episodes.length === 0) episodes = this.#during(fromMs, this.#loggedBy(toMs))
+
+    const untilMs = Math.max(toMs, ...episodes.map((each) => each.toMs))
+    const isContext = (entry: Evidence): boolean => {
+      if (entry.kind === 'log')
+        return entry.atMs >= fromMs && entry.atMs <= untilMs && concernsOutput(own, entry)
+      if (entry.kind !== 'action') return false
+      if (entry.fault === null) return entry.atMs >= fromMs && entry.atMs <= toMs
+      return episodes.some(({ actions }) => actions.includes(entry))
+    }
+    const timeline = this.#events.flatMap((entry) => {
+      const text = 'text' in entry && isContext(entry) ? entry.text : texts.get(entry)
+      return text === undefined ? [] : [{ atMs: entry.atMs, text }]
+    })
+    if (accepted !== undefined)
+      timeline.splice(timeline.findLastIndex(({ atMs }) => atMs <= accepted.atMs) + 1, 0, accepted)
+
+    return {
+      timeline: shorten(timeline),
+      suspects: [...new Set(episodes.map(({ fault }) => fault))],
+    }
+  }
+
+  /** A record is lost after its last request if the process or the leader that holds it ends. */
+  #findEndMs(
+    own: readonly Evidence[],
+    fromMs: number,
+    lastMs: number,
+    { heldIn, overtakenMs = Infinity }: TimelineOptions,
+  ): number {
+    if (heldIn === undefined) return lastMs
+
+    const sinceMs =
+      heldIn === 'leader'
+        ? (own.findLast(({ kind }) => kind === 'produce')?.atMs ?? lastMs)
+        : lastMs
+    const later = this.#events.filter(({ atMs }) => atMs >= sinceMs)
+    if (heldIn === 'leader')
+      return Math.max(lastMs, later.find((each) => concernsOutput(own, each))?.atMs ?? 0)
+
+    const index = later.findIndex((each) => each.kind === 'process' && each.change !== 'started')
+    const exit = later[index]
+    if (exit?.kind !== 'process') return lastMs
+
+    const isLaterStep = later.slice(0, index).some(({ kind }) => kind === 'reading')
+    if (isLaterStep && this.#during(fromMs, lastMs).length > 0) return lastMs
+    if (exit.crash !== undefined)
+      return later.slice(index).find(({ kind }) => kind === 'action')?.atMs ?? exit.atMs
+
+    // The runner restarts the application to prove that an overtaken record was already lost.
+    return overtakenMs <= exit.atMs && !this.hasFaultAt(exit.atMs) ? lastMs : exit.atMs
+  }
+
+  #during(fromMs: number, toMs: number): readonly Episode[] {
+    return this.#episodes.filter((each) => each.fromMs <= toMs && each.toMs >= fromMs)
+  }
+
+  /** A fault may be logged after its first effect, but before the runner does anything else. */
+  #loggedBy(effectMs: number): number {
+    const next = this.#events.find(
+      ({ kind, atMs }) => atMs > effectMs && ['action', 'reading', 'process'].includes(kind),
+    )
+    return next?.kind === 'action' ? next.atMs : effectMs
+  }
+}
+
+function episodesOf(
+  { number, firedMs, endedMs }: FaultReport,
+  all: readonly ActionEntry[],
+): readonly Episode[] {
+  if (firedMs === null) return []
+
+  const groups: ActionEntry[][] = [[]]
+  for (const action of all.filter(({ fault }) => fault === number)) {
+    if (groups.at(-1)?.at(-1)?.isUndo === true && action.isUndo !== true) groups.push([])
+    groups.at(-1)?.push(action)
+  }
+
+  return groups.map((actions, index) => ({
+    fault: number,
+    fromMs: index === 0 ? firedMs : (actions[0]?.atMs ?? firedMs),
+    toMs: (index === groups.length - 1 ? endedMs : actions.at(-1)?.atMs) ?? Infinity,
+    actions,
+  }))
+}
+
+function concernsOutput(own: readonly Evidence[], entry: Evidence): boolean {
+  return (
+    entry.kind === 'log' &&
+    own.some((each) => each.kind === 'produce' && isSamePartition(each, entry))
+  )
+}
+
+/** Collapses identical lines in a row, and keeps the start and the end of a long timeline. */
+export function shorten(entries: readonly TimelineEntry[]): readonly TimelineEntry[] {
+  const runs: (TimelineEntry & { count: number })[] = []
+  for (const { atMs, text } of entries) {
+    const last = runs.at(-1)
+    if (last?.text === text) last.count += 1
+    else runs.push({ atMs, text, count: 1 })
+  }
+
+  const timeline = runs.map(({ atMs, text, count }) => ({
+    atMs,
+    text: count > 1 ? `${text} (${count} times)` : text,
+  }))
+  const omitted = timeline.length - MAX_LINES
+  if (omitted <= 1) return timeline
+
+  const atMs = timeline[MAX_LINES / 2]?.atMs ?? 0
+  return timeline.toSpliced(MAX_LINES / 2, omitted, { atMs, text: `(${omitted} more entries)` })
+}

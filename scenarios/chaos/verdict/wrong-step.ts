@@ -1,0 +1,256 @@
+// Finds the step of the schedule at which an aggregate went wrong, and what happened in it.
+import { topicPartitionKey } from '../../../src/base/topic-partition.ts'
+import { fetchesOf, isSamePartition, type Evidence, type FetchEntry } from '../history/evidence.ts'
+import { eventsOf, type History } from '../history/history.ts'
+import { groupsOf, hasCommitted } from '../history/reading.ts'
+import { idOf, type Item } from '../record-id.ts'
+import type { Cause, RecordPosition, TimelineEntry, WrongStep } from '../report.ts'
+import { diagnoseAborted, isFatal } from './diagnose.ts'
+import { fieldsOf } from './record-fields.ts'
+import { describeReset } from './record-history.ts'
+import type { Target } from './target.ts'
+import { shorten, type Timeline } from './timeline.ts'
+
+/** The faults between two readings, and the events up to the next fault. */
+interface Period {
+  readonly faults: Set<number>
+  readonly events: Evidence[]
+}
+
+/** How the values after a period compare with the baseline's values for the same input. */
+type Standing = 'right' | 'undecided' | 'ahead' | 'behind' | 'different'
+
+/** An event that can put an aggregate ahead of its input, or leave it behind. */
+interface Sign extends TimelineEntry {
+  readonly cause: Cause
+  readonly effect: 'ahead' | 'behind'
+}
+
+/** Returns null if neither the values nor the requests single out a step. */
+export function findWrongStep(
+  history: History,
+  target: Target,
+  outputs: readonly Item[],
+): (Timeline & { readonly step: WrongStep; readonly causes: readonly Cause[] }) | null {
+  const periods = dividePeriods(history)
+  const standings = compareAfterEach(periods, history, target, outputs)
+  const lastRight = standings.lastIndexOf('right')
+  const firstWrong = standings.findIndex((each, index) => index > lastRight && each !== 'undecided')
+  const standing = standings[firstWrong] ?? 'different'
+
+  const redeliveries = findRedeliveries(history)
+  const candidates = periods
+    .slice(lastRight + 1, firstWrong < 0 ? undefined : firstWrong + 1)
+    .filter(({ faults }) => faults.size > 0)
+    .map((period) => ({
+      ...period,
+      signs: signsOf(period, history, redeliveries).filter(
+        ({ effect }) => standing === 'different' || effect === standing,
+      ),
+    }))
+  const explained = candidates.filter(({ signs }) => signs.length > 0)
+  // A correct client also fetches aborted records, so any other sign says more.
+  const likely = explained.filter(({ signs }) =>
+    signs.some(({ cause }) => cause !== 'aborted-not-filtered'),
+  )
+  const found =
+    (firstWrong < 0 ? (likely[0] ?? explained[0]) : explained.at(-1)) ??
+    (candidates.length === 1 ? candidates[0] : undefined)
+  if (found === undefined) return null
+
+  const faults = history.faults.filter(({ number }) => found.faults.has(number))
+  const actions = eventsOf(found, 'action').filter(({ fault }) => fault !== null)
+  const lines = new Map(found.signs.map((sign) => [sign.text, sign]))
+  return {
+    step: { number: faults[0]?.step ?? 0, isCertain: firstWrong === lastRight + 1 },
+    causes: [...new Set(found.signs.map(({ cause }) => cause))],
+    suspects: faults.map(({ number }) => number),
+    timeline: shorten([...actions, ...lines.values()].sort((a, b) => a.atMs - b.atMs)),
+  }
+}
+
+/** The first period precedes the faults. */
+function dividePeriods({ events }: History): readonly Period[] {
+  let period: Period = { faults: new Set(), events: [] }
+  const periods = [period]
+  let isComplete = true
+
+  for (const entry of events) {
+    if (entry.kind === 'action' && entry.fault !== null && entry.isUndo !== true) {
+      if (isComplete) {
+        period = { faults: new Set(), events: [] }
+        periods.push(period)
+      }
+      period.faults.add(entry.fault)
+      isComplete = false
+    }
+    isComplete ||= entry.kind === 'reading'
+    period.events.push(entry)
+  }
+
+  return periods
+}
+
+/**
+ * If the baseline has one output for each input, a value's position among those of its key is the
+ * number of inputs that it includes. The total must lie between the committed and the fetched inputs.
+ * Returns no standings if the values cannot be compared in this way.
+ */
+function compareAfterEach(
+  periods: readonly Period[],
+  { contents }: History,
+  target: Target,
+  outputs: readonly Item[],
+): readonly Standing[] {
+  const sample = target.model?.sample
+  if (sample === undefined || target.isSink || sample.outputs.length !== sample.inputs.length)
+    return []
+
+  const { outputMatch = 'key', ignoreFields } = target.comparison
+  const keyOf = (item: Item): string => `${item.topic} ${idOf(item, outputMatch)}`
+  const valueOf = (item: Item): string =>
+    JSON.stringify([keyOf(item), ...fieldsOf(item, null, ignoreFields)])
+  const positions = new Map(
+    [...Map.groupBy(sample.outputs, keyOf).values()].flatMap((items) =>
+      items.map((item, index) => [valueOf(item), index + 1] as const),
+    ),
+  )
+  if (positions.size < sample.outputs.length) return []
+
+  const fetched = new Map<string, number>()
+  const written = new Map<string, number>()
+  const note = (entry: Evidence): void => {
+    if (entry.kind === 'fetch') advance(fetched, entry, entry.to + 1)
+    if (entry.kind === 'produce' && entry.baseOffset >= 0)
+      advance(written, entry, entry.baseOffset + entry.records.length)
+  }
+
+  const standings = periods.map(({ events }): Standing => {
+    const index = events.findLastIndex(({ kind }) => kind === 'reading')
+    const reading = events[index]
+    events.slice(0, index + 1).forEach(note)
+    const visible = outputs.filter((item) => target.isPrimary(item.topic) && isBelow(written, item))
+    const most = contents.inputs.filter((item) => isBelow(fetched, item)).length
+    events.slice(index + 1).forEach(note)
+    if (reading?.kind !== 'reading' || visible.length === 0) return 'undecided'
+
+    const latest = new Map(visible.map((item) => [keyOf(item), item]))
+    const included = [...latest.values()].reduce(
+      (sum, item) => sum + (positions.get(valueOf(item)) ?? NaN),
+      0,
+    )
+    const groups = groupsOf(reading.groups, contents.inputs[0]?.topic ?? '')
+    const least = contents.inputs.filter(
+      (item) => groups.length > 0 && groups.every((group) => hasCommitted(group, item)),
+    ).length
+
+    if (Number.isNaN(included)) return 'different'
+    if (included > most) return 'ahead'
+    if (included < least) return 'behind'
+    return least === most ? 'right' : 'undecided'
+  })
+
+  // The values on the way can depend on how partitions interleave, or follow their commits.
+  const isReliable = standings
+    .slice(0, Math.max(1, standings.lastIndexOf('right')))
+    .every((each) => each === 'right' || each === 'undecided')
+  return isReliable ? standings : []
+}
+
+function findRedeliveries(history: History): ReadonlySet<FetchEntry> {
+  const fetched = new Map<string, number>()
+  const repeated = new Set<FetchEntry>()
+
+  for (const entry of eventsOf(history, 'fetch')) {
+    if (entry.topic !== history.contents.inputs[0]?.topic) continue
+    if (isBelow(fetched, { ...entry, offset: entry.from })) repeated.add(entry)
+    advance(fetched, entry, entry.to + 1)
+  }
+
+  return repeated
+}
+
+/** Starts with the most specific signs. */
+function signsOf(
+  period: Period,
+  history: History,
+  redeliveries: ReadonlySet<FetchEntry>,
+): readonly Sign[] {
+  const signs: Sign[] = []
+  const add = (effect: Sign['effect'], cause: Cause, { atMs }: Evidence, text: string): void =>
+    void signs.push({ effect, cause, atMs, text })
+  const usesTransactions = (kind: 'produce' | 'commit'): boolean =>
+    eventsOf(history, kind).some(({ isTransactional }) => isTransactional)
+
+  for (const { item, isAborted, original, fault } of history.contents.extras) {
+    const fetches = period.faults.has(fault) ? fetchesOf(history.events, item) : []
+    const [first] = fetches
+    if (first === undefined) continue
+    if (isAborted)
+      add(
+        'ahead',
+        diagnoseAborted(fetches),
+        first,
+        `Fetch returns an aborted record from ${nameOf(item)}`,
+      )
+    else if (original !== null)
+      add(
+        'ahead',
+        'duplicate-input',
+        first,
+        `Fetch returns the copy of a record from ${nameOf(item)}`,
+      )
+  }
+
+  for (const reset of eventsOf(period, 'reset').filter(({ offset }) => offset > 0)) {
+    add('behind', 'offset-reset', reset, describeReset(reset))
+  }
+
+  const replay =
+    usesTransactions('produce') && !usesTransactions('commit')
+      ? 'offsets-outside-transaction'
+      : 'redelivery'
+  const repeated = eventsOf(period, 'fetch').filter((each) => redeliveries.has(each))
+  for (const fetch of repeated)
+    add('ahead', replay, fetch, `Fetch returns ${nameOf(fetch)} from offset ${fetch.from} again`)
+
+  const truncations = eventsOf(period, 'log').filter(({ truncated }) => truncated !== undefined)
+  for (const send of eventsOf(period, 'produce')) {
+    const truncation = truncations.find(
+      (each) => isSamePartition(each, send) && each.atMs >= send.atMs,
+    )
+    if (truncation !== undefined && send.acks >= 0)
+      add('behind', 'weak-acks', truncation, truncation.text)
+    if (isFatal(send.error ?? 'NONE') && repeated.length === 0) {
+      add(
+        'behind',
+        'ignored-send-error',
+        send,
+        `Produce to ${nameOf(send)}: rejected with ${send.error}`,
+      )
+    }
+  }
+
+  // Once the faults have ended, only the runner stops the application.
+  const end = period.events.findIndex((each) => each.kind === 'state' && each.state === 'draining')
+  const events = end < 0 ? period.events : period.events.slice(0, end)
+  for (const exit of eventsOf({ events }, 'process').filter(({ change }) => change === 'exited')) {
+    add('behind', 'state-not-restored', exit, `The process of ${exit.name} ends`)
+  }
+
+  return signs
+}
+
+type Partition = Omit<RecordPosition, 'offset'>
+
+function nameOf({ topic, partition }: Partition): string {
+  return topicPartitionKey(topic, partition)
+}
+
+function advance(ends: Map<string, number>, partition: Partition, end: number): void {
+  ends.set(nameOf(partition), Math.max(end, ends.get(nameOf(partition)) ?? 0))
+}
+
+function isBelow(ends: ReadonlyMap<string, number>, record: RecordPosition): boolean {
+  return record.offset < (ends.get(nameOf(record)) ?? 0)
+}

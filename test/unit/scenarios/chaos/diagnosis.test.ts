@@ -1,0 +1,337 @@
+// Diagnoses handwritten histories of a relay from "in" to "out". A record's ID is its input offset.
+import { describe, expect, it } from 'vitest'
+import type { Evidence, TimeoutEntry } from '../../../../scenarios/chaos/history/evidence.ts'
+import {
+  eventsOf,
+  NO_CONTENTS,
+  type Contents,
+  type History,
+} from '../../../../scenarios/chaos/history/history.ts'
+import type { Item } from '../../../../scenarios/chaos/record-id.ts'
+import { redactFindings } from '../../../../scenarios/chaos/scenario-secrets.ts'
+import { finalsOf } from '../../../../scenarios/chaos/verdict/baseline-model.ts'
+import { compareContents } from '../../../../scenarios/chaos/verdict/compare-contents.ts'
+import { evidenceOf, explainDelivery } from '../../../../scenarios/chaos/verdict/explain.ts'
+import type { Rules } from '../../../../scenarios/chaos/verdict/rules.ts'
+import { diagnoseStall, explainStall } from '../../../../scenarios/chaos/verdict/stall.ts'
+import { Target } from '../../../../scenarios/chaos/verdict/target.ts'
+import { Redactor } from '../../../../src/base/redaction.ts'
+import { topicPartitionKey } from '../../../../src/base/topic-partition.ts'
+
+const IN = { topic: 'in', partition: 0 }
+const OUT = { topic: 'out', partition: 0 }
+const DONE = { error: 'NONE', isDelivered: true, isTransactional: false }
+const PENDING = { error: null, isDelivered: false }
+const NOT_LEADER = { error: 'NOT_LEADER_OR_FOLLOWER' }
+const RELAY = new Target({ output: 'out', guarantee: 'ordered' })
+
+const range = (length: number) => Array.from({ length }, (_, index) => index)
+const item = (place: typeof IN, offset: number, key: number, value = 0): Item => ({
+  ...place,
+  offset,
+  keyBytes: Buffer.from(`${key}`),
+  bytes: Buffer.from(`${value}`),
+  headers: {},
+})
+const fetch = (from: number, to: number, more = {}) => ({
+  kind: 'fetch',
+  ...IN,
+  from,
+  to,
+  isReadCommitted: true,
+  ...more,
+})
+const commit = (offset: number) => ({ kind: 'commit', ...IN, ...DONE, group: 'g', offset })
+const send = (ids: number | number[], more = {}) => ({
+  kind: 'produce',
+  ...OUT,
+  ...DONE,
+  broker: 1,
+  acks: -1,
+  producerId: -1,
+  records: [ids].flat().map((id) => item(OUT, 0, id)),
+  ...more,
+})
+const relay = (id: number) => [fetch(id, id), send(id), commit(id + 1)]
+const exit = (crash?: object) => ({ kind: 'process', name: 'instance 1', change: 'exited', crash })
+const restart = (fault: number | null, ...during: object[]) => [
+  { kind: 'action', fault, text: `Stop ${fault}` },
+  { ...exit(), change: fault === null ? 'stopping' : 'killed' },
+  ...during,
+  exit(),
+  { kind: 'action', fault, text: `Start ${fault}`, isUndo: true },
+]
+
+function reading(committed: number, end = committed, more = {}) {
+  const members = [{ memberId: 'm-1', clientId: 'm', partitions: [IN] }]
+  const offsets = new Map([[topicPartitionKey('in', 0), committed]])
+  const group = { groupId: 'g', protocolType: 'consumer', state: 'Stable', topics: ['in'] }
+  return {
+    kind: 'reading',
+    groups: [{ ...group, members, offsets, ...more }],
+    tails: [],
+    ends: new Map([[0, end]]),
+    reached: new Map([['0 0 out', committed - 1]]),
+  }
+}
+
+/** The events are 10 ms apart. The outputs and the faults follow from them. */
+function historyOf(inputs: number, steps: object[], more: Partial<Contents> = {}): History {
+  const events = steps.flat().map((step, index) => ({ ...step, atMs: index * 10 })) as Evidence[]
+  const outputs: Item[] = []
+  for (const entry of eventsOf({ events }, 'produce')) {
+    entry.baseOffset = entry.error === 'NONE' ? outputs.length : -1
+    if (entry.error !== null) entry.respondedMs = entry.atMs
+    for (const record of entry.error === 'NONE' ? entry.records : [])
+      outputs.push({ ...record, ...OUT, offset: outputs.length })
+  }
+
+  const actions = eventsOf({ events }, 'action').filter(({ fault }) => fault !== null)
+  const faults = [...Map.groupBy(actions, ({ fault }) => fault!)].map(
+    ([number, own]) =>
+      ({
+        number,
+        step: number,
+        fault: { fault: 'kill', target: 'app' },
+        outcome: {
+          state: 'fired',
+          firedMs: own[0]!.atMs,
+          endedMs: own.at(-1)!.atMs,
+          broker: null,
+          witness: null,
+        },
+      }) as const,
+  )
+  const contents = { inputs: range(inputs).map((id) => item(IN, id, id)), outputs: [outputs] }
+  return { events, faults, contents: { ...NO_CONTENTS, ...contents, ...more } }
+}
+
+function rulesOf(target: Target): Rules {
+  return {
+    targets: [target],
+    input: 'unlimited',
+    app: 'command',
+    hasRequests: true,
+    hasUndecodable: false,
+    allowUntested: [],
+    ignoreTopics: [],
+  }
+}
+
+function explain(history: History, target = RELAY) {
+  const rules = rulesOf(target)
+  const violation = explainDelivery(
+    compareContents(history, rules)[0]!,
+    evidenceOf(history, rules),
+  )!
+  const causes = [violation.cause, ...(violation.otherCauses ?? [])].join(' or ')
+  return { ...violation, causes, lines: violation.timeline.map(({ text }) => text) }
+}
+
+describe('the cause', () => {
+  const habit = range(12).flatMap(relay)
+
+  it.each<[string, string, number, object[]]>([
+    [
+      'a reset after a fetch',
+      'offset-reset',
+      2,
+      [fetch(0, 0), send(0, PENDING), restart(1), { kind: 'reset', ...IN, offset: 1 }, relay(1)],
+    ],
+    ['a seek past a valid offset', 'skipped-records', 3, [relay(0), relay(2)]],
+    ['a gap in sequential sends', 'skipped-records', 3, [fetch(0, 2), send(0), send(2), commit(3)]],
+    [
+      'a commit during an awaited send',
+      'commit-on-timer',
+      13,
+      [habit, fetch(12, 12), send(12, PENDING), commit(13), restart(1)],
+    ],
+    [
+      'progress during a send',
+      'unawaited-send',
+      14,
+      [habit, fetch(12, 12), send(12, PENDING), commit(13), relay(13), restart(1)],
+    ],
+    ['a loss without a commit', 'unknown', 1, [fetch(0, 0)]],
+    [
+      'an overtaken retry',
+      'reordered-retry',
+      3,
+      [fetch(0, 2), send([0, 1], NOT_LEADER), send(2), send([0, 1])],
+    ],
+    [
+      'a record that was set aside',
+      'concurrent-sends',
+      2,
+      [fetch(0, 1), send(0, { error: 'TOPIC_AUTHORIZATION_FAILED' }), send(1), send(0)],
+    ],
+    ['a reordering without a retry', 'concurrent-sends', 2, [fetch(0, 1), send(1), send(0)]],
+  ])('of %s is %s', (_, causes, inputs, steps) => {
+    expect(explain(historyOf(inputs, steps)).causes).toBe(causes)
+  })
+
+  it('of a duplicate is not a retry of a request that was never appended', () => {
+    const steps = [fetch(0, 0), send(0, { error: 'NOT_ENOUGH_REPLICAS' }), send(0), relay(0)]
+    const target = new Target({ output: 'out', guarantee: 'exactly-once' })
+    expect(explain(historyOf(1, steps), target).causes).toBe('redelivery')
+  })
+
+  it.each([
+    [{}, 'aborted-not-filtered', 'points at the client library (lib 1.2)'],
+    [{ isReadCommitted: false }, 'read-uncommitted', 'Set isolation.level'],
+    [{ isShare: true }, 'read-uncommitted', 'share.isolation.level'],
+  ])('of an aborted record that was fetched with %j is %s', (how, causes, remedy) => {
+    const client = { kind: 'client', software: { name: 'lib', version: '1.2' } }
+    const history = historyOf(1, [client, fetch(0, 1, how), send([0, 1])], {
+      aborted: [item(IN, 1, 1)],
+    })
+    expect(explain(history)).toMatchObject({ causes, remedy: expect.stringContaining(remedy) })
+  })
+
+  it.each([
+    [2, 1, 'kafkajs-dropped-partition'],
+    [3, 1, 'ignored-send-error'],
+    [2, 3, 'ignored-send-error'],
+  ])('with ApiVersions v%i and a move to broker %i is %s', (requestVersion, leader, cause) => {
+    const steps = [
+      { kind: 'client', requestVersion, software: null },
+      fetch(0, 1),
+      { kind: 'log', ...OUT, partition: 1, leader, text: 'Election' },
+      send(0, { version: 7 }),
+      send(1, { version: 7, partition: 1, broker: 2, ...NOT_LEADER }),
+      commit(2),
+    ]
+    expect(explain(historyOf(2, steps)).cause).toBe(cause)
+  })
+})
+
+describe('a timeline', () => {
+  it('collapses retries, and omits the kills for other records', () => {
+    const retries = range(13).map(() => send(1, NOT_LEADER))
+    const steps = [restart(1), relay(0), fetch(1, 1), commit(2), retries, restart(1), restart(2)]
+    const { lines, suspects } = explain(historyOf(2, steps))
+    expect(lines.slice(2)).toEqual([expect.stringContaining('(13 times)'), 'Stop 1', 'Start 1'])
+    expect(suspects).toEqual([1])
+  })
+
+  it('omits the restart that proves a loss', () => {
+    const steps = [fetch(0, 0), send(0, PENDING), relay(1), reading(2), restart(null)]
+    expect(explain(historyOf(2, steps)).lines.join()).not.toContain('Stop')
+  })
+
+  it('blames that restart only for a record that had not failed before it', () => {
+    const stop = (...before: object[]) =>
+      explain(historyOf(2, [relay(0), fetch(1, 1), before, restart(null, commit(2))]))
+    expect(stop()).toMatchObject({
+      cause: 'commit-on-shutdown',
+      lines: expect.arrayContaining(['Stop null']),
+    })
+    expect(stop(send(1, NOT_LEADER)).cause).toBe('ignored-send-error')
+  })
+})
+
+describe('a wrong count', () => {
+  const expectation = { output: 'out', guarantee: 'final-value' } as const
+  const outputs = range(4).map((index) => item(OUT, index, 0, index + 1))
+  const finals = finalsOf(new Target(expectation), outputs)
+  const counter = (sampled: Item[]) =>
+    new Target(expectation, {
+      model: { finals, topics: ['out'], sample: { inputs: outputs, outputs: sampled } } as never,
+    })
+  const write = (id: number, value: number) => [
+    fetch(id, id),
+    send(0, { records: [item(OUT, 0, 0, value)] }),
+  ]
+  const count = (id: number, value: number) => [
+    ...write(id, value),
+    commit(id + 1),
+    reading(id + 1),
+  ]
+  const start = [count(0, 1), write(1, 2), restart(1), count(1, 2)]
+
+  it.each([
+    ['redelivery', [write(2, 3), restart(2), count(2, 4), restart(3), count(3, 5)]],
+    ['state-not-restored', [restart(2), count(2, 1), restart(3), count(3, 1)]],
+  ])('by %s names its step, and not an earlier harmless redelivery', (causes, rest) => {
+    const violation = explain(historyOf(4, [...start, ...rest]), counter(outputs))
+    expect(violation).toMatchObject({ causes, suspects: [2], step: { number: 2, isCertain: true } })
+    expect(violation.summary).toContain('The values went wrong at step 2')
+  })
+
+  it('only suggests a step if the baseline lacks the values on the way', () => {
+    const { step } = explain(historyOf(4, start), counter(outputs.slice(-1)))
+    expect(step).toEqual({ number: 1, isCertain: false })
+  })
+})
+
+describe('a stall', () => {
+  const request = (more = {}) => ({
+    kind: 'last-request',
+    ...IN,
+    api: 'Fetch',
+    clientId: 'm',
+    group: null,
+    offset: 2,
+    lastMs: 0,
+    result: 'NONE',
+    count: 9,
+    isPending: false,
+    ...more,
+  })
+  const crash = exit({ message: 'it exited with code 1', output: 'Error: hunter2-secret' })
+  const lag = reading(2, 5)
+
+  function stallOf(steps: object[], missing = [2, 3, 4]) {
+    const timeout = { kind: 'timeout', quietMs: 10_000, silent: null, details: [] }
+    const history = historyOf(5, [fetch(0, 1), ...steps, timeout, fetch(2, 4), reading(5)])
+    const end = history.events.at(-3) as TimeoutEntry
+    const stall = diagnoseStall(
+      history,
+      rulesOf(RELAY),
+      end,
+      missing.map((offset) => ({ ...IN, offset })),
+    )
+    return { stall, violation: explainStall(history, rulesOf(RELAY), end, stall) }
+  }
+
+  it.each<[string, object[], number[]?]>([
+    ['not-assigned', [reading(2, 5, { members: [] })]],
+    ['rebalancing', [reading(2, 5, { members: [], state: 'PreparingRebalance' })]],
+    ['not-fetched', [request({ lastMs: -9000, result: 'FENCED_LEADER_EPOCH' }), lag]],
+    ['not-fetched', [request({ clientId: 'other' }), fetch(2, 4, { clientId: 'other' }), lag]],
+    [
+      'request-loop',
+      [request(), request({ api: 'Produce', ...OUT, result: 'INVALID_RECORD' }), lag],
+    ],
+    ['refetching', [fetch(2, 4), request(), lag]],
+    ['empty-fetches', [request(), lag]],
+    ['crashing-at-offset', [fetch(2, 4), crash, fetch(2, 4), crash, lag]],
+    ['crashing', [crash, crash, lag]],
+    ['fetched-not-processed', [fetch(2, 4), lag]],
+    ['fetched-not-committed', [fetch(2, 4), lag], []],
+    ['committed-without-output', [fetch(2, 4), reading(5)]],
+  ])('has the pattern %s', (pattern, steps, missing) => {
+    expect(stallOf(steps, missing).stall.partitions).toMatchObject([{ pattern }])
+  })
+
+  it('shows the owner, the offsets and the last request at the timeout', () => {
+    const { violation } = stallOf([request({ result: 'FENCED_LEADER_EPOCH' }), lag])
+    expect(violation.pointsAtLibrary).toBe(true)
+    expect(violation.summary.split('\n').slice(1, 5)).toEqual([
+      '  in-0 in group "g": one request fails in a loop',
+      '    owner: m-1',
+      '    offsets: committed 2, fetched 2, end 5',
+      expect.stringMatching(/Fetch from offset 2 .* FENCED_LEADER_EPOCH \(9 times\)/),
+    ])
+  })
+
+  it('shows the output of the last crash, without secrets', () => {
+    const redactor = new Redactor()
+    redactor.addSettings({ password: 'hunter2-secret' })
+    const findings = redactFindings(redactor, { ...stallOf([crash, lag]), error: null, checks: [] })
+
+    expect(findings.violation?.summary).toContain('ends with:\n  Error: ')
+    expect(findings.stall?.lastCrash?.output).toContain('Error: ')
+    expect(JSON.stringify(findings)).not.toContain('hunter2')
+  })
+})
