@@ -3,6 +3,7 @@ import { stripVTControlCharacters } from 'node:util'
 import type { Outcome } from '../../fixture/observer/model/recording.ts'
 import { present } from '../../src/base/assert.ts'
 import type { Observation } from './verdict/baseline-model.ts'
+import { distinctClients } from './history/clients.ts'
 import { reportOf, type FaultRecord } from './history/fault-record.ts'
 import type { InputPlan } from './input/input-records.ts'
 import type { Figures, ObservedUse, RunReport, Violation } from './report.ts'
@@ -67,6 +68,7 @@ export function reportResults(
     ...redactFindings(redactor, {
       error: 'reason' in conclusion ? conclusion.reason : null,
       violation: 'violation' in conclusion ? conclusion.violation : null,
+      stall: 'stall' in conclusion ? conclusion.stall : undefined,
       checks: [...tallies.map(checkOf), ...checks],
     }),
     faults: faults.map(reportOf).map(redactMissed),
@@ -80,11 +82,17 @@ export function reportResults(
 }
 
 function mergeUse(all: readonly ObservedUse[]): ObservedUse {
+  const unsupported = all.flatMap((each) => each.unsupported ?? [])
+
   return {
     reads: [...new Set(all.flatMap(({ reads }) => reads))].sort(),
     writes: [...new Set(all.flatMap(({ writes }) => writes))].sort(),
     isTransactional: all.some(({ isTransactional }) => isTransactional),
     hasCommitted: all.some(({ hasCommitted }) => hasCommitted),
+    clients: distinctClients(all.flatMap(({ clients = [] }) => clients)),
+    unsupported: [
+      ...new Map(unsupported.map((each) => [`${each.api} ${each.version}`, each])).values(),
+    ],
   }
 }
 

@@ -382,7 +382,8 @@ class AppRun {
     if (step.kind === 'waiting') return this.#progress(text, step)
 
     const fault = step.kind === 'fault' ? step.fault : null
-    this.#history.add({ kind: 'action', text, fault })
+    const isUndo = step.kind === 'fault' && step.step === 'undone'
+    this.#history.add({ kind: 'action', text, fault, isUndo })
     const isInjection = fault !== null && !this.#logged.has(fault)
     if (isInjection) this.#logged.add(fault)
     this.#progress(text, step, isInjection)

@@ -16,6 +16,8 @@ export interface Baseline extends Omit<Learned, 'observations'> {
   readonly models: readonly OutputModel[]
   /** The input that every run must repeat; null if the models extend to new IDs. */
   readonly replay: InputPlan | null
+  /** Such as risky client settings, which the user may want to change before the faults run. */
+  readonly warnings: readonly string[]
 }
 
 export interface BaselineRun extends Learned {
@@ -45,6 +47,7 @@ export async function learnBaseline(
     }
     return {
       models,
+      warnings: outcome.warnings ?? [],
       replay: extent === null ? plan : null,
       latencyMs: Math.max(...runs.map(({ latencyMs }) => latencyMs)),
       isStateless: runs.every(({ isStateless }) => isStateless),

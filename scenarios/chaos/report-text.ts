@@ -1,5 +1,6 @@
 import { stripVTControlCharacters } from 'node:util'
-import { REMEDIES } from './verdict/diagnose.ts'
+import { REMEDIES } from './verdict/remedies.ts'
+import { describeClient } from './history/clients.ts'
 import { formatFigures } from './figures.ts'
 import type {
   NegativeControlReport,
@@ -30,6 +31,7 @@ export function formatRun(run: RunReport): string {
   const summary = [
     `Seed ${seed}: ${verdict} in ${formatMs(tookMs)}; ${count} fault${count === 1 ? '' : 's'} fired`,
     ...(crashes > 0 ? [`  The application crashed and was restarted ${times(crashes)}`] : []),
+    ...(run.observed?.clients ?? []).map((client) => `  Client: ${describeClient(client)}`),
     ...(run.baseline ?? []).map((text) => `  Baseline: ${text}`),
     ...(verdict === 'pass' || verdict === 'inconclusive'
       ? [...describeCoverage(run), ...untested]

@@ -247,6 +247,7 @@ async function runFaults(
     if (!('models' in learned)) return learned
     subject.baseline = learned
     for (const { summary } of learned.models) report(`Baseline: ${summary}`)
+    for (const warning of learned.warnings) report(`Warning: ${warning}`)
   }
 
   const { baseline } = subject

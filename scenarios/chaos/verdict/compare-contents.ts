@@ -65,7 +65,15 @@ export function routesOf(deliveries: readonly Delivery[]): readonly TargetRoute[
     routes.map((route) => ({
       ...route,
       target,
-      key: `${target} ${route.partition} ${route.place}`,
+      key: routeKey(target, route),
     })),
   )
+}
+
+/** The key of a route in `Reading.reached`. */
+export function routeKey(
+  target: number,
+  { partition, place }: Pick<Route, 'partition' | 'place'>,
+): string {
+  return `${target} ${partition} ${place}`
 }

@@ -4,7 +4,7 @@ import type { TimeoutEntry } from '../history/evidence.ts'
 import { hasFired } from '../history/fault-record.ts'
 import { eventsOf, type History } from '../history/history.ts'
 import { quote } from '../record-id.ts'
-import type { CheckReport, RecordPosition, Violation } from '../report.ts'
+import type { CheckReport, RecordPosition, StallReport, Violation } from '../report.ts'
 import {
   describeDiversion,
   findDetour,
@@ -19,12 +19,16 @@ import { evidenceOf, explainDelivery, plainViolation } from './explain.ts'
 import { Findings } from './findings.ts'
 import { findRiskySettings } from './risky-settings.ts'
 import type { Rules } from './rules.ts'
-import { explainCrashLoop, explainStall } from './stall.ts'
+import { describeStall, diagnoseStall, explainCrashLoop, explainStall } from './stall.ts'
 
 export type Conclusion =
   | { readonly verdict: 'pass' }
-  | { readonly verdict: 'fail'; readonly violation: Violation }
-  | { readonly verdict: 'inconclusive' | 'error'; readonly reason: string }
+  | { readonly verdict: 'fail'; readonly violation: Violation; readonly stall?: StallReport }
+  | {
+      readonly verdict: 'inconclusive' | 'error'
+      readonly reason: string
+      readonly stall?: StallReport
+    }
 
 export interface Judgement {
   readonly conclusion: Conclusion
@@ -155,9 +159,10 @@ function judgeEvent(
   if (entry.kind === 'timeout') return judgeTimeout(entry, history, rules, findings)
 
   if (entry.kind === 'crash-loop') {
+    const stall = diagnoseStall(history, rules, entry)
     return hadFault(history, rules)
-      ? { verdict: 'fail', violation: explainCrashLoop(history, rules, entry) }
-      : { verdict: 'error', reason: entry.message }
+      ? { verdict: 'fail', violation: explainCrashLoop(history, rules, entry, stall), stall }
+      : { verdict: 'error', reason: describeStall(entry.message, stall, []), stall }
   }
 
   if (entry.kind !== 'check' || entry.result === 'passed') return null
@@ -191,13 +196,20 @@ function judgeTimeout(
     }
   }
 
+  const missing = gaps.map(({ record }) => record.input)
+  const stall = diagnoseStall(history, rules, timeout, missing)
+
   // Without a fault, a consumer that still fetches may be a filter that does not commit.
   if (hadFault(history, rules) || (rules.hasRequests && hasStoppedFetching(history, timeout))) {
-    return { verdict: 'fail', violation: explainStall(history, rules, timeout) }
+    return { verdict: 'fail', violation: explainStall(history, rules, timeout, stall), stall }
   }
 
   const text = `without any fault, the application made no progress for ${formatMs(timeout.quietMs)}, although input remained`
-  return { verdict: 'error', reason: [text + commitHint(history), ...timeout.details].join('\n') }
+  return {
+    verdict: 'error',
+    reason: describeStall(text + commitHint(history, stall), stall, timeout.details),
+    stall,
+  }
 }
 
 /** Whether an application that has written outputs left a partition unread for half of the stall. */
@@ -213,8 +225,11 @@ function hasStoppedFetching(history: History, { atMs, quietMs }: TimeoutEntry): 
   return outputs.some(({ length }) => length > 0) && [...tails.values()].some(isUnread)
 }
 
-function commitHint(history: History): string {
-  if (history.contents.inputs[0]?.partition === -1) return ''
+function commitHint(history: History, { partitions }: StallReport): string {
+  const fitsFilter = partitions.every(
+    ({ pattern }) => pattern === 'fetched-not-committed' || pattern === 'fetched-not-processed',
+  )
+  if (!fitsFilter || history.contents.inputs[0]?.partition === -1) return ''
 
   return eventsOf(history, 'commit').some(({ error }) => error === 'NONE')
     ? '. If it skips records on purpose, it must commit their offsets too'
