@@ -51,7 +51,7 @@ export class FaultHistory {
     )
     if (times.length === 0) return { timeline: [], suspects: [] }
 
-    const fromMs = Math.min(...times)
+    const fromMs = this.#findStartMs(own, Math.min(...times))
     const toMs = this.#findEndMs(own, fromMs, Math.max(...times), options)
     let episodes = this.#during(fromMs, toMs)
     if (culprit !== undefined) episodes = this.#episodes.filter(({ fault }) => fault === culprit)
@@ -76,6 +76,22 @@ export class FaultHistory {
       timeline: shorten(timeline),
       suspects: [...new Set(episodes.map(({ fault }) => fault))],
     }
+  }
+
+  /** A send to a former leader goes back to the election that the client had not yet noticed. */
+  #findStartMs(own: readonly Evidence[], firstMs: number): number {
+    const send = own.find((each) => each.kind === 'produce')
+    if (send?.error !== 'NOT_LEADER_OR_FOLLOWER') return firstMs
+
+    const election = this.#events
+      .filter((each) => each.kind === 'log')
+      .findLast(
+        (each) =>
+          each.leader !== undefined && isSamePartition(each, send) && each.atMs <= send.atMs,
+      )
+    return election === undefined || election.leader === send.broker
+      ? firstMs
+      : Math.min(firstMs, election.atMs)
   }
 
   /** A record is lost after its last request if the process or the leader that holds it ends. */

@@ -214,6 +214,12 @@ describe('a timeline', () => {
     expect(suspects).toEqual([1])
   })
 
+  it('starts at the election that made a send fail', () => {
+    const election = { kind: 'log', ...OUT, leader: 2, text: 'Election' }
+    const steps = [election, fetch(0, 0), send(0, NOT_LEADER), commit(1)]
+    expect(explain(historyOf(1, steps)).lines[0]).toBe('Election')
+  })
+
   it('omits the restart that proves a loss', () => {
     const steps = [fetch(0, 0), send(0, PENDING), relay(1), reading(2), restart(null)]
     expect(explain(historyOf(2, steps)).lines.join()).not.toContain('Stop')
