@@ -56,7 +56,8 @@ it.each([false, true])('reports an unsupported version (after a fault: %s)', asy
   await sendHeader(offsetCommitApi.key, 1)
 
   await expect.poll(() => traffic.use.unsupported).toEqual([{ api: 'OffsetCommit', version: 1 }])
-  expect(findRiskySettings(history.events)).toEqual([expect.stringContaining('OffsetCommit v1')])
+  const messages = [...findRiskySettings(history.events), String(clock.signal.reason)]
+  expect(messages.filter((text) => text.includes('OffsetCommit v1'))).toHaveLength(1)
   expect(clock.signal.aborted).toBe(!hadFault)
 })
 

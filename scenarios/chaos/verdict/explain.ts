@@ -39,18 +39,14 @@ const RARE_FILTER_HINT =
 const SAMPLE_RECORDS = 100
 /** How far from a lost record to look for others of the same `send` call. */
 const SIBLING_DISTANCE = 20
-const EXTRA_CAUSES: readonly Cause[] = [
-  'read-uncommitted',
-  'aborted-not-filtered',
-  'duplicate-input',
-]
+const EXTRA_CAUSES = new Set<Cause>(['read-uncommitted', 'aborted-not-filtered', 'duplicate-input'])
 /** With these causes, the application no longer had the record when it committed. */
-const DISCARDING_CAUSES: readonly Cause[] = [
+const DISCARDING_CAUSES = new Set<Cause>([
   'offset-reset',
   'skipped-records',
   'ignored-send-error',
   'kafkajs-dropped-partition',
-]
+])
 
 export interface RunEvidence {
   readonly evidence: readonly Evidence[]
@@ -170,7 +166,7 @@ class Explanation {
     const acceptedMs = this.#run.acceptedMs?.get(id)
     const text = `${isConnect ? 'The source system' : 'The service'} accepts record ${quote(id)}`
     const found = this.#faults.timelineOf(this.#index.describe(histories), {
-      culprit: EXTRA_CAUSES.includes(diagnosis[0]) ? this.#extraOf(input)?.fault : undefined,
+      culprit: EXTRA_CAUSES.has(diagnosis[0]) ? this.#extraOf(input)?.fault : undefined,
       accepted: acceptedMs === undefined ? undefined : { atMs: acceptedMs, text },
       ...(kind === 'lost' && {
         heldIn: holderOf(diagnosis),
@@ -446,7 +442,7 @@ class Explanation {
 
 function holderOf(diagnosis: Diagnosis): TimelineOptions['heldIn'] {
   if (diagnosis[0] === 'weak-acks') return 'leader'
-  return diagnosis.every((cause) => DISCARDING_CAUSES.includes(cause)) ? undefined : 'process'
+  return diagnosis.every((cause) => DISCARDING_CAUSES.has(cause)) ? undefined : 'process'
 }
 
 function causesOf(

@@ -50,11 +50,11 @@ export function findWrongStep(
     }))
   const explained = candidates.filter(({ signs }) => signs.length > 0)
   // A correct client also fetches aborted records, so any other sign says more.
-  const likely = explained.filter(({ signs }) =>
+  const likely = explained.find(({ signs }) =>
     signs.some(({ cause }) => cause !== 'aborted-not-filtered'),
   )
   const found =
-    (firstWrong < 0 ? (likely[0] ?? explained[0]) : explained.at(-1)) ??
+    (firstWrong < 0 ? (likely ?? explained[0]) : explained.at(-1)) ??
     (candidates.length === 1 ? candidates[0] : undefined)
   if (found === undefined) return null
 

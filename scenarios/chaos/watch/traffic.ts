@@ -166,11 +166,19 @@ export class Traffic {
     if (api === undefined || version === undefined || this.#unsupported.has(key)) return
     if (this.#appIds?.test(clientId ?? '') === false) return
 
-    const entry = { kind: 'unsupported', atMs: this.#clock.nowMs(), api, version, reason } as const
+    const endsRun = !this.evidence.some((each) => each.kind === 'action' && each.fault !== null)
+    const entry = {
+      kind: 'unsupported',
+      atMs: this.#clock.nowMs(),
+      api,
+      version,
+      reason,
+      endsRun,
+    } as const
     this.#unsupported.set(key, { api, version })
     this.evidence.push(entry)
 
-    if (!this.evidence.some((each) => each.kind === 'action' && each.fault !== null)) {
+    if (endsRun) {
       this.#clock.abort(new KafketteError('APPLICATION', `a ${describeUnsupported(entry)}`))
     }
   }
