@@ -51,14 +51,17 @@ it('names a client once, and allows it to negotiate ApiVersions', async () => {
 })
 
 it.each([false, true])('reports an unsupported version (after a fault: %s)', async (hadFault) => {
-  const { clock, history, traffic, sendHeader } = await watch()
+  const { k, clock, history, traffic, sendHeader } = await watch()
   if (hadFault) history.add({ kind: 'action', fault: 1, text: 'A fault' })
   await sendHeader(offsetCommitApi.key, 1)
 
   await expect.poll(() => traffic.use.unsupported).toEqual([{ api: 'OffsetCommit', version: 1 }])
-  const messages = [...findRiskySettings(history.events), String(clock.signal.reason)]
-  expect(messages.filter((text) => text.includes('OffsetCommit v1'))).toHaveLength(1)
-  expect(clock.signal.aborted).toBe(!hadFault)
+  expect(findRiskySettings(history.events)).toEqual([expect.stringContaining('OffsetCommit v1')])
+  expect(clock.signal.aborted).toBe(false)
+
+  for (let attempt = 0; attempt < 2; attempt += 1) await sendHeader(offsetCommitApi.key, 1)
+  await expect.poll(() => k.events({ kind: 'connection.refused' })).toHaveLength(3)
+  expect(String(clock.signal.reason).includes('OffsetCommit v1')).toBe(!hadFault)
 })
 
 it('keeps one entry for a request loop, as it was at the timeout', async () => {

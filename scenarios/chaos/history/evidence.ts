@@ -123,8 +123,6 @@ export interface UnsupportedEntry {
   readonly api: string
   readonly version: number
   readonly reason: string
-  /** Before the first fault, it is the run's error instead of a warning. */
-  readonly endsRun: boolean
 }
 
 /** A consumer without a valid offset begins to fetch at `offset`, the end of the partition. */

@@ -72,7 +72,7 @@ export function judge(history: History, rules: Rules): Judgement {
 
   const isStalled = conclusion.verdict === 'fail' && conclusion.violation.kind === 'stalled'
   const tallies = isStalled
-    ? findings?.deliveries.map((each) => tallyOf(each, false))
+    ? findings?.deliveries.map((each) => tallyOf(each, 'stalled'))
     : comparisons?.tallies
 
   return {
@@ -140,7 +140,7 @@ function judgeComparisons(history: History, rules: Rules, findings: Findings): C
   // A comparison that is neither violated nor complete has no result.
   const tallies = results
     .filter(({ violation }) => violation !== null || doubt === null)
-    .map(({ delivery, violation }) => tallyOf(delivery, violation === null))
+    .map(({ delivery, violation }) => tallyOf(delivery, violation === null ? 'passed' : 'violated'))
 
   return {
     violation: results.find((each) => each.violation !== null)?.violation ?? null,

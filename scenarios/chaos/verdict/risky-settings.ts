@@ -11,7 +11,7 @@ export function findRiskySettings(
 }
 
 function riskOf(entry: Evidence, choosesClientSettings: boolean): string | null {
-  if (entry.kind === 'unsupported') return entry.endsRun ? null : `A ${describeUnsupported(entry)}`
+  if (entry.kind === 'unsupported') return `A ${describeUnsupported(entry)}`
   if (entry.kind === 'produce' && entry.acks !== -1) {
     return `The producer for ${quote(entry.topic)} uses acks=${entry.acks}, so a leader failure can lose acknowledged records`
   }

@@ -9,7 +9,9 @@ export interface Tally {
   readonly counts: Readonly<Record<string, number>>
 }
 
-export function tallyOf(delivery: Delivery, passed: boolean): Tally {
+/** After a stall, a record without an output is not known to be lost. */
+export function tallyOf(delivery: Delivery, result: 'passed' | 'violated' | 'stalled'): Tally {
+  const passed = result === 'passed'
   const { target, inputs, wrong, deadLettered, unexpected } = delivery
   const { guarantee, cluster, values } = target.comparison as DeliveryExpectation
   const place = `${target.name}${cluster === undefined ? '' : ` on ${cluster}`}`
@@ -26,7 +28,7 @@ export function tallyOf(delivery: Delivery, passed: boolean): Tally {
   const counts = {
     'input records': inputs,
     'output records': delivery.outputs,
-    missing: delivery.lost.length,
+    [result === 'stalled' ? 'outstanding' : 'missing']: delivery.lost.length,
     duplicated: delivery.duplicated.length,
     ...(guarantee === 'ordered' && { 'out of order': delivery.reordered.length }),
     ...(values !== undefined && { 'with a wrong value': wrong.length }),

@@ -25,6 +25,8 @@ import type { FaultTiming, RequestName } from '../scenario.ts'
 import { requestsOf } from '../scenario-fields.ts'
 import { TOPIC_APIS, TopicEvidence } from './topic-evidence.ts'
 
+const UNSUPPORTED_ATTEMPTS = 3
+
 /** A request or its response, which waits until one of the two methods is called. */
 export interface HeldRequest {
   readonly api: RequestName
@@ -67,7 +69,7 @@ export class Traffic {
   readonly #topicNames = new Map<string, string>()
   readonly #topics = new TopicEvidence()
   readonly #clients: ClientEvidence
-  readonly #unsupported = new Map<string, UnsupportedRequest>()
+  readonly #unsupported = new Map<string, UnsupportedRequest & { readonly count: number }>()
   #appIds: RegExp | undefined
   #isTransactional = false
   #hasCommitted = false
@@ -153,32 +155,29 @@ export class Traffic {
       isTransactional: this.#isTransactional,
       hasCommitted: this.#hasCommitted,
       clients: listClients(this.evidence),
-      unsupported: [...this.#unsupported.values()],
+      unsupported: [...this.#unsupported.values()].map(({ api, version }) => ({ api, version })),
     }
   }
 
-  /** Before the first fault, such a request ends the run, because every later wait would expire. */
+  /**
+   * A client may probe for a version and do without it. If it repeats the request before the first
+   * fault, the run ends, because every later wait would expire.
+   */
   #noteUnsupported(event: RecordedEvent): void {
     if (event.kind !== 'connection.refused') return
 
     const { api, version, clientId, reason } = event.fields
     const key = `${api} ${version}`
-    if (api === undefined || version === undefined || this.#unsupported.has(key)) return
+    if (api === undefined || version === undefined) return
     if (this.#appIds?.test(clientId ?? '') === false) return
 
-    const endsRun = !this.evidence.some((each) => each.kind === 'action' && each.fault !== null)
-    const entry = {
-      kind: 'unsupported',
-      atMs: this.#clock.nowMs(),
-      api,
-      version,
-      reason,
-      endsRun,
-    } as const
-    this.#unsupported.set(key, { api, version })
-    this.evidence.push(entry)
+    const entry = { kind: 'unsupported', atMs: this.#clock.nowMs(), api, version, reason } as const
+    const count = (this.#unsupported.get(key)?.count ?? 0) + 1
+    this.#unsupported.set(key, { api, version, count })
+    if (count === 1) this.evidence.push(entry)
+    if (count !== UNSUPPORTED_ATTEMPTS) return
 
-    if (endsRun) {
+    if (!this.evidence.some((each) => each.kind === 'action' && each.fault !== null)) {
       this.#clock.abort(new KafketteError('APPLICATION', `a ${describeUnsupported(entry)}`))
     }
   }
