@@ -1,3 +1,4 @@
+import { ConfigError } from '../../base/errors.ts'
 import {
   describeConfigsApi,
   type DescribeConfigsRequest,
@@ -46,9 +47,20 @@ export interface ConfigAlteration {
   readonly value: string | null
 }
 
+/** A `ConfigResource` whose type may be a name, such as `TOPIC`. */
+export interface NamedConfigResource extends Omit<ConfigResource, 'type'> {
+  readonly type: number | keyof typeof ConfigResourceType
+}
+
+/** A `ConfigAlteration` whose operation may be a name, such as `SET`. */
+export interface NamedConfigAlteration extends Omit<ConfigAlteration, 'operation'> {
+  readonly operation: number | keyof typeof AlterOperation
+}
+
 /** Describes and alters the configs of one topic, broker or other resource. */
 export class AdminConfigs extends AdminOperations {
-  async describe(resource: ConfigResource): Promise<readonly ConfigEntry[]> {
+  async describe(given: NamedConfigResource): Promise<readonly ConfigEntry[]> {
+    const resource = { ...given, type: codeOf(given.type, ConfigResourceType) }
     const { body } = await this.channel.request({
       what: `describe the configuration of ${resource.name}`,
       to: configTargetOf(resource, 'any'),
@@ -59,7 +71,16 @@ export class AdminConfigs extends AdminOperations {
     return (body.results[0]?.configs ?? []).map(configEntryOf)
   }
 
-  async alter(resource: ConfigResource, alterations: readonly ConfigAlteration[]): Promise<void> {
+  async alter(
+    given: NamedConfigResource,
+    changes: readonly NamedConfigAlteration[],
+  ): Promise<void> {
+    const resource = { ...given, type: codeOf(given.type, ConfigResourceType) }
+    const alterations = changes.map((each) => ({
+      ...each,
+      operation: codeOf(each.operation, AlterOperation),
+    }))
+
     await this.channel.request({
       what: `alter the configuration of ${resource.name}`,
       to: configTargetOf(resource, 'any'),
@@ -155,6 +176,17 @@ export class AdminConfigResources extends AdminOperations {
       .filter(({ resourceType }) => resourceType === type)
       .map(({ resourceName }) => resourceName)
   }
+}
+
+function codeOf<Name extends string>(
+  given: number | NoInfer<Name>,
+  codes: Readonly<Record<Name, number>>,
+): number {
+  if (typeof given !== 'string') return given
+  if (Object.hasOwn(codes, given)) return codes[given]
+  throw new ConfigError(
+    `expected a number or one of ${Object.keys(codes).join(', ')}, not "${given}"`,
+  )
 }
 
 /** Only a broker itself can describe or alter its own configs and loggers. */
