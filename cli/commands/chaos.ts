@@ -1,6 +1,7 @@
 import { InvalidArgumentError, Option, type Command } from 'commander'
 import {
   APPLICATION_KINDS,
+  CODECS,
   CONNECTOR_KINDS,
   FAULT_CLASSES,
   FAULT_KINDS,
@@ -92,6 +93,16 @@ function sourceOptions(): readonly Option[] {
     ),
     new Option('--undecodable-input', 'give every tenth generated record an invalid value'),
     new Option('--duplicate-input', 'write some input records twice'),
+    new Option(
+      '--transactional-input',
+      'declare that producers of the input use transactions, so that read_uncommitted is a violation',
+    ),
+    new Option(
+      '--input-compression <codecs>',
+      `declare the codecs that producers of the input use: ${CODECS.join(', ')}`,
+    ).argParser((text, earlier?: readonly string[]) =>
+      addNames(text, earlier).map((name) => parseChoice(name, CODECS)),
+    ),
     singleOption(
       '--workload <command>',
       'instead of --input: a shell command that reads IDs, sends them to the service and prints the accepted ones',
@@ -215,7 +226,7 @@ function faultOptions(): readonly Option[] {
     ),
     new Option(
       '--schedule <version>',
-      'version of the fault schedule: 1, 2, or 1,2 for both (default: 2)',
+      'version of the fault schedule: 1, 2, 3, or 1,2 for both of those (default: 3)',
     ).argParser(parseSchedule),
   ]
 }
@@ -229,8 +240,8 @@ function addNames(text: string, earlier: readonly string[] | undefined): readonl
 }
 
 function parseSchedule(text: string): string {
-  if (/^(1|2|1,2)$/.test(text)) return text
-  throw new InvalidArgumentError('Expected 1, 2 or 1,2.')
+  if (/^(1|2|3|1,2)$/.test(text)) return text
+  throw new InvalidArgumentError('Expected 1, 2, 3 or 1,2.')
 }
 
 function parseMatch(text: string): string {
@@ -254,14 +265,14 @@ function help(): string {
     ...Object.entries(FAULT_KINDS)
       .filter(([, kind]) => kind.class === name)
       .filter(([kind]) => APPLICATION_KINDS.includes(kind))
-      .map(([kind, { effect }]) => `    ${kind.padEnd(18)} ${effect}`),
+      .map(([kind, { effect }]) => `    ${kind.padEnd(20)} ${effect}`),
   ])
   return `
 Kinds of fault, by class:
 ${kinds.join('\n')}
 
 Kinds of fault with --connector:
-${CONNECTOR_KINDS.map((kind) => `    ${kind.padEnd(18)} ${FAULT_KINDS[kind]?.effect}`).join('\n')}
+${CONNECTOR_KINDS.map((kind) => `    ${kind.padEnd(20)} ${FAULT_KINDS[kind]?.effect}`).join('\n')}
 
 ${VARIABLES_HELP}
 

@@ -1,5 +1,12 @@
 // The flags of `kafkette chaos`: which combinations are valid, and how a Rerun line repeats them.
-import type { FaultKind, Guarantee, RecordMatch, Scenario } from '../../scenarios/chaos/index.ts'
+import type {
+  Codec,
+  FaultKind,
+  Guarantee,
+  RecordMatch,
+  Scenario,
+} from '../../scenarios/chaos/index.ts'
+import { DECLARATIONS } from '../../scenarios/chaos/faults/fault-kinds.ts'
 import { ConfigError } from '../../src/base/errors.ts'
 import { HIDDEN, redactSettings } from '../../src/base/redaction.ts'
 import type { AppFlags } from './app-flags.ts'
@@ -10,6 +17,8 @@ export interface ChaosFlags extends RunFlags, AppFlags {
   readonly keys?: number
   readonly undecodableInput?: boolean
   readonly duplicateInput?: boolean
+  readonly transactionalInput?: boolean
+  readonly inputCompression?: readonly Codec[]
   readonly workload?: string
   readonly workloadHttp?: string
   readonly workloadMethod?: string
@@ -41,7 +50,7 @@ export interface ChaosFlags extends RunFlags, AppFlags {
   readonly pluginPath?: readonly string[]
   readonly javaPluginPath?: readonly string[]
   readonly strict?: boolean
-  readonly schedule?: '1' | '2' | '1,2'
+  readonly schedule?: '1' | '2' | '3' | '1,2'
   readonly faults?: readonly FaultKind[]
   readonly skipFaults?: readonly FaultKind[]
   readonly outage?: number
@@ -56,7 +65,17 @@ const SECRET_HEADER = /cookie|auth|signature|(?<!idempotency-)key/i
 const REQUIRED_BY: readonly (readonly [Name, readonly Name[]])[] = [
   [
     'input',
-    ['records', 'rate', 'keys', 'undecodableInput', 'duplicateInput', 'keySchema', 'valueSchema'],
+    [
+      'records',
+      'rate',
+      'keys',
+      'undecodableInput',
+      'duplicateInput',
+      'transactionalInput',
+      'inputCompression',
+      'keySchema',
+      'valueSchema',
+    ],
   ],
   ['workloadHttp', ['workloadMethod', 'workloadHeader', 'workloadBody']],
   ['sinkSql', ['database']],
@@ -68,7 +87,18 @@ const CONFLICTS: readonly (readonly [Name, readonly Name[]])[] = [
   ['input', ['workload', 'workloadHttp']],
   ['workload', ['workloadHttp']],
   ['records', ['keys', 'undecodableInput']],
-  ['connector', ['env', 'instances', 'schedule', 'duplicateInput', 'clusters']],
+  [
+    'connector',
+    [
+      'env',
+      'instances',
+      'schedule',
+      'duplicateInput',
+      'transactionalInput',
+      'inputCompression',
+      'clusters',
+    ],
+  ],
   ['pluginPath', ['javaPluginPath']],
 ]
 
@@ -146,6 +176,10 @@ export function checkFlags(flags: ChaosFlags): void {
       '--outage requires the kind of fault "outage", "registry-outage" or "dependency"',
     )
   }
+  for (const [name, kind] of DECLARATIONS) {
+    if (!has(name) || (injects(kind) && (flags.schedule ?? '3') === '3')) continue
+    throw new ConfigError(`${flagOf(name)} requires schedule 3 with the kind of fault "${kind}"`)
+  }
   if (flags.baseline !== false) return
   if (flags.values === 'baseline' || flags.expect === 'final-value') {
     const flag = flags.expect === 'final-value' ? '--expect final-value' : '--values baseline'
@@ -185,7 +219,7 @@ function argumentsOf(name: Name, value: string | number | object): readonly stri
   if (typeof value !== 'object')
     return [`${value}${name === 'timeout' || name === 'outage' ? 'ms' : ''}`]
   if (Array.isArray(value)) {
-    return ['faults', 'skipFaults', 'allowUntested'].includes(name)
+    return ['faults', 'skipFaults', 'allowUntested', 'inputCompression'].includes(name)
       ? [value.join()]
       : (value as string[])
   }

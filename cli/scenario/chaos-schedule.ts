@@ -18,41 +18,45 @@ export function chooseSchedule(flags: ChaosFlags, typed: readonly string[]): Sch
   if (flags.only !== undefined) {
     if (newer !== undefined) {
       throw new ConfigError(
-        `--only ${newer} requires --schedule, because each schedule numbers its faults differently; add --schedule 2`,
+        `--only ${newer} requires --schedule, because each schedule numbers its faults differently; add --schedule 3`,
       )
     }
     return {
       flags: { ...flags, schedule: '1', baseline: false },
       notice:
-        'Using schedule 1 without a baseline, as in a Rerun line without --schedule; --schedule 2 selects the current faults.',
+        'Using schedule 1 without a baseline, as in a Rerun line without --schedule; --schedule 3 selects the current faults.',
     }
   }
   const rerun = [...scenarioWords(flags), '--seed', flags.seed]
   if (newer !== undefined || typed.join('\0') !== rerun.join('\0'))
-    return { flags: { ...flags, schedule: '2' } }
+    return { flags: { ...flags, schedule: '3' } }
   return {
     // A baseline would use up the IDs of a file, if the application deduplicates them.
     flags: { ...flags, schedule: '1,2', ...(flags.records !== undefined && { baseline: false }) },
     notice:
-      'Using schedules 1 and 2, because this may be a Rerun line without --schedule; --schedule 1 or --schedule 2 selects one.',
+      'Using schedules 1 and 2, because this may be a Rerun line without --schedule; --schedule 3 selects the current faults.',
   }
 }
 
 /** Throws `ConfigError` for a flag or a kind of fault that the schedule does not have. */
 export function faultsOf(flags: ChaosFlags): FaultGenerator {
-  const { schedule = '2', faults: kinds, skipFaults: skip, duplicateInput, outage } = flags
-  const second = productionFaults({ kinds, skip, duplicateInput, outage })
+  const { schedule = '3', faults: kinds, skipFaults: skip, duplicateInput, outage } = flags
+  const { transactionalInput, inputCompression } = flags
+  const options = { kinds, skip, duplicateInput, outage, transactionalInput, inputCompression }
+  if (schedule === '3') return productionFaults({ ...options, schedule: 3 })
+
+  const second = productionFaults(options)
   if (schedule === '2') return second
   const unsupported = (['skipFaults', 'duplicateInput', 'outage'] as const).find(
     (name) => flags[name] !== undefined,
   )
   // With both schedules, the first would still inject the skipped kinds.
   if (unsupported === 'skipFaults' || (unsupported !== undefined && schedule === '1')) {
-    throw new ConfigError(`${flagOf(unsupported)} requires --schedule 2`)
+    throw new ConfigError(`${flagOf(unsupported)} requires --schedule 2 or 3`)
   }
   const newer = kinds?.find((kind) => !isInFirst(kind))
   if (newer !== undefined && schedule === '1')
-    throw new ConfigError(`--faults ${newer} requires --schedule 2`)
+    throw new ConfigError(`--faults ${newer} requires --schedule 2 or 3`)
   const first = randomFaults(kinds?.filter(isInFirst))
   if (schedule === '1') return first
   return (seed, scenario) => [...first(seed, scenario), ...second(seed, scenario)]

@@ -9,15 +9,18 @@ import type {
 import { findBrokerInstability, OWN_CLIENT_ID } from '../../fixture/internal.ts'
 import { ConfigError } from '../../src/base/errors.ts'
 import { topicPartitionKey } from '../../src/base/topic-partition.ts'
-import { wrapSeed } from './limits.ts'
+import { ClientWatch } from './faults/client-watch.ts'
+import { SASL_SESSION_MS, wrapSeed } from './limits.ts'
 import type { Item } from './record-id.ts'
 import type { GroupReading, MemberReading } from './history/reading.ts'
-import type { Scenario } from './scenario.ts'
+import type { Scenario, ScheduledFault } from './scenario.ts'
 import {
   aliasesOf,
   comparisonsOf,
   connectorAppOf,
+  controlsInput,
   deliveriesOf,
+  hasSasl,
   inputOf,
   isRemote,
 } from './scenario-fields.ts'
@@ -47,16 +50,20 @@ export class RunEnvironment {
   readonly clusters = new Map<string, Cluster>()
   /** Matches the IDs that belong to the application; undefined if all do. */
   readonly appIds: RegExp | undefined
+  /** It sees requests only if a fault needs that. */
+  readonly clients = new ClientWatch()
   readonly #scenario: Scenario
+  readonly #faults: readonly ScheduledFault[]
   readonly #links: ClusterLink[] = []
   #linking: Promise<void> = Promise.resolve()
 
   /** The caller must call `stop`, even if `start` fails. */
-  constructor(scenario: Scenario) {
+  constructor(scenario: Scenario, faults: readonly { readonly fault: ScheduledFault }[] = []) {
     const { app, links = [] } = scenario
     const hasConnect = links.length > 0 || mainOptions(scenario).connect !== undefined
     const others = links.length > 0 ? `${CONNECT_IDS}|${MIRROR_IDS}` : CONNECT_IDS
     this.#scenario = scenario
+    this.#faults = faults.map(({ fault }) => fault)
     this.appIds = app !== undefined && hasConnect ? new RegExp(`^(?!${others})`) : undefined
     if (connectorAppOf(scenario) !== null) this.appIds = TASK_IDS
   }
@@ -88,16 +95,27 @@ export class RunEnvironment {
   ): Promise<void> {
     const scenario = this.#scenario
     const main = mainOptions(scenario)
+    // Kafka cannot change this setting for a listener that is running.
+    const expiresSessions =
+      hasSasl(scenario) && this.#faults.some(({ fault }) => fault === 'reauthentication')
+    const properties = {
+      ...(expiresSessions && { 'connections.max.reauth.ms': SASL_SESSION_MS }),
+      ...main.properties,
+    }
+
     const onMainEvent = (event: RecordedEvent): void => {
       onEvent(event)
       main.onEvent?.(event)
     }
     for (const [index, alias] of aliasesOf(scenario).entries()) {
-      const options = index === 0 ? { ...main, onEvent: onMainEvent } : scenario.clusters?.[alias]
+      const options =
+        index === 0 ? { ...main, properties, onEvent: onMainEvent } : scenario.clusters?.[alias]
       // The seed decides a cluster's ID and its topic IDs, so each cluster needs its own.
       const own = options?.dataDir === undefined && { seed: wrapSeed(seed + index) }
       this.clusters.set(alias, await startCluster({ ...withDefaults(options), ...own, signal }))
     }
+
+    if (this.#faults.some(controlsInput)) this.clients.watch(this.cluster, this.appIds)
   }
 
   startLinks(): Promise<void> {
@@ -207,7 +225,7 @@ export class RunEnvironment {
     if (!(await this.isStable())) return false
     await this.evictMembers(isLive)
     for (const { transactionalId, state } of await transactions.list()) {
-      const isApp = transactionalId !== OWN_CLIENT_ID && this.#isApp(transactionalId)
+      const isApp = !transactionalId.startsWith(OWN_CLIENT_ID) && this.#isApp(transactionalId)
       if (isApp && state === 'Ongoing' && !isLive(transactionalId))
         await transactions.forceTerminate(transactionalId)
     }

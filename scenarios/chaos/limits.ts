@@ -6,6 +6,8 @@ export const IDS_PER_RUN = 2 * MAX_RECORDS
 export const MAX_INSTANCES = 10
 export const MAX_PARTS = 8
 export const MAX_KEYS = 300
+/** kafkajs renews a session 10 s before its end, and Kafka rejects two renewals within a second. */
+export const SASL_SESSION_MS = 12_000
 
 /** Maps a larger number to a valid seed. */
 export function wrapSeed(seed: number): number {

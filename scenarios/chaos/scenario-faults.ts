@@ -119,6 +119,81 @@ export interface WorkloadFault extends Omit<FaultTiming, 'for'> {
   readonly target?: 'workers'
 }
 
+export type Codec = 'gzip' | 'snappy' | 'lz4' | 'zstd'
+
+/** Holds the application's fetches while input accumulates. It requires input without a fixed end. */
+export interface BacklogFault extends Omit<FaultTiming, 'for'> {
+  readonly fault: 'backlog'
+  /** Up to 20,000, but at most what the application handles in about 4 s. Default 3,000. */
+  readonly records?: number
+  /** What happens to the application while it works through the records. Default: nothing. */
+  readonly interrupt?: 'kill' | 'stop' | 'rebalance'
+}
+
+/** Writes input in compressed batches. */
+export interface CompressionFault extends Omit<BacklogFault, 'fault' | 'records'> {
+  readonly fault: 'compressed-input'
+  /** Used in addition to those of the application's producers. With neither, gzip is tried. */
+  readonly codecs?: readonly Codec[]
+}
+
+/** It stays open until the next transaction of its producer, or until the end of the list. */
+export interface InputTransaction {
+  /** From 1 to 10. Default 1. */
+  readonly producer?: number
+  /** Up to 1,000. With 0, it leaves only a marker in each partition. */
+  readonly records: number
+  readonly end: 'commit' | 'abort'
+}
+
+/** Writes input in transactions twice: once for a single fetch, and once for a fetch of each batch. */
+export interface TransactionFault extends Omit<FaultTiming, 'for'> {
+  readonly fault: 'transactional-input'
+  /**
+   * Whether some of the transactions abort. With `auto`, they do, but the fault fires only for an
+   * application that uses `read_committed` or transactions. Default false.
+   */
+  readonly aborts?: boolean | 'auto'
+  /** Replaces the built-in transactions. It cannot be combined with `aborts`. */
+  readonly transactions?: readonly InputTransaction[]
+}
+
+/** Moves the log start offsets of the input past the committed offsets. */
+export interface RetentionFault extends Omit<FaultTiming, 'for'> {
+  readonly fault: 'retention'
+  /** Stops the application for that time, instead of holding its fetches. Default false. */
+  readonly restart?: boolean
+}
+
+/** Discards the requests on a producer's idle connection, until the producer uses another. */
+export interface IdleDropFault extends Omit<FaultTiming, 'for'> {
+  readonly fault: 'idle-drop'
+  /** Skips the fault if the producer's request timeout would prolong the run. Default false. */
+  readonly quick?: boolean
+}
+
+/** Makes the clients recover from `cause`, and applies `effect` once to each API that they use for that. */
+export interface RecoveryFault extends Omit<FaultTiming, 'for'> {
+  readonly fault: 'interrupted-recovery'
+  readonly cause: 'leader-move' | 'restart' | 'rebalance' | 'retention'
+  /** `move` changes the leader or the coordinator while the request is held. An `error` is retriable. */
+  readonly effect: 'move' | 'error' | 'lost-response'
+}
+
+/**
+ * `compaction` leaves gaps and empty batches in unread input. `new-partition` adds one to the input.
+ * `idle-reset` closes idle connections at their next request. `reauthentication` limits the run's SASL
+ * sessions to 12 s. `rejected-write` rejects single Produce requests, which later ones can overtake.
+ */
+export interface ClientFault extends Omit<FaultTiming, 'for'> {
+  readonly fault:
+    | 'compaction'
+    | 'new-partition'
+    | 'idle-reset'
+    | 'reauthentication'
+    | 'rejected-write'
+}
+
 /** Restarts the Connect task that sent the triggering request, or else every task. */
 export interface TaskFault extends Omit<FaultTiming, 'for'> {
   readonly fault: 'restart-task'
@@ -188,6 +263,13 @@ export type ScheduledFault<State = unknown> =
   | MachineFault
   | RequestFault
   | WorkloadFault
+  | BacklogFault
+  | CompressionFault
+  | TransactionFault
+  | RetentionFault
+  | IdleDropFault
+  | RecoveryFault
+  | ClientFault
   | TaskFault
   | ErrorFault
   | ClusterFault

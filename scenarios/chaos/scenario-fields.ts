@@ -109,3 +109,23 @@ export function actsOnApp(fault: ScheduledFault): boolean {
 export function hasKinds(faults: readonly { readonly fault: ScheduledFault }[]): boolean {
   return faults.some(({ fault }) => fault.kind !== undefined)
 }
+
+export function hasSasl({ cluster }: Scenario): boolean {
+  return (cluster?.security?.users ?? cluster?.security?.mechanisms) !== undefined
+}
+
+const CLIENT_FAULTS = new Set<unknown>([
+  'backlog',
+  'transactional-input',
+  'compressed-input',
+  'compaction',
+  'retention',
+  'new-partition',
+  'idle-reset',
+  'idle-drop',
+])
+
+/** Whether the fault takes control of the input topic, and depends on the application's connections. */
+export function controlsInput(fault: ScheduledFault): boolean {
+  return CLIENT_FAULTS.has(fault.fault === 'interrupted-recovery' ? fault.cause : fault.fault)
+}

@@ -21,12 +21,14 @@ import { ConfigError, messageOf } from '../../src/base/errors.ts'
 import { isObject } from '../../src/base/is-object.ts'
 import { didYouMean } from '../../src/base/nearest-name.ts'
 import { ErrorCode } from '../../src/wire/error-codes.ts'
+import { CODECS } from './faults/fault-kinds.ts'
 import { isMachineFault } from './faults/machine-faults.ts'
 import {
   actsOnWorkers,
   commandOf,
   connectorAppOf,
   connectorsOf,
+  controlsInput,
   dependencyNames,
   expectationsOf,
   isCustom,
@@ -45,7 +47,14 @@ import type {
 import { MAX_PARTS } from './limits.ts'
 
 /** The faults that depend on the application's requests, whatever their trigger. */
-const REQUEST_FAULTS = new Set<unknown>(['error', 'min-isr', 'scale-out', 'kill-if-ahead'])
+const REQUEST_FAULTS = new Set<unknown>([
+  'error',
+  'min-isr',
+  'scale-out',
+  'kill-if-ahead',
+  'interrupted-recovery',
+  'rejected-write',
+])
 const MAX_FAULTS = 1000
 const MAX_DURATION_MS = 86_400_000
 
@@ -84,6 +93,12 @@ const trigger = {
   part: optional(integer(1, MAX_PARTS)),
 }
 const lasting = { ...trigger, for: optional(duration) }
+const interrupt = optional(oneOf(['kill', 'stop', 'rebalance']))
+const transaction = object({
+  producer: optional(integer(1, 10)),
+  records: integer(0, 1000),
+  end: oneOf(['commit', 'abort']),
+})
 const targeted = { ...lasting, target }
 /** @internal */
 export const FAULT_SCHEMAS: Record<Extract<ScheduledFault['fault'], string>, v.GenericSchema> = {
@@ -98,6 +113,31 @@ export const FAULT_SCHEMAS: Record<Extract<ScheduledFault['fault'], string>, v.G
   'restart-task': object(trigger),
   'aborted-input': object(trigger),
   'duplicate-input': object(trigger),
+  backlog: object({ ...trigger, records: optional(integer(1, 20_000)), interrupt }),
+  'transactional-input': object({
+    ...trigger,
+    aborts: optional(v.union([boolean, v.literal('auto')], expected("a boolean or 'auto'"))),
+    transactions: optional(
+      v.pipe(
+        array(transaction),
+        v.minLength(1, expected('a transaction')),
+        v.maxLength(40, 'expected at most 40 transactions'),
+      ),
+    ),
+  }),
+  'compressed-input': object({ ...trigger, codecs: optional(array(oneOf(CODECS))), interrupt }),
+  compaction: object(trigger),
+  retention: object({ ...trigger, restart: optional(boolean) }),
+  'new-partition': object(trigger),
+  'idle-reset': object(trigger),
+  'idle-drop': object({ ...trigger, quick: optional(boolean) }),
+  reauthentication: object(trigger),
+  'interrupted-recovery': object({
+    ...trigger,
+    cause: oneOf(['leader-move', 'restart', 'rebalance', 'retention']),
+    effect: oneOf(['move', 'error', 'lost-response']),
+  }),
+  'rejected-write': object(trigger),
   error: object({ ...lasting, api: requests, error: string }),
   'slow-brokers': object({ ...lasting, delayMs: optional(positiveMs) }),
   'min-isr': object(lasting),
@@ -187,6 +227,7 @@ function triggerProblem(fault: ScheduledFault, scenario: Scenario): string | nul
   const usesRequests =
     (fault.kind ?? fault.uptime) !== undefined ||
     fault.topic === '*' ||
+    controlsInput(fault) ||
     REQUEST_FAULTS.has(fault.fault)
   if (usesRequests && !isInline(scenario)) return 'this fault requires isolation "inline"'
   if (fault.fault === 'error' && !Object.hasOwn(ErrorCode, fault.error)) {
@@ -208,7 +249,22 @@ function effectProblem(fault: ScheduledFault, scenario: Scenario): string | null
     return 'a fault of a Connect worker or task requires connectors'
   }
   if (fault.fault === 'kill-if-ahead' && connectorAppOf(scenario) !== null) return null
+  if (controlsInput(fault) && scenario.input === undefined) return 'this fault requires an "input"'
+
+  const restartProblem =
+    commandOf(scenario) === null ? 'a restart requires an app that is a command' : null
   switch (fault.fault) {
+    case 'backlog':
+    case 'compressed-input':
+      return (fault.interrupt ?? 'rebalance') === 'rebalance' ? null : restartProblem
+    case 'retention':
+      return fault.restart === true ? restartProblem : null
+    case 'interrupted-recovery':
+      return fault.cause === 'restart' ? restartProblem : null
+    case 'transactional-input':
+      return fault.aborts !== undefined && fault.transactions !== undefined
+        ? '"aborts" and "transactions" cannot be combined'
+        : null
     case 'lost-request':
       return fault.before === undefined ? '"lost-request" requires "before"' : null
     case 'lost-response':
@@ -218,6 +274,12 @@ function effectProblem(fault: ScheduledFault, scenario: Scenario): string | null
     case 'aborted-input':
     case 'duplicate-input':
       return scenario.input === undefined ? `"${fault.fault}" requires an "input"` : null
+    case 'compaction':
+    case 'new-partition':
+    case 'idle-reset':
+    case 'idle-drop':
+    case 'reauthentication':
+    case 'rejected-write':
     case 'rebalance':
     case 'restart-task':
     case 'error':

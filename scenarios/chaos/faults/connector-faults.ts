@@ -6,7 +6,8 @@ import { isSink } from '../connect/connector-app.ts'
 import { connectorsOf, dependencyNames, SINK_URL } from '../scenario-fields.ts'
 import type { DependencyFault, FaultGenerator, FaultTiming, ScheduledFault } from '../scenario.ts'
 import { CONNECTOR_KINDS, type FaultKind } from './fault-kinds.ts'
-import { selectFaults, type Entry, type Step } from './production-faults.ts'
+import { selectFaults } from './production-faults.ts'
+import type { Entry, Step } from './schedule-2.ts'
 import { kindsNamed, pick, shuffle } from './random-faults.ts'
 
 export interface ConnectorFaultOptions {

@@ -13,6 +13,17 @@ const DEPENDENCY_EFFECTS = {
   'reset-after': 'resets connections instead of replying',
   delay: 'gets its requests late',
 }
+export const RECOVERY_CAUSES = {
+  'leader-move': 'a leader change',
+  restart: 'a crash',
+  rebalance: 'a rebalance',
+  retention: 'an offset out of range',
+}
+const RECOVERY_EFFECTS = {
+  move: 'Move the leader or the coordinator',
+  error: 'Reject requests',
+  'lost-response': 'Drop responses',
+}
 const ORDINAL_SUFFIXES: Readonly<Record<string, string>> = { one: 'st', two: 'nd', few: 'rd' }
 
 /** One sentence: `Kill the application after the 2nd OffsetCommit request`. */
@@ -74,6 +85,28 @@ export function describeEffect(fault: ScheduledFault): string {
       return 'Abort a transaction on the input topic'
     case 'duplicate-input':
       return 'Write input records again'
+    case 'backlog':
+      return `Build a backlog${describeInterrupt(fault)}`
+    case 'transactional-input':
+      return `Write input in transactions${(fault.aborts ?? false) === false ? '' : ', and abort some'}`
+    case 'compressed-input':
+      return `Compress the input${describeInterrupt(fault)}`
+    case 'compaction':
+      return 'Compact the input'
+    case 'retention':
+      return `Delete the input beyond the committed offsets${fault.restart === true ? ' during a restart' : ''}`
+    case 'new-partition':
+      return 'Add an input partition'
+    case 'idle-reset':
+      return 'Reset idle connections'
+    case 'idle-drop':
+      return 'Drop an idle connection silently'
+    case 'reauthentication':
+      return 'Let SASL sessions expire'
+    case 'interrupted-recovery':
+      return `${RECOVERY_EFFECTS[fault.effect]} during the recovery from ${RECOVERY_CAUSES[fault.cause]}`
+    case 'rejected-write':
+      return 'Reject single Produce requests'
     case 'error':
       return `Fail ${[fault.api].flat().join(', ')} requests${describeTopic(fault.topic)} with ${fault.error}`
     case 'slow-brokers':
@@ -97,6 +130,10 @@ export function describeEffect(fault: ScheduledFault): string {
     default:
       return fault.name
   }
+}
+
+function describeInterrupt({ interrupt }: { readonly interrupt?: string }): string {
+  return interrupt === undefined ? '' : `, with a ${interrupt} in the middle`
 }
 
 function describeTarget(target: string | number | undefined): string {

@@ -3,6 +3,11 @@ import type { Broker, Cluster } from '../../../fixture/index.ts'
 import { KafketteError, messageOf } from '../../../src/base/errors.ts'
 import { AlterOperation, ConfigResourceType } from '../../../src/client/index.ts'
 import { AppFaults } from './app-faults.ts'
+import { BatchFaults } from './batch-faults.ts'
+import { awaitReauthentication, dropIdle, resetIdle } from './connection-faults.ts'
+import { addPartition } from './new-partition.ts'
+import { InterruptedRecovery } from './recovery-faults.ts'
+import { compactInput, passCommittedOffset } from './topic-faults.ts'
 import { describePosition } from '../verdict/delivery.ts'
 import {
   DEFAULT_MS,
@@ -39,6 +44,7 @@ const DISK_HIT_MS = 10_000
 /** Applies faults to the cluster and the application, and undoes them. */
 export class FaultInjector {
   readonly #app: AppFaults
+  readonly #batches: BatchFaults
   readonly #workers: WorkerFaults
   readonly #services: ServiceFaults
   readonly #options: InjectorOptions
@@ -49,6 +55,7 @@ export class FaultInjector {
 
   constructor(options: InjectorOptions) {
     this.#app = new AppFaults(options)
+    this.#batches = new BatchFaults(options, this.#app)
     this.#workers = new WorkerFaults(options)
     this.#services = new ServiceFaults(options)
     this.#options = options
@@ -82,6 +89,28 @@ export class FaultInjector {
       case 'aborted-input':
       case 'duplicate-input':
         return this.#onInput(fault.fault === 'aborted-input', firing)
+      case 'backlog':
+        return this.#batches.backlog(fault, firing)
+      case 'transactional-input':
+        return this.#batches.transactions(fault, firing)
+      case 'compressed-input':
+        return this.#batches.compress(fault, firing)
+      case 'compaction':
+        return compactInput(this.#options, firing)
+      case 'retention':
+        return passCommittedOffset(this.#options, fault, firing)
+      case 'new-partition':
+        return addPartition(this.#options, firing)
+      case 'idle-reset':
+        return resetIdle(this.#options, firing)
+      case 'idle-drop':
+        return dropIdle(this.#options, fault, firing)
+      case 'reauthentication':
+        return awaitReauthentication(this.#options, firing)
+      case 'interrupted-recovery':
+        return new InterruptedRecovery(this.#options, firing).run(fault, this.#app)
+      case 'rejected-write':
+        return this.#services.rejectWrites(firing)
       case 'error':
         return this.#services.error(fault, firing)
       case 'slow-brokers':

@@ -1,4 +1,4 @@
-import type { FaultClass } from '../scenario.ts'
+import type { Codec, FaultClass } from '../scenario.ts'
 
 export const FAULT_CLASSES = [
   'broker',
@@ -9,6 +9,9 @@ export const FAULT_CLASSES = [
   'registry',
   'dependency',
 ] as const satisfies readonly FaultClass[]
+
+/** In the order of their IDs in a batch, which start at 1. */
+export const CODECS = ['gzip', 'snappy', 'lz4', 'zstd'] as const satisfies readonly Codec[]
 
 const KINDS = {
   'leader-loss': ['broker', 'A leader stops replicating, accepts a write and is killed.'],
@@ -40,6 +43,22 @@ const KINDS = {
   'http-error': ['dependency', 'The HTTP sink responds with 429 and 5xx.'],
 } as const satisfies Record<string, readonly [FaultClass, string]>
 
+const THIRD_KINDS = {
+  'idle-reset': ['network', 'Idle connections are reset at their next use.'],
+  'idle-drop': ['network', "A producer's idle connection is dropped silently."],
+  reauthentication: ['network', 'SASL sessions expire.'],
+  'interrupted-recovery': [
+    'error',
+    'A second fault hits the requests with which a client recovers.',
+  ],
+  backlog: ['input', 'Thousands of records arrive at once, also with a kill or a rebalance.'],
+  'committed-input': ['input', 'Several producers write input in transactions that commit.'],
+  'compressed-input': ['input', 'Input arrives in compressed batches.'],
+  compaction: ['input', 'Compaction leaves gaps and empty batches in the input.'],
+  retention: ['input', 'The log start offset passes the committed offset.'],
+  'new-partition': ['input', 'The input topic gets another partition.'],
+} as const satisfies Record<string, readonly [FaultClass, string]>
+
 const WORKER_KINDS = {
   'worker-kill': ['application', 'A Connect worker is killed around a write or a commit.'],
   'worker-stop': ['application', 'A Connect worker shuts down and restarts.'],
@@ -47,10 +66,13 @@ const WORKER_KINDS = {
   'task-restart': ['application', 'A Connect task is restarted through the REST API.'],
 } as const satisfies Record<string, readonly [FaultClass, string]>
 
-export type FaultKind = keyof typeof KINDS | keyof typeof WORKER_KINDS
+export type FaultKind = keyof typeof KINDS | keyof typeof THIRD_KINDS | keyof typeof WORKER_KINDS
 
 /** The kinds of fault that `productionFaults` has. */
-export const APPLICATION_KINDS: readonly string[] = Object.keys(KINDS)
+export const APPLICATION_KINDS: readonly string[] = Object.keys({ ...KINDS, ...THIRD_KINDS })
+
+/** Those that schedule 2 lacks. */
+export const NEWER_KINDS: readonly string[] = Object.keys(THIRD_KINDS)
 
 /** The kinds of fault that `connectorFaults` has. */
 export const CONNECTOR_KINDS: readonly string[] = [
@@ -63,8 +85,14 @@ export const CONNECTOR_KINDS: readonly string[] = [
 export const FAULT_KINDS: Readonly<
   Record<string, { readonly class: FaultClass; readonly effect: string }>
 > = Object.fromEntries(
-  Object.entries({ ...KINDS, ...WORKER_KINDS }).map(([kind, [group, effect]]) => [
+  Object.entries({ ...KINDS, ...THIRD_KINDS, ...WORKER_KINDS }).map(([kind, [group, effect]]) => [
     kind,
     { class: group, effect },
   ]),
 )
+
+/** Each option that describes the producers of the input, with the kind that uses it. */
+export const DECLARATIONS = [
+  ['transactionalInput', 'aborted-input'],
+  ['inputCompression', 'compressed-input'],
+] as const

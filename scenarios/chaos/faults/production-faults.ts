@@ -1,22 +1,16 @@
-// Schedule 2. A `Rerun` line selects faults by their position, so any change needs a new version.
-import { CONTROLLER, leaderOf } from '../../simulator/plan/selectors.ts'
 import type { Duration } from '../../../src/base/duration.ts'
+import { ConfigError } from '../../../src/base/errors.ts'
 import { checkOptionNames } from '../../../src/base/option-checks.ts'
-import type { Random } from '../../../src/ports/random.ts'
 import { SimRandom } from '../../../src/sim/sim-random.ts'
-import { APPLICATION_KINDS, type FaultKind } from './fault-kinds.ts'
-import { kindsNamed, pick, shuffle } from './random-faults.ts'
-import { commandOf, comparisonsOf, dependencyNames, inputOf, SINK_URL } from '../scenario-fields.ts'
-import type {
-  DependencyFault,
-  ErrorFault,
-  FaultGenerator,
-  FaultTiming,
-  Scenario,
-  ScheduledFault,
-} from '../scenario.ts'
+import type { Codec, FaultGenerator, Scenario, ScheduledFault } from '../scenario.ts'
+import { APPLICATION_KINDS, DECLARATIONS, NEWER_KINDS, type FaultKind } from './fault-kinds.ts'
+import { kindsNamed } from './random-faults.ts'
+import { secondSchedule, shapeOf, type Step } from './schedule-2.ts'
+import { thirdSchedule } from './schedule-3.ts'
 
 export interface ProductionFaultOptions {
+  /** The version of the schedule. 3 also varies the input, and is that of `kafkette chaos`. Default 2. */
+  readonly schedule?: 2 | 3
   /** Injects only these kinds. Default: every kind that the scenario supports. */
   readonly kinds?: readonly FaultKind[]
   /** Leaves out these kinds. */
@@ -25,62 +19,81 @@ export interface ProductionFaultOptions {
   readonly duplicateInput?: boolean
   /** How long an outage lasts unless the application exits. Default 11 s. */
   readonly outage?: Duration
+  /**
+   * Declares that a producer of the input uses transactions, so that a `read_uncommitted` consumer
+   * also gets aborted records. Naming `aborted-input` in `kinds` does the same. Requires schedule 3.
+   */
+  readonly transactionalInput?: boolean
+  /** Declares the codecs that the producers of the input use. Requires schedule 3. */
+  readonly inputCompression?: readonly Codec[]
 }
 
 /** Outlasts the default retries of kafkajs and sarama, and two default auto-commit intervals. */
 const OUTAGE = '11s'
-const MAX_NTH = 4
-/** The requests that submit offsets, and those after which the offsets are final. */
-const OFFSETS = ['OffsetCommit', 'TxnOffsetCommit', 'ShareAcknowledge'] as const
-const COMMITS = ['OffsetCommit', 'EndTxn', 'ShareAcknowledge'] as const
-const FETCHES = ['Fetch', 'ShareFetch'] as const
 
-/** A fault with its kind. It is left out if the scenario does not support it. */
-export type Entry = readonly [FaultKind, ScheduledFault | false]
-/** Entries that overlap. */
-export type Step = readonly Entry[]
-/** Steps that stay together when the schedule is shuffled. */
-type Block = readonly Step[]
-
-/** What a scenario offers to aim at. */
-interface Shape {
-  readonly input: string | null
-  readonly writes: boolean
-  readonly isCommand: boolean
-  readonly outage: Duration
-  readonly random: Random
-  /** A moment at which the application is working. */
-  readonly atWork: (moment: 'before' | 'after') => FaultTiming
-}
+/** The kinds that each generator of schedule 3 was asked for. */
+const selections = new WeakMap<object, ReadonlySet<string>>()
 
 /**
  * The schedule of `kafkette chaos`: the faults that a service meets in production. The seed decides
- * their order, their triggers and their error codes. Throws `ConfigError` for an unknown kind.
+ * their order, their triggers and their error codes. Throws `ConfigError` for an unknown kind, and
+ * for an option that the schedule does not have.
  */
 export function productionFaults(options: ProductionFaultOptions = {}): FaultGenerator {
-  checkOptionNames('of productionFaults', options, ['kinds', 'skip', 'duplicateInput', 'outage'])
+  checkOptionNames('of productionFaults', options, [
+    'schedule',
+    'kinds',
+    'skip',
+    'duplicateInput',
+    'outage',
+    'transactionalInput',
+    'inputCompression',
+  ])
   const resolve = (name: string): readonly string[] => kindsNamed(name, APPLICATION_KINDS)
-  const kinds = new Set(options.kinds?.flatMap(resolve) ?? APPLICATION_KINDS)
+  const named = new Set(options.kinds?.flatMap(resolve))
+  const skipped = new Set(options.skip?.flatMap(resolve))
+
+  const kinds = new Set(options.kinds === undefined ? APPLICATION_KINDS : named)
   if (options.duplicateInput === true) kinds.add('duplicate-input')
   else if (options.kinds === undefined) kinds.delete('duplicate-input')
-  for (const kind of options.skip?.flatMap(resolve) ?? []) kinds.delete(kind)
-  return (seed, scenario) => {
-    const random = SimRandom.ofSeed(seed)
-    const shape = shapeOf(scenario, random, options.outage ?? OUTAGE)
-    const shuffled = shuffle(random, [
-      shuffle(random, brokerSteps(shape)),
-      ...errorBlocks(shape),
-      ...appBlocks(shape, scenario),
-      ...dependencyBlocks(shape, scenario),
-    ]).flat()
-    const steps: readonly Step[] = [
-      [['app-kill', shape.isCommand && { fault: 'kill-if-ahead' }]],
-      ...shuffled,
-      // Many clients read uncommitted records by default, which must not hide their other bugs.
-      [['aborted-input', shape.input !== null && { fault: 'aborted-input' }]],
-    ]
+  for (const kind of skipped) kinds.delete(kind)
+  checkVersion(options, named, kinds)
+
+  const hasTransactions = options.transactionalInput ?? named.has('aborted-input')
+  const declared = { named, skipped, hasTransactions, codecs: options.inputCompression }
+  const generate: FaultGenerator = (seed, scenario) => {
+    const shape = shapeOf(scenario, SimRandom.ofSeed(seed), options.outage ?? OUTAGE)
+    const steps =
+      options.schedule === 3
+        ? thirdSchedule(shape, scenario, declared)
+        : secondSchedule(shape, scenario)
     return selectFaults(steps, kinds)
   }
+
+  if (options.schedule === 3) selections.set(generate, kinds)
+  return generate
+}
+
+/** Names the kinds of schedule 3 that a run with these faults lacks, in one sentence for each reason. */
+export function listOmittedKinds(
+  scenario: Scenario,
+  seed: number,
+  faults: readonly { readonly fault: ScheduledFault }[],
+): readonly string[] {
+  const selected = selections.get(scenario.faults)
+  if (selected === undefined || typeof scenario.faults !== 'function' || faults.length === 0)
+    return []
+
+  const scheduled = new Set(scenario.faults(seed, scenario).map(({ kind }) => kind))
+  const omitted = APPLICATION_KINDS.filter(
+    (kind) => !faults.some(({ fault }) => fault.kind === kind),
+  )
+  const byReason = Map.groupBy(omitted.sort(), (kind) =>
+    selected.has(kind) && !scheduled.has(kind)
+      ? 'the scenario has no target for that'
+      : 'that was not selected',
+  )
+  return [...byReason].map(([reason, kinds]) => `${kinds.join(', ')}, because ${reason}`)
 }
 
 /** The faults of these kinds, as a schedule. */
@@ -99,136 +112,24 @@ export function selectFaults(
   )
 }
 
-function shapeOf(scenario: Scenario, random: Random, outage: Duration): Shape {
-  const input = inputOf(scenario)?.topic ?? null
-  const writes = input === null || comparisonsOf(scenario).some((each) => 'output' in each)
-  const atWork: Shape['atWork'] = (moment) => ({
-    [moment]: writes ? 'Produce' : FETCHES,
-    nth: 1 + random.below(MAX_NTH),
-  })
-  return { input, writes, isCommand: commandOf(scenario) !== null, outage, random, atWork }
-}
-
-/** Clients take seconds to settle after a leader change, so these follow each other directly. */
-function brokerSteps(shape: Shape): readonly Step[] {
-  const { input, writes, random, atWork } = shape
-  const peers = pick(random, ['all', 'clients', 'brokers'] as const)
-  const atCommit = pick(random, [{ before: OFFSETS }, { after: COMMITS }])
-  const leaderLoss: ScheduledFault = writes
-    ? { fault: 'kill', unreplicated: true, ...atWork('before') }
-    : { fault: 'kill', target: input === null ? CONTROLLER : leaderOf(input, 0) }
-  const { produce, fetch, commit } = errorsOf(shape)
-  return [
-    [['leader-loss', leaderLoss]],
-    [['coordinator-loss', input !== null && { fault: 'kill', ...atCommit }]],
-    [['min-isr', { fault: 'min-isr' }]],
-    [
-      ['slow-brokers', { fault: 'slow-brokers' }],
-      ['network-partition', { fault: 'cut', peers, for: '2s', ...atWork('before') }],
-      ['lost-response', input !== null && { fault: 'lost-response', after: COMMITS }],
-      ['lost-response', { fault: 'lost-response', after: 'Produce', topic: '*' }],
-    ],
-    [
-      ['broker-restart', { fault: 'rolling-restart', target: 'brokers' }],
-      [
-        'retriable-error',
-        commit(pick(random, ['NOT_COORDINATOR', 'COORDINATOR_LOAD_IN_PROGRESS'])),
-      ],
-      ['retriable-error', fetch('NOT_LEADER_OR_FOLLOWER')],
-      ['retriable-error', produce(pick(random, ['REQUEST_TIMED_OUT', 'KAFKA_STORAGE_ERROR']))],
-    ],
-  ]
-}
-
-function errorsOf({
-  input,
-}: Shape): Readonly<
-  Record<'produce' | 'fetch' | 'commit', (error: ErrorFault['error']) => ScheduledFault | false>
-> {
-  return {
-    produce: (error) => ({ fault: 'error', api: 'Produce', topic: '*', error }),
-    fetch: (error) => input !== null && { fault: 'error', api: FETCHES, error },
-    commit: (error) => input !== null && { fault: 'error', api: OFFSETS, error },
+function checkVersion(
+  options: ProductionFaultOptions,
+  named: ReadonlySet<string>,
+  kinds: ReadonlySet<string>,
+): void {
+  const { schedule = 2 } = options
+  if (![2, 3].includes(schedule)) {
+    throw new ConfigError(
+      `"schedule" of productionFaults must be 2 or 3, not ${JSON.stringify(schedule)}`,
+    )
   }
-}
 
-function errorBlocks(shape: Shape): readonly Block[] {
-  const { input, writes, outage } = shape
-  const { fetch, commit } = errorsOf(shape)
-  const api = writes ? 'Produce' : FETCHES
-  const steps: readonly Step[] = [
-    [
-      [
-        'fatal-error',
-        {
-          fault: 'error',
-          api: 'Produce',
-          topic: '*',
-          error: 'TOPIC_AUTHORIZATION_FAILED',
-          for: '1s',
-        },
-      ],
-    ],
-    [['fatal-error', fetch('TOPIC_AUTHORIZATION_FAILED')]],
-    // An application that cannot write has nothing to commit.
-    [['fatal-error', writes && commit('GROUP_AUTHORIZATION_FAILED')]],
-    [
-      ['fatal-error', !writes && commit('GROUP_AUTHORIZATION_FAILED')],
-      ['outage', { fault: 'error', api, error: 'NOT_LEADER_OR_FOLLOWER', for: outage }],
-    ],
-    [['duplicate-input', input !== null && { fault: 'duplicate-input' }]],
-  ]
-  return steps.map((step) => [step])
-}
+  const newer = NEWER_KINDS.find((kind) => named.has(kind))
+  if (schedule === 2 && newer !== undefined)
+    throw new ConfigError(`the kind of fault "${newer}" requires schedule 3`)
 
-function appBlocks(shape: Shape, scenario: Scenario): readonly Block[] {
-  const { input, writes, isCommand, atWork } = shape
-  const atCommit = input === null ? atWork('before') : { before: OFFSETS }
-  const onApp = (fault: 'kill' | 'stop' | 'pause', more: object): ScheduledFault | false =>
-    isCommand && { fault, target: 'app', ...more }
-  const pause = { ...atCommit, evict: true, for: '500ms' }
-  const hasRegistry = isCommand && (scenario.cluster?.registry ?? false) !== false
-  return [
-    [[['rebalance', input !== null && { fault: 'rebalance', ...atWork('after') }]]],
-    [[['app-kill', onApp('kill', atCommit)]]],
-    [[['app-kill', input !== null && onApp('kill', { after: COMMITS })]]],
-    [[['app-kill', writes && input !== null && onApp('kill', atWork('before'))]]],
-    [[['app-kill', writes && onApp('kill', atWork('after'))]]],
-    [[['app-stop', onApp('stop', {})]]],
-    [[['app-restart', isCommand && { fault: 'rolling-restart', target: 'app' }]]],
-    [
-      [['scale', isCommand && { fault: 'scale-out' }]],
-      [['app-pause', process.platform !== 'win32' && onApp('pause', pause)]],
-      [['scale', isCommand && { fault: 'scale-in' }]],
-    ],
-    [[['registry-outage', hasRegistry && { fault: 'registry-outage', for: shape.outage }]]],
-  ]
-}
-
-function dependencyBlocks(
-  { outage, random, isCommand }: Shape,
-  scenario: Scenario,
-): readonly Block[] {
-  return dependencyNames(scenario).flatMap((target) => {
-    const on = (effect: DependencyFault['effect'], more: FaultTiming = {}): ScheduledFault => ({
-      fault: 'dependency',
-      target,
-      effect,
-      ...more,
-    })
-    const entries: readonly Entry[] = [
-      ['dependency', on('refuse', { for: outage })],
-      ['dependency', on('reset-before', { for: '300ms' })],
-      ['dependency', on('reset-after', { for: '300ms' })],
-      ['dependency', on('delay')],
-      ['http-error', target === SINK_URL && on(429)],
-      ['http-error', target === SINK_URL && on(pick(random, [500, 502, 503]))],
-    ]
-    // The application is killed with a call that it has begun, but that has had no effect.
-    const interrupted: Step = [
-      ['dependency', isCommand && on('reset-before')],
-      ['app-kill', isCommand && { fault: 'kill', target: 'app' }],
-    ]
-    return [...entries.map((entry) => [[entry]]), [interrupted]]
-  })
+  for (const [name, kind] of DECLARATIONS) {
+    if (options[name] === undefined || (schedule === 3 && kinds.has(kind))) continue
+    throw new ConfigError(`"${name}" requires schedule 3 with the kind of fault "${kind}"`)
+  }
 }

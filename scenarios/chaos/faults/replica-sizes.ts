@@ -44,6 +44,14 @@ export function demote(cluster: Cluster, id: number): Promise<void> {
   )
 }
 
+/** Gives each partition of these topics to the in-sync replica with the next ID. */
+export function rotateLeaders(cluster: Cluster, topics: readonly string[]): Promise<void> {
+  return moveLeaders(cluster, ({ topic, leader, isr }) => {
+    const ids = topics.includes(topic) ? isr.toSorted((a, b) => a - b) : []
+    return ids.find((id) => id > leader) ?? ids[0]
+  })
+}
+
 /** Ignores a choice that is not in the ISR. */
 async function moveLeaders(
   cluster: Cluster,

@@ -19,6 +19,10 @@ import type { ClusterFault, DependencyFault, ErrorFault, FaultTiming } from '../
 
 const ERROR_MS = 300
 const DELAY_MS = 300
+const REJECTED_WRITES = 8
+/** Lets the next request arrive before the response. */
+const REJECTION_DELAY_MS = 60
+const REJECTING_MS = 3000
 const ALWAYS = { times: Infinity, optional: true }
 
 export class ServiceFaults {
@@ -45,6 +49,33 @@ export class ServiceFaults {
       undone: `${what} succeed again`,
       missed: `no ${apis.join(' or ')} request${topic === undefined ? '' : ` for ${quote(topic)}`} arrived`,
     })
+  }
+
+  /** While all requests fail, none can overtake another, so this fault rejects one at a time. */
+  async rejectWrites({ held, log }: Firing): Promise<string | null> {
+    const { environment, clock, source, catchUp, app } = this.#options
+    const { cluster, appIds: clientId } = environment
+    const error = 'NOT_ENOUGH_REPLICAS'
+    const endMs = clock.nowMs() + REJECTING_MS
+    held?.release()
+
+    for (let round = 0; round < REJECTED_WRITES && clock.nowMs() < endMs; round += 1) {
+      const fault = cluster.fault({
+        api: 'Produce',
+        clientId,
+        error,
+        delayMs: REJECTION_DELAY_MS,
+        optional: true,
+      })
+      await source?.burst(2 * BURST_RECORDS)
+      const hasHit = await clock.until(app.pacing.hitTimeoutMs, () => fault.hits > 0)
+      fault.remove()
+      if (!hasHit) return round === 0 ? 'no Produce request arrived' : null
+
+      log('injected', `One Produce request fails with ${error}`)
+      await catchUp?.waitAtMost(REJECTING_MS)
+    }
+    return null
   }
 
   slowBrokers(fault: ClusterFault, firing: Firing): Promise<string | null> {

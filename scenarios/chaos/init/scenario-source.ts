@@ -87,7 +87,7 @@ class ScenarioWriter {
       this.#source(),
       '// A first run without faults learns the outputs of each input.',
       field('baseline', true),
-      field('faults', new Code('productionFaults()')),
+      field('faults', new Code('productionFaults({ schedule: 3 })')),
       this.#expectations(),
       input === null || hasCommitted
         ? []

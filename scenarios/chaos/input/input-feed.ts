@@ -1,12 +1,10 @@
-import { encodingOf, OWN_CLIENT_ID, producerRecords } from '../../../fixture/internal.ts'
 import type { Cluster } from '../../../fixture/index.ts'
-import { realPorts } from '../../../fixture/launch/real-ports.ts'
-import { Producer } from '../../../src/client/index.ts'
+import { producerRecords } from '../../../fixture/internal.ts'
 import { describePosition } from '../verdict/delivery.ts'
-import { InputRecords, isUndecodable, type InputPlan, type InputRecord } from './input-records.ts'
+import { InputLog } from './input-log.ts'
+import { inPartition, InputRecords, isUndecodable, type InputPlan } from './input-records.ts'
 import { MAX_RECORDS } from '../limits.ts'
-import { headerTexts, type Item } from '../record-id.ts'
-import type { RecordPosition } from '../report.ts'
+import type { Item } from '../record-id.ts'
 import type { RunClock } from '../run-clock.ts'
 import type { Input } from '../scenario.ts'
 import { HeldRecords } from '../watch/held-records.ts'
@@ -45,11 +43,13 @@ export interface FeedOptions {
  * steps of the run and for its end, so that every fault has traffic to act on.
  */
 export class InputFeed implements Source {
-  readonly items: Item[] = []
-  readonly extras: ExtraRecord[] = []
+  readonly items: Item[]
+  readonly extras: ExtraRecord[]
+  readonly topic: string
   readonly offered = 0
   readonly #options: FeedOptions
   readonly #records: InputRecords
+  readonly #log: InputLog
   #step = 0
   #isPaused = false
   /** Writes happen one after another, so that the log has the records in order. */
@@ -58,6 +58,35 @@ export class InputFeed implements Source {
   constructor(options: FeedOptions) {
     this.#options = options
     this.#records = new InputRecords(options.input, options.plan, options.partitions)
+    this.#log = new InputLog(options, this.#records)
+    this.items = this.#log.items
+    this.extras = this.#log.extras
+    this.topic = options.input.topic
+  }
+
+  get partitions(): number {
+    return this.#records.partitions
+  }
+
+  /** Whether the input is a list, or the replay of a baseline's input. */
+  get isFinite(): boolean {
+    return this.#records.count !== null
+  }
+
+  /** What the keys are like, in the inputs so far and in the next ones. */
+  get keys(): 'unique' | 'repeated' | 'missing' {
+    const left = (this.#records.count ?? Infinity) - this.items.length
+    // The user's function may have side effects.
+    const next =
+      typeof this.#options.input.records === 'function' ? [] : this.#log.peek(Math.min(left, CHUNK))
+    const all = [
+      ...this.items.map(({ keyBytes }) => keyBytes),
+      ...producerRecords(this.topic, next).map(({ key }) => key ?? null),
+    ]
+
+    const keys = all.flatMap((key) => (key === null ? [] : Buffer.from(key).toString('latin1')))
+    if (new Set(keys).size < keys.length) return 'repeated'
+    return keys.length < all.length ? 'missing' : 'unique'
   }
 
   get isExhausted(): boolean {
@@ -85,17 +114,28 @@ export class InputFeed implements Source {
   }
 
   burst(count: number): Promise<void> {
-    return this.#enqueue(() => {
-      const limit = Math.ceil(this.#unreserved() / this.#options.steps / 4)
-      return this.#write(Math.min(count, limit, this.#unreserved() - this.items.length))
-    })
+    return this.#enqueue(() => this.#write(this.allow(count)))
+  }
+
+  /** How many of `count` further inputs a fault may write at once. A list gives a part of its share. */
+  allow(count: number): number {
+    const limit = Math.ceil(this.#unreserved() / this.#options.steps / 4)
+    const left = Math.min(this.#unreserved(), MAX_RECORDS) - this.items.length
+    return Math.max(0, Math.min(count, limit, left))
+  }
+
+  /** Suspends all other writes and reads during `use`, which therefore must not wait for one. */
+  withLog<T>(use: (log: InputLog) => Promise<T>): Promise<T> {
+    return this.#enqueue(() =>
+      this.#options.clock.unlessAborted(use(this.#log)).finally(() => this.#log.closeProducers()),
+    )
   }
 
   pause(): void {
     this.#isPaused = true
   }
 
-  mark(count = MARKERS_PER_PARTITION * this.#options.partitions): Promise<void> {
+  mark(count = MARKERS_PER_PARTITION * this.partitions): Promise<void> {
     return this.#enqueue(() => {
       const left = (this.#records.count ?? Infinity) - this.items.length
       return this.#write(Math.min(count, Math.ceil(left / 4)))
@@ -140,14 +180,19 @@ export class InputFeed implements Source {
 
   /** Writes records in a transaction that aborts. Returns the first, or null if none is left. */
   abort(fault: number): Promise<Item | null> {
-    return this.#enqueue(async () => {
+    return this.withLog(async (log) => {
       const records = this.#records
       const index = this.items.length
       if (!records.isGenerated && index >= (records.count ?? MAX_RECORDS)) return null
       const indexes = records.isGenerated
         ? Array.from({ length: ABORTED_RECORDS }, (_, at) => MAX_RECORDS + this.extras.length + at)
         : [index]
-      const items = await this.#writeAborted(indexes.map((each) => records.at(each)))
+
+      const producer = log.openTransactional(1)
+      const valid = indexes.map((each) => records.at(each)).filter((each) => !isUndecodable(each))
+      const items = await log.send(valid, producer)
+      await producer.end(false)
+
       if (!records.isGenerated) await this.#write(1)
       const original = records.isGenerated ? null : (this.items[index] ?? null)
       this.extras.push(...items.map((item) => ({ item, original, isAborted: true, fault })))
@@ -159,12 +204,10 @@ export class InputFeed implements Source {
   duplicate(fault: number, chosen?: readonly Item[]): Promise<Item | null> {
     return this.#enqueue(async () => {
       const originals = chosen ?? this.items.slice(-DUPLICATED_RECORDS)
-      const records = originals.map((original) => {
-        const { partition } = original
-        const record = this.#records.at(this.items.indexOf(original))
-        return { ...(typeof record === 'string' ? { value: record } : record), partition }
-      })
-      const items = await this.#produce(records)
+      const records = originals.map((original) =>
+        inPartition(this.#records.at(this.items.indexOf(original)), original.partition),
+      )
+      const items = await this.#log.send(records)
       for (const [at, item] of items.entries()) {
         this.extras.push({ item, original: originals[at] ?? null, isAborted: false, fault })
       }
@@ -196,65 +239,7 @@ export class InputFeed implements Source {
   async #write(count: number, limit = this.#records.count ?? MAX_RECORDS): Promise<void> {
     const end = Math.min(this.items.length + count, limit)
     while (this.items.length < end) {
-      const first = this.items.length
-      const length = Math.min(CHUNK, end - first)
-      const records = Array.from({ length }, (_, at) => this.#records.at(first + at))
-      this.items.push(...(await this.#produce(records)))
-    }
-  }
-
-  async #produce(records: readonly InputRecord[]): Promise<readonly Item[]> {
-    const { cluster, input } = this.#options
-    const { topic, keySchema, valueSchema } = input
-    const positions: RecordPosition[] = []
-    // A record that is undecodable on purpose bypasses the schema.
-    for (let from = 0, to = 1; from < records.length; to += 1) {
-      const isRaw = (at: number): boolean =>
-        valueSchema !== undefined && isUndecodable(records[at] ?? '')
-      if (to < records.length && isRaw(to) === isRaw(from)) continue
-      const schemas = { keySchema, valueSchema: isRaw(from) ? undefined : valueSchema }
-      positions.push(...(await cluster.produce(topic, records.slice(from, to), schemas)))
-      from = to
-    }
-    return this.#itemsOf(records, positions)
-  }
-
-  #itemsOf(records: readonly InputRecord[], positions: readonly RecordPosition[]): readonly Item[] {
-    const bytesOf = (data: string | Uint8Array | null | undefined): Buffer | null =>
-      data === undefined || data === null ? null : Buffer.from(data)
-    return producerRecords(this.#options.input.topic, records).map((record, at) => {
-      const { topic, partition, offset } = positions[at] as RecordPosition
-      const content = { keyBytes: bytesOf(record.key), bytes: bytesOf(record.value) }
-      return { topic, partition, offset, ...content, headers: headerTexts(record.headers ?? []) }
-    })
-  }
-
-  async #writeAborted(records: readonly InputRecord[]): Promise<readonly Item[]> {
-    const { cluster, clock, input } = this.#options
-    const producer = new Producer(
-      {
-        ...cluster.ownConnection,
-        // Faults and the request log ignore this client.
-        'client.id': OWN_CLIENT_ID,
-        'transactional.id': OWN_CLIENT_ID,
-      },
-      realPorts(),
-    )
-    const write = async (): Promise<readonly Item[]> => {
-      const { topic, keySchema, valueSchema } = input
-      const valid = records.filter((each) => !isUndecodable(each))
-      const encoded = await encodingOf(cluster, topic, valid, { keySchema, valueSchema })?.()
-      await producer.initTransactions()
-      producer.beginTransaction()
-      const sends = producerRecords(topic, encoded ?? valid).map((each) => producer.send(each))
-      const positions = await Promise.all(sends)
-      await producer.abortTransaction()
-      return this.#itemsOf(valid, positions)
-    }
-    try {
-      return await clock.unlessAborted(write())
-    } finally {
-      await producer.close({ timeoutMs: 0 })
+      await this.#log.append(Math.min(CHUNK, end - this.items.length))
     }
   }
 }

@@ -41,9 +41,10 @@ export class InputRecords {
   /** The number of records, or null if there are as many as the run needs. */
   readonly count: number | null
   readonly isGenerated: boolean
+  /** The number of partitions that generated records are spread over. */
+  partitions: number
   readonly #input: Input
   readonly #firstId: number
-  readonly #partitions: number
 
   constructor(input: Input, { firstId, count }: InputPlan, partitions: number) {
     const { records } = input
@@ -51,7 +52,7 @@ export class InputRecords {
     this.count = this.isGenerated || typeof records !== 'object' ? count : records.length
     this.#input = input
     this.#firstId = firstId ?? 1
-    this.#partitions = partitions
+    this.partitions = partitions
   }
 
   at(index: number): InputRecord {
@@ -67,9 +68,22 @@ export class InputRecords {
       key: keys === undefined ? `${id}` : `key-${id % keys}`,
       value: isInvalid ? Buffer.from(`${UNDECODABLE}${id}`, 'latin1') : { id },
       headers: { id: `${id}` },
-      partition: (keys === undefined ? id - 1 : id % keys) % this.#partitions,
+      partition: (keys === undefined ? id - 1 : id % keys) % this.partitions,
     }
   }
+
+  /** Moves most of these records to one partition, unless the user's records or keys decide that. */
+  concentrate(chosen: readonly InputRecord[]): readonly InputRecord[] {
+    const { records, keys } = this.#input
+    if ((records ?? keys) !== undefined) return chosen
+    return chosen.map((record, index) =>
+      index < chosen.length / 4 ? record : inPartition(record, 0),
+    )
+  }
+}
+
+export function inPartition(record: InputRecord, partition: number): InputRecord {
+  return { ...(typeof record === 'string' ? { value: record } : record), partition }
 }
 
 export function isUndecodable(record: InputRecord): boolean {

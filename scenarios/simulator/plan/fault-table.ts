@@ -335,6 +335,60 @@ export const APPLICATION_FAULTS: Readonly<Record<string, FaultRow>> = {
     scenario: true,
     chaos: ['duplicate-input'],
   },
+  backlog: {
+    effect: 'Lets thousands of input records accumulate.',
+    scenario: true,
+    chaos: ['backlog'],
+  },
+  'transactional-input': {
+    effect: 'Writes input in the interleaved transactions of several producers.',
+    scenario: true,
+    chaos: ['committed-input'],
+  },
+  'compressed-input': {
+    effect: 'Writes input in compressed batches.',
+    scenario: true,
+    chaos: ['compressed-input'],
+  },
+  compaction: {
+    effect: 'Leaves gaps and empty batches in unread input.',
+    scenario: true,
+    chaos: ['compaction'],
+  },
+  retention: {
+    effect: 'Moves the log start offsets past the committed offsets.',
+    scenario: true,
+    chaos: ['retention'],
+  },
+  'new-partition': {
+    effect: 'Adds an input partition, and provokes a metadata refresh.',
+    scenario: true,
+    chaos: ['new-partition'],
+  },
+  'idle-reset': {
+    effect: 'Resets idle connections at their next request.',
+    scenario: true,
+    chaos: ['idle-reset'],
+  },
+  'idle-drop': {
+    effect: "Discards the requests on a producer's idle connection.",
+    scenario: true,
+    chaos: ['idle-drop'],
+  },
+  reauthentication: {
+    effect: 'Lets SASL sessions expire.',
+    scenario: true,
+    chaos: ['reauthentication'],
+  },
+  'interrupted-recovery': {
+    effect: 'Aims a second fault at the requests with which a client recovers.',
+    scenario: true,
+    chaos: ['interrupted-recovery'],
+  },
+  'rejected-write': {
+    effect: 'Rejects single Produce requests, which later ones can overtake.',
+    scenario: true,
+  },
   error: {
     effect: "Rejects the application's requests with an error code.",
     fixture: '`k.fault({ api, error })`',

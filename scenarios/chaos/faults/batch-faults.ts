@@ -1,0 +1,312 @@
+// The faults that vary how the input is written. Each method resolves when its fault has ended, with
+// null or with the reason why it did not apply.
+import { eventsOf } from '../history/history.ts'
+import type { InputLog } from '../input/input-log.ts'
+import type { InputProducer } from '../input/input-producer.ts'
+import { quote, type Item } from '../record-id.ts'
+import { commandOf } from '../scenario-fields.ts'
+import type {
+  BacklogFault,
+  CompressionFault,
+  InputTransaction,
+  TransactionFault,
+} from '../scenario.ts'
+import type { AppFaults } from './app-faults.ts'
+import {
+  awaitDone,
+  awaitProgress,
+  feedOf,
+  NO_INPUT_LEFT,
+  shortenFetches,
+  whileLagging,
+} from './consumer-lag.ts'
+import { CODECS } from './fault-kinds.ts'
+import { TRIGGER_TIMEOUT_MS, type Firing, type InjectorOptions } from './firing.ts'
+import { restartApp } from './restart-app.ts'
+import { awaitDeletable, deleteThrough, findDeletionObstacle } from './topic-faults.ts'
+
+const BACKLOG_RECORDS = 3000
+const FIRST_BACKLOG_RECORDS = 90
+/** How long the application should need for one backlog. */
+const BACKLOG_MS = 4000
+const COMPRESSED_RECORDS = 90
+/** How long a marker stays the last entry of the log after the application has reached it. */
+const QUIET_MS = 600
+const CONSUME_MS = 3000
+const INTERRUPT_POLL_MS = 2
+
+const COMMITTED: readonly InputTransaction[] = [
+  { producer: 1, records: 6, end: 'commit' },
+  { producer: 1, records: 6, end: 'commit' },
+  { producer: 2, records: 6, end: 'commit' },
+  { producer: 1, records: 0, end: 'commit' },
+  { producer: 1, records: 3, end: 'commit' },
+  { producer: 2, records: 6, end: 'commit' },
+]
+/** It has as many aborted records as a baseline has inputs, so that no learned filter drops them all. */
+const MIXED: readonly InputTransaction[] = [
+  { producer: 1, records: 0, end: 'abort' },
+  { producer: 2, records: 24, end: 'abort' },
+  { producer: 1, records: 24, end: 'abort' },
+  { producer: 1, records: 6, end: 'commit' },
+  { producer: 3, records: 6, end: 'commit' },
+  { producer: 1, records: 24, end: 'abort' },
+  { producer: 1, records: 0, end: 'abort' },
+  { producer: 1, records: 24, end: 'abort' },
+  { producer: 2, records: 0, end: 'commit' },
+  { producer: 2, records: 6, end: 'commit' },
+  { producer: 3, records: 24, end: 'abort' },
+]
+
+export class BatchFaults {
+  readonly #options: InjectorOptions
+  readonly #app: AppFaults
+  /** How many records the application handles in `BACKLOG_MS`, once that has been measured. */
+  #capacity: number | undefined
+
+  constructor(options: InjectorOptions, app: AppFaults) {
+    this.#options = options
+    this.#app = app
+  }
+
+  async backlog(
+    { records = BACKLOG_RECORDS, interrupt }: BacklogFault,
+    firing: Firing,
+  ): Promise<string | null> {
+    if (feedOf(this.#options).isFinite) return 'the input is a fixed list of records'
+
+    firing.held?.release()
+    if (interrupt === undefined || this.#capacity === undefined)
+      await this.#growBacklog(records, firing)
+    if (interrupt === undefined || this.#options.catchUp?.stall !== null) return null
+
+    const count = Math.min(records, Math.ceil((this.#capacity ?? 0) / 3))
+    await this.#interrupt(interrupt, await this.#writeBacklog(count, firing), firing)
+    return null
+  }
+
+  async transactions(fault: TransactionFault, firing: Firing): Promise<string | null> {
+    const { aborts = false, transactions = aborts === false ? COMMITTED : MIXED } = fault
+    const options = this.#options
+    const feed = feedOf(options)
+    if (aborts === 'auto' && !(await this.#expectsAborts())) {
+      return 'the consumer uses read_uncommitted; if a producer of its input uses transactions, pass --transactional-input'
+    }
+    if (aborts === false && feed.allow(1) === 0) return NO_INPUT_LEFT
+
+    firing.held?.release()
+    await feed.withLog(async (log) => {
+      const ends = transactions.some(({ end }) => end === 'abort') ? 'commit or abort' : 'commit'
+      const write = (): Promise<void> => this.#transact(log, transactions, firing)
+      firing.witness(0)
+
+      firing.log(
+        'injected',
+        `Transactions ${ends} in ${quote(log.topic)} while the application lags`,
+      )
+      await whileLagging(options, log, write)
+      await awaitDone(options, log.items, CONSUME_MS)
+
+      // A response then has only a marker, or only aborted records.
+      const single = shortenFetches(options, ([first]) => first)
+      firing.log('injected', `Transactions ${ends} again, and are fetched batch by batch`)
+      await write()
+      await awaitDone(options, log.items, CONSUME_MS)
+      await options.clock.sleep(QUIET_MS)
+      single.remove()
+    })
+    return null
+  }
+
+  async compress(
+    { codecs: declared = [], interrupt }: CompressionFault,
+    firing: Firing,
+  ): Promise<string | null> {
+    const options = this.#options
+    const feed = feedOf(options)
+    const { codecs } = options.environment.clients
+    if (feed.allow(1) === 0) return NO_INPUT_LEFT
+
+    firing.held?.release()
+    for (const codec of declared) codecs.add(codec)
+    if (codecs.size === 0) {
+      // Records that the application cannot read must be deleted, and its consumer restarted.
+      if (
+        commandOf(options.scenario) === null ||
+        feed.isFinite ||
+        findDeletionObstacle(options) !== null
+      ) {
+        return 'no codec is known to be in use; name one with --input-compression'
+      }
+      await feed.withLog((log) => this.#probeGzip(log, firing))
+    }
+
+    const unused = CODECS.filter((codec) => !codecs.has(codec))
+    if (unused.length > 0) {
+      const message = `input compressed with ${unused.join(', ')}, because --input-compression does not name that`
+      options.history.add({ kind: 'untested', message })
+    }
+
+    for (const codec of codecs) {
+      const items = await feed.withLog((log) => {
+        firing.witness(0)
+        firing.log('injected', `Input is written in batches that are compressed with ${codec}`)
+        return log.append(
+          feed.allow(COMPRESSED_RECORDS),
+          log.openProducer({ 'compression.type': codec }),
+        )
+      })
+      firing.witness(items.length)
+      if (interrupt !== undefined) await this.#interrupt(interrupt, items, firing)
+    }
+    return null
+  }
+
+  /** Nearly every client has gzip, but one that lacks it must not fail the run. */
+  async #probeGzip(log: InputLog, firing: Firing): Promise<void> {
+    const options = this.#options
+    const { environment, history, progress } = options
+    await awaitDeletable(options, log)
+
+    firing.witness(log.records.partitions)
+    firing.log('injected', 'A few records show whether the application can read gzip')
+    const items = await log.append(
+      log.records.partitions,
+      log.openProducer({ 'compression.type': 'gzip' }),
+    )
+    const isRead = (): boolean =>
+      items.every((item) => progress.hasArrived(item) ?? progress.isDone(item))
+    if (await awaitProgress(options, TRIGGER_TIMEOUT_MS, isRead))
+      return void environment.clients.codecs.add('gzip')
+
+    const message =
+      'The application did not process gzip batches in time, so they were deleted; its client may lack that codec'
+    history.add({ kind: 'warning', message })
+    await deleteThrough(options, items)
+    await restartApp(options, 'stop', firing)
+  }
+
+  /** Each backlog shows how large the next may be. */
+  async #growBacklog(wanted: number, firing: Firing): Promise<void> {
+    const { clock, catchUp, history } = this.#options
+    let count = Math.min(wanted, FIRST_BACKLOG_RECORDS)
+
+    for (;;) {
+      // A response that reaches its size limit ends in the middle of a batch.
+      const partial = shortenFetches(this.#options, (ends) =>
+        ends
+          .slice(1)
+          .map((end) => end - 1)
+          .at(-1),
+      )
+      await this.#writeBacklog(count, firing)
+      const startedMs = clock.nowMs()
+      const stall = await catchUp?.wait()
+      partial.remove()
+
+      this.#capacity = Math.ceil((count * BACKLOG_MS) / Math.max(1, clock.nowMs() - startedMs))
+      if (stall !== null || count === wanted) return
+      if (this.#capacity < Math.min(wanted, 2 * count)) break
+      count = Math.min(wanted, this.#capacity)
+    }
+
+    const rate = Math.ceil((this.#capacity * 1000) / BACKLOG_MS)
+    const message = `a backlog of more than ${count} records, because the application handled only about ${rate} per second`
+    history.add({ kind: 'untested', message })
+  }
+
+  #writeBacklog(count: number, firing: Firing): Promise<readonly Item[]> {
+    const options = this.#options
+    const feed = feedOf(options)
+    const [codec = 'none'] = options.environment.clients.codecs
+
+    return feed.withLog((log) =>
+      whileLagging(options, log, async () => {
+        const records = log.records.concentrate(log.peek(feed.allow(count)))
+        const items = await log.send(records, log.openProducer({ 'compression.type': codec }))
+        log.items.push(...items)
+
+        firing.witness(items.length)
+        firing.log('injected', `The application has a backlog of ${items.length} records`)
+        return items
+      }),
+    )
+  }
+
+  /** Strikes when the application has begun with these records, so that it resumes within a batch. */
+  async #interrupt(
+    how: NonNullable<BacklogFault['interrupt']>,
+    items: readonly Item[],
+    firing: Firing,
+  ): Promise<void> {
+    const { clock, progress, outputs } = this.#options
+    const sample = items[Math.floor(items.length / 4)]
+    const hasBegun = (): boolean => {
+      progress.update()
+      return sample === undefined || progress.isDone(sample)
+    }
+
+    if (outputs.targets.some(({ isSink }) => isSink))
+      await awaitProgress(this.#options, CONSUME_MS, hasBegun)
+    else await clock.until(CONSUME_MS, hasBegun, INTERRUPT_POLL_MS)
+
+    // A restart would hide that the application cannot read them.
+    if (!hasBegun() && (await this.#options.catchUp?.wait()) !== null) return
+    if (how === 'rebalance') await this.#app.rebalance({ kind: how }, firing)
+    else await restartApp(this.#options, how, firing)
+  }
+
+  async #transact(
+    log: InputLog,
+    transactions: readonly InputTransaction[],
+    { number, witness }: Firing,
+  ): Promise<void> {
+    const feed = feedOf(this.#options)
+    const open = new Map<number, { producer: InputProducer; isCommit: boolean }>()
+
+    for (const { producer: id = 1, records, end } of transactions) {
+      const previous = open.get(id)
+      await previous?.producer.end(previous.isCommit)
+
+      const producer = previous?.producer ?? log.openTransactional(id)
+      const isCommit = end === 'commit'
+      open.set(id, { producer, isCommit })
+
+      const items = await (isCommit
+        ? log.append(feed.allow(records), producer)
+        : log.appendAborted(records, producer, number))
+      witness(items.length)
+    }
+
+    for (const { producer, isCommit } of open.values()) await producer.end(isCommit)
+  }
+
+  /** Whether the application uses transactions itself, or asks not to see aborted records. */
+  async #expectsAborts(): Promise<boolean> {
+    const { environment, history, traffic } = this.#options
+    const { topic } = feedOf(this.#options)
+    if (traffic.use.isTransactional) return true
+
+    const shared = (await environment.readGroups()).filter(
+      ({ protocolType }) => protocolType === 'share',
+    )
+    for (const { groupId } of shared) {
+      const configs = await environment.cluster.admin.configs.describe({
+        type: 'GROUP',
+        name: groupId,
+      })
+      if (
+        configs.some(
+          ({ name, value }) => name === 'share.isolation.level' && value === 'read_committed',
+        )
+      )
+        continue
+
+      const message = `The share group ${quote(groupId)} has share.isolation.level=read_uncommitted, so it reads aborted transactions`
+      history.add({ kind: 'warning', message })
+      return false
+    }
+
+    return eventsOf(history, 'fetch').every((each) => each.topic !== topic || each.isReadCommitted)
+  }
+}

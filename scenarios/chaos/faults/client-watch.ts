@@ -1,0 +1,84 @@
+// Follows the application's connections from its start, for the faults that depend on its clients.
+import type { Cluster, ObservedRequest, ObserverResult } from '../../../fixture/index.ts'
+import { CODEC_MASK } from '../../../src/wire/record-batch.ts'
+import type { Codec } from '../scenario.ts'
+import { CODECS } from './fault-kinds.ts'
+
+/** The position of the low byte of a batch's attributes. */
+const ATTRIBUTES_BYTE = 22
+
+/** `held` delays new fetches. `sealed` also drops the responses to earlier ones. */
+export type FetchGate = 'open' | 'held' | 'sealed'
+
+export class ClientWatch {
+  /** The number of requests on each connection, by `connectionOf`. */
+  readonly requests = new Map<string, number>()
+  /** The codecs that the application has produced with, or has been shown to read. */
+  readonly codecs = new Set<Codec>()
+  /** The client and the timeout of the last Produce request. */
+  producer: { readonly clientId: string | null; readonly timeoutMs: number } | null = null
+  readonly #software = new Map<string | null, string>()
+  /** The connections whose fetch has had no response yet. */
+  readonly #waiting = new Set<string>()
+  #gate: FetchGate = 'open'
+  #opened = Promise.withResolvers<void>()
+
+  watch(cluster: Cluster, clientId: RegExp | undefined): void {
+    cluster.observe({ clientId, onRequest: (request) => this.#note(request) })
+    cluster.observe({
+      api: ['Fetch', 'ShareFetch'],
+      clientId,
+      onRequest: (request) => this.#onFetch(request),
+      onResponse: ({ request }) => {
+        this.#waiting.delete(connectionOf(request))
+        return this.#gate === 'sealed' ? 'drop' : undefined
+      },
+    })
+  }
+
+  /** Whether a fetch is waiting at a broker, and would return the next records. */
+  get isFetching(): boolean {
+    return this.#waiting.size > 0
+  }
+
+  /** The name of a client's library, or else its client ID, whose default usually has that name. */
+  libraryOf(clientId: string | null): string {
+    return this.#software.get(clientId) ?? clientId ?? ''
+  }
+
+  setGate(gate: FetchGate): void {
+    this.#gate = gate
+    if (gate !== 'open') return
+
+    // A fetch on a connection that has broken never gets a response.
+    this.#waiting.clear()
+    this.#opened.resolve()
+    this.#opened = Promise.withResolvers()
+  }
+
+  #onFetch(request: ObservedRequest): ObserverResult {
+    if (this.#gate !== 'open') return this.#opened.promise.then(() => this.#onFetch(request))
+    return void this.#waiting.add(connectionOf(request))
+  }
+
+  #note(request: ObservedRequest): void {
+    const { clientId } = request
+    const connection = connectionOf(request)
+    this.requests.set(connection, (this.requests.get(connection) ?? 0) + 1)
+
+    if (request.api === 'ApiVersions' && request.body.clientSoftwareName !== '') {
+      this.#software.set(clientId, request.body.clientSoftwareName)
+    }
+    if (request.api !== 'Produce') return
+
+    this.producer = { clientId, timeoutMs: request.body.timeoutMs }
+    for (const { records } of request.body.topicData.flatMap((each) => each.partitionData)) {
+      const codec = CODECS[((records?.[ATTRIBUTES_BYTE] ?? 0) & CODEC_MASK) - 1]
+      if (codec !== undefined) this.codecs.add(codec)
+    }
+  }
+}
+
+export function connectionOf({ broker, clientPort }: ObservedRequest): string {
+  return `${broker} ${clientPort}`
+}

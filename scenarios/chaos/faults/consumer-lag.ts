@@ -1,0 +1,88 @@
+// Lets the application fall behind, and controls the responses with which it catches up.
+import type { Fault } from '../../../fixture/index.ts'
+import { present } from '../../../src/base/assert.ts'
+import { forEachBatch } from '../../../src/wire/record-batch.ts'
+import type { InputFeed } from '../input/input-feed.ts'
+import type { InputLog } from '../input/input-log.ts'
+import type { Item } from '../record-id.ts'
+import type { InjectorOptions } from './firing.ts'
+
+/** Longer than the usual `fetch.max.wait.ms`. */
+const WAITING_FETCH_MS = 1000
+const POLL_MS = 50
+
+export const NO_INPUT_LEFT = 'no input record was left'
+
+/** The validation of a schedule allows the faults that call this only with an input topic. */
+export function feedOf({ feed }: InjectorOptions): InputFeed {
+  return present(feed, 'the input')
+}
+
+/**
+ * Holds the application's fetches, so that it sees only the final result of `change`. With a
+ * `log`, a few inputs complete the fetches that are already waiting.
+ */
+export async function whileLagging<T>(
+  options: InjectorOptions,
+  log: InputLog | null,
+  change: () => Promise<T>,
+): Promise<T> {
+  const { clients } = options.environment
+
+  try {
+    clients.setGate('held')
+    if (clients.isFetching) await log?.append(feedOf(options).allow(log.records.partitions))
+    await options.clock.until(WAITING_FETCH_MS, () => !clients.isFetching)
+
+    clients.setGate('sealed')
+    return await change()
+  } finally {
+    clients.setGate('open')
+  }
+}
+
+/** Waits, without further input, until the application has finished the last of these in each partition. */
+export function awaitDone(
+  options: InjectorOptions,
+  items: readonly Item[],
+  limitMs: number,
+): Promise<boolean> {
+  const tails = [...new Map(items.map((item) => [item.partition, item])).values()]
+  return awaitProgress(options, limitMs, () => tails.every((item) => options.progress.isDone(item)))
+}
+
+export function awaitProgress(
+  { clock, progress }: InjectorOptions,
+  limitMs: number,
+  isMet: () => boolean,
+): Promise<boolean> {
+  return clock.until(limitMs, () => progress.refresh().then(isMet), POLL_MS)
+}
+
+/**
+ * Shortens the input in Fetch responses, as the end of a segment or a size limit does. `choose` gets
+ * the end position of each batch, and returns the length to keep, or undefined to keep everything.
+ */
+export function shortenFetches(
+  options: InjectorOptions,
+  choose: (ends: readonly number[], partition: number) => number | undefined,
+): Fault {
+  const { cluster, appIds: clientId } = options.environment
+
+  return cluster.fault({
+    api: 'Fetch',
+    clientId,
+    topic: feedOf(options).topic,
+    times: Infinity,
+    optional: true,
+    onResponse: ({ responses }) => {
+      for (const each of responses.flatMap(({ partitions }) => partitions)) {
+        if (each.records === null) continue
+
+        const ends: number[] = []
+        forEachBatch(each.records, ({ sizeBytes }, position) => ends.push(position + sizeBytes))
+        each.records = each.records.subarray(0, choose(ends, each.partitionIndex))
+      }
+    },
+  })
+}

@@ -1,0 +1,114 @@
+// Adds a partition to the input. No timer can tell a client that never notices it from one that checks
+// every ten minutes, so only a client that is known to have no such check must react without help.
+import { findTopicRoles } from '../history/topic-use.ts'
+import { inPartition } from '../input/input-records.ts'
+import { quote } from '../record-id.ts'
+import { commandOf } from '../scenario-fields.ts'
+import { feedOf } from './consumer-lag.ts'
+import type { Firing, InjectorOptions } from './firing.ts'
+import { rotateLeaders } from './replica-sizes.ts'
+import { restartApp } from './restart-app.ts'
+
+/** These libraries either rebalance when they receive the new metadata, or never do. */
+const WITHOUT_LATER_CHECK = /apache-kafka-java|^kafka-python|aiokafka|kafkajs|segmentio|^kgo$/
+const NOTICE_MS = 3000
+const POLL_MS = 100
+
+/** Resolves when the fault has ended, with null or with the reason why it did not apply. */
+export async function addPartition(
+  options: InjectorOptions,
+  firing: Firing,
+): Promise<string | null> {
+  const { environment, clock, history } = options
+  const { cluster, clients } = environment
+  const feed = feedOf(options)
+  const { topic, partitions: added } = feed
+
+  const members = (await environment.members()).filter(
+    ({ protocolType }) => protocolType === 'consumer',
+  )
+  const obstacle =
+    members.length === 0 ? 'the application is not in a consumer group' : findObstacle(options)
+  if (obstacle !== null) return obstacle
+
+  const informed = new Set<string | null>()
+  const observer = cluster.observe({
+    api: 'Metadata',
+    onResponse: ({ request, body }) => {
+      if (body.topics.some(({ name, partitions }) => name === topic && partitions.length > added))
+        informed.add(request.clientId)
+    },
+  })
+
+  firing.held?.release()
+  await feed.withLog(async (log) => {
+    await cluster.admin.createPartitions(topic, added + 1)
+    await cluster.until.leader(topic, added)
+    log.records.partitions = added + 1
+
+    const records = log.peek(feed.allow(3 * (added + 1)))
+    const items = await log.send(
+      records.map((record) => inPartition(record, added)),
+      log.openProducer(),
+    )
+    log.items.push(...items)
+    firing.witness(items.length)
+  })
+  firing.log(
+    'injected',
+    `${quote(topic)} gets partition ${added}, and its leaders move so that clients refresh their metadata`,
+  )
+  await rotateLeaders(cluster, [topic])
+
+  const mustNotice = (): boolean =>
+    members.every(
+      ({ clientId }) =>
+        informed.has(clientId) && WITHOUT_LATER_CHECK.test(clients.libraryOf(clientId)),
+    )
+  const isAssigned = async (): Promise<boolean> => {
+    const owners = (await environment.members()).filter(({ partitions }) =>
+      partitions.some((each) => each.topic === topic && each.partition === added),
+    )
+    return members.every(({ groupId }) => owners.some((owner) => owner.groupId === groupId))
+  }
+  const needsNoHelp = await clock.until(
+    NOTICE_MS,
+    async () => mustNotice() || isAssigned(),
+    POLL_MS,
+  )
+  observer.remove()
+  if (needsNoHelp) return null
+
+  const message =
+    'whether the consumer notices a new partition on its own, because its client may check only every few minutes'
+  history.add({ kind: 'untested', message })
+  if (commandOf(options.scenario) === null) await environment.evictMembers()
+  else await restartApp(options, 'stop', firing)
+  return null
+}
+
+function findObstacle(options: InjectorOptions): string | null {
+  const feed = feedOf(options)
+  const { readBack } = findTopicRoles(options.history)
+
+  if (feed.isFinite) return 'the input is a fixed list of records'
+  if (feed.keys === 'repeated') return 'the keys of the input would move to other partitions'
+  if ([...readBack].some((topic) => topic !== feed.topic)) {
+    return 'the application reads other topics, which may need the same number of partitions'
+  }
+  return keepsPartitions(options)
+    ? 'each output is in the partition of its input, which the output topic would lack'
+    : null
+}
+
+function keepsPartitions({ outputs, history: { contents } }: InjectorOptions): boolean {
+  return outputs.targets.some((target, index) => {
+    const byId = target.groupOutputs(contents.outputs[index] ?? [])
+    const matches = contents.inputs.flatMap((input) =>
+      (byId.get(target.inputId(input) ?? '') ?? []).map(
+        ({ partition }) => partition === input.partition,
+      ),
+    )
+    return matches.length > 0 && matches.every(Boolean)
+  })
+}

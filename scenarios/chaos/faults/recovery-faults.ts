@@ -1,0 +1,148 @@
+// Gives a client a reason to recover, and aims a second fault at each request with which it does.
+import type { ObservedRequest, ObserverResult } from '../../../fixture/index.ts'
+import type { ErrorFault, RecoveryFault, RequestName } from '../scenario.ts'
+import type { AppFaults } from './app-faults.ts'
+import { RECOVERY_CAUSES } from './describe-fault.ts'
+import type { Firing, InjectorOptions } from './firing.ts'
+import { rotateLeaders } from './replica-sizes.ts'
+import { restartApp } from './restart-app.ts'
+import { passCommittedOffset } from './topic-faults.ts'
+
+/** Limits the time that a client with long backoffs spends in one fault. */
+const RECOVERY_MS = 4000
+
+/** Each request with a retriable error that Kafka returns for it during a failover. */
+const ERRORS = new Map<RequestName, ErrorFault['error']>([
+  ['OffsetForLeaderEpoch', 'NOT_LEADER_OR_FOLLOWER'],
+  ['ListOffsets', 'NOT_LEADER_OR_FOLLOWER'],
+  ['FindCoordinator', 'COORDINATOR_NOT_AVAILABLE'],
+  ['OffsetFetch', 'COORDINATOR_LOAD_IN_PROGRESS'],
+  ['JoinGroup', 'COORDINATOR_LOAD_IN_PROGRESS'],
+  ['SyncGroup', 'REBALANCE_IN_PROGRESS'],
+  ['ConsumerGroupHeartbeat', 'COORDINATOR_LOAD_IN_PROGRESS'],
+  ['ShareGroupHeartbeat', 'COORDINATOR_LOAD_IN_PROGRESS'],
+  ['InitProducerId', 'COORDINATOR_LOAD_IN_PROGRESS'],
+  ['AddPartitionsToTxn', 'CONCURRENT_TRANSACTIONS'],
+  ['AddOffsetsToTxn', 'CONCURRENT_TRANSACTIONS'],
+])
+const TO_LEADER: readonly RequestName[] = ['OffsetForLeaderEpoch', 'ListOffsets']
+const TO_COORDINATOR: readonly RequestName[] = ['SyncGroup', 'OffsetFetch']
+
+interface Effect {
+  remove(): void
+}
+
+/** One firing of the fault. */
+export class InterruptedRecovery {
+  readonly #options: InjectorOptions
+  readonly #firing: Firing
+  readonly #hit = new Set<RequestName>()
+  #effects: readonly Effect[] = []
+  #moves: Promise<void> = Promise.resolve()
+
+  constructor(options: InjectorOptions, firing: Firing) {
+    this.#options = options
+    this.#firing = firing
+  }
+
+  /** Resolves when the fault has ended, with null or with the reason why it did not apply. */
+  async run(fault: RecoveryFault, app: AppFaults): Promise<string | null> {
+    const { environment, catchUp, history } = this.#options
+    const needsMove = fault.cause === 'leader-move' || fault.effect === 'move'
+    if (needsMove && environment.cluster.brokers.length === 1) return 'it requires several brokers'
+
+    this.#firing.held?.release()
+    const missed = await this.#provoke(fault, app)
+    if (missed === null) await catchUp?.waitAtMost(RECOVERY_MS)
+
+    for (const effect of this.#effects) effect.remove()
+    await this.#moves
+    if (missed === null && this.#hit.size === 0) {
+      const message = `a second fault after ${RECOVERY_CAUSES[fault.cause]}, because the client sent no request that it aims at`
+      history.add({ kind: 'untested', message })
+    }
+    return missed
+  }
+
+  async #provoke(fault: RecoveryFault, app: AppFaults): Promise<string | null> {
+    const options = this.#options
+    const firing = this.#firing
+    const arm = (): void => void (this.#effects = this.#arm(fault))
+
+    if (fault.cause === 'restart') return restartApp(options, 'kill', firing, arm).then(() => null)
+
+    arm()
+    if (fault.cause === 'rebalance') return app.rebalance(fault, firing)
+    if (fault.cause === 'retention') return passCommittedOffset(options, {}, firing)
+
+    const topics = [...options.traffic.fetched, ...options.traffic.written]
+    firing.log('injected', "The leaders of the application's topics move")
+    await this.#enqueue(() => rotateLeaders(options.environment.cluster, topics))
+    return null
+  }
+
+  #arm({ effect }: RecoveryFault): readonly Effect[] {
+    const { cluster, appIds: clientId } = this.#options.environment
+
+    if (effect === 'move') {
+      const api = [...TO_LEADER, ...TO_COORDINATOR]
+      return [cluster.observe({ api, clientId, onRequest: (request) => this.#move(request) })]
+    }
+
+    if (effect === 'lost-response') {
+      const api = [...ERRORS.keys(), 'Metadata' as const]
+      return [cluster.observe({ api, clientId, onResponse: ({ request }) => this.#lose(request) })]
+    }
+
+    return [...ERRORS].flatMap(([api, error]) => [
+      cluster.fault({ api, error, clientId, optional: true }),
+      cluster.observe({
+        api,
+        clientId,
+        onRequest: () => void this.#claim(api, `The next ${api} request fails with ${error}`),
+      }),
+    ])
+  }
+
+  #lose({ api, body }: ObservedRequest): ObserverResult {
+    // The group would wait a session timeout for a member that has never learned its ID.
+    if (api !== 'OffsetFetch' && 'memberId' in body && body.memberId === '') return undefined
+    return this.#claim(api, `The connection breaks, and the ${api} response is lost`)
+      ? 'drop'
+      : undefined
+  }
+
+  #move({ api, broker, topics }: ObservedRequest): ObserverResult {
+    const { environment } = this.#options
+    const { cluster } = environment
+    const isForLeader = TO_LEADER.includes(api)
+    const text = `The ${isForLeader ? 'leaders move' : 'coordinator moves'} during the ${api} request`
+    if (!this.#claim(api, text)) return this.#moves
+
+    return this.#enqueue(async () => {
+      if (isForLeader)
+        return rotateLeaders(
+          cluster,
+          topics.map(({ name }) => name),
+        )
+
+      const next = cluster.brokers.find(({ id }) => id !== broker)?.id ?? broker
+      for (const { groupId } of await environment.readGroups())
+        await cluster.moveCoordinator(groupId, next)
+    })
+  }
+
+  #enqueue(move: () => Promise<void>): Promise<void> {
+    this.#moves = this.#moves.then(move).catch((error: unknown) => this.#options.clock.abort(error))
+    return this.#moves
+  }
+
+  /** Each API is hit only once. */
+  #claim(api: RequestName, text: string): boolean {
+    if (this.#hit.has(api)) return false
+
+    this.#hit.add(api)
+    this.#firing.log('injected', text)
+    return true
+  }
+}

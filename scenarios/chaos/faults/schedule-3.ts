@@ -1,0 +1,131 @@
+// Schedule 3. A `Rerun` line selects faults by their position, so any change needs a new version.
+import type { Codec, RecoveryFault, Scenario, ScheduledFault } from '../scenario.ts'
+import type { FaultKind } from './fault-kinds.ts'
+import { shuffle } from './random-faults.ts'
+import {
+  appBlocks,
+  brokerSteps,
+  dependencyBlocks,
+  errorBlocks,
+  FETCHES,
+  type Block,
+  type Entry,
+  type Shape,
+  type Step,
+} from './schedule-2.ts'
+
+/** Longer than the usual intervals at which a service flushes a buffer. */
+const UPTIME = '20s'
+const INTERRUPTED_RECORDS = 900
+
+/** What the user has said about the environment and the faults. */
+export interface Declarations {
+  readonly hasTransactions: boolean
+  readonly codecs: readonly Codec[] | undefined
+  readonly named: ReadonlySet<string>
+  /** A skipped kind does not occur as a part of another fault either. */
+  readonly skipped: ReadonlySet<string>
+}
+
+/** The parts take about equally long. The backlog is late, because it makes every later reading slower. */
+export function thirdSchedule(
+  shape: Shape,
+  scenario: Scenario,
+  declared: Declarations,
+): readonly Step[] {
+  const { input, isCommand, random, atWork } = shape
+  const hasInput = input !== null
+  const kill = { fault: 'kill', target: 'app' } as const
+  const recover = (cause: RecoveryFault['cause'], effect: RecoveryFault['effect']): Block => {
+    const isPossible = {
+      'leader-move': hasInput,
+      restart: isCommand && !declared.skipped.has('app-kill'),
+      rebalance: hasInput && !declared.skipped.has('rebalance'),
+      retention: hasInput && !declared.skipped.has('retention'),
+    }[cause]
+    const isAllowed = isPossible && !declared.skipped.has(effect)
+    return [
+      [['interrupted-recovery', isAllowed && { fault: 'interrupted-recovery', cause, effect }]],
+    ]
+  }
+
+  const parts: readonly (readonly Step[])[] = [
+    [
+      [['idle-reset', hasInput && { fault: 'idle-reset' }]],
+      ...shuffle(random, brokerSteps(shape)),
+      [['reauthentication', { fault: 'reauthentication' }]],
+      [['app-kill', isCommand && { ...kill, ...atWork('after'), uptime: UPTIME }]],
+    ],
+    shuffle(random, [
+      ...errorBlocks(shape),
+      ...dependencyBlocks(shape, scenario),
+      [[['retriable-error', shape.writes && { fault: 'rejected-write' }]]] satisfies Block,
+      recover('leader-move', 'move'),
+      recover('restart', 'error'),
+      recover('retention', 'move'),
+    ]).flat(),
+    [
+      [
+        [
+          'app-kill',
+          isCommand && hasInput && { ...kill, after: FETCHES, for: '300ms', atStart: true },
+        ],
+      ],
+      ...shuffle(random, [
+        ...appBlocks(shape, scenario),
+        recover('rebalance', 'move'),
+        recover('restart', 'lost-response'),
+      ]).flat(),
+    ],
+    hasInput ? inputEntries(shape, declared).map((entry) => [entry]) : [],
+    [
+      [
+        [
+          'idle-drop',
+          hasInput &&
+            shape.writes && { fault: 'idle-drop', quick: !declared.named.has('idle-drop') },
+        ],
+      ],
+    ],
+  ]
+
+  return [
+    [['app-kill', isCommand && { fault: 'kill-if-ahead' }]],
+    ...parts.flatMap((steps, index) => steps.map((step) => inPart(step, index + 1))),
+  ]
+}
+
+function inputEntries(
+  { isCommand, random }: Shape,
+  { hasTransactions, codecs, skipped }: Declarations,
+): readonly Entry[] {
+  const allows = (kind: FaultKind): boolean => isCommand && !skipped.has(kind)
+  const backlog = (interrupt: 'kill' | 'rebalance'): ScheduledFault => ({
+    fault: 'backlog',
+    records: INTERRUPTED_RECORDS,
+    interrupt,
+  })
+
+  return [
+    [
+      'compressed-input',
+      { fault: 'compressed-input', codecs, ...(allows('app-stop') && { interrupt: 'stop' }) },
+    ],
+    ...shuffle<Entry>(random, [
+      ['committed-input', { fault: 'transactional-input' }],
+      ['compaction', { fault: 'compaction' }],
+      ['retention', { fault: 'retention' }],
+      ['retention', allows('app-stop') && { fault: 'retention', restart: true }],
+      ['new-partition', { fault: 'new-partition' }],
+    ]),
+    ['backlog', { fault: 'backlog' }],
+    ['backlog', !skipped.has('rebalance') && backlog('rebalance')],
+    ['backlog', allows('app-kill') && backlog('kill')],
+    // Several clients do not filter aborted records, which must not hide their other bugs.
+    ['aborted-input', { fault: 'transactional-input', aborts: hasTransactions || 'auto' }],
+  ]
+}
+
+function inPart(step: Step, part: number): Step {
+  return step.map(([kind, fault]) => [kind, fault && { ...fault, part }])
+}
