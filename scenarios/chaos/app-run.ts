@@ -87,7 +87,7 @@ class AppRun {
     this.#traffic = new Traffic(this.#clock, this.#history.events)
     this.#redactor = createRedactor(options.scenario)
     this.#timeoutMs = parseDurationMs(options.scenario.timeout ?? DEFAULT_TIMEOUT)
-    const environment = new RunEnvironment(options.scenario)
+    const environment = new RunEnvironment(options.scenario, options.faults)
     this.#environment = environment
 
     const { scenario, baseline = null, plan } = options

@@ -211,6 +211,7 @@ export type Evidence =
   | CrashLoopEntry
   | MessageEntry<'error'>
   | MessageEntry<'warning'>
+  | MessageEntry<'untested'>
   | { readonly kind: 'state'; readonly atMs: number; readonly state: RunState }
 
 /** The responses that delivered a record. */

@@ -80,7 +80,11 @@ export function judge(history: History, rules: Rules): Judgement {
     tallies: tallies ?? [],
     checks: customChecks,
     warnings: listWarnings(history, rules),
-    untested: [...listUncompared(history, rules), ...listIdleFaults(history.faults)],
+    untested: [
+      ...listUncompared(history, rules),
+      ...listIdleFaults(history.faults),
+      ...eventsOf(history, 'untested').map(({ message }) => message),
+    ],
   }
 }
 
