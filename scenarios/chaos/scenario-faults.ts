@@ -158,6 +158,16 @@ export interface TransactionFault extends Omit<FaultTiming, 'for'> {
   readonly transactions?: readonly InputTransaction[]
 }
 
+/** Compacts unread input, which leaves gaps in its offsets. It requires unique keys. */
+export interface CompactionFault extends Omit<FaultTiming, 'for'> {
+  readonly fault: 'compaction'
+  /**
+   * Whether batches without records remain. With `auto`, a client that is known to crash on them gets
+   * a warning instead, unless the topic is already compacted. Default true.
+   */
+  readonly emptyBatches?: boolean | 'auto'
+}
+
 /** Moves the log start offsets of the input past the committed offsets. */
 export interface RetentionFault extends Omit<FaultTiming, 'for'> {
   readonly fault: 'retention'
@@ -181,17 +191,12 @@ export interface RecoveryFault extends Omit<FaultTiming, 'for'> {
 }
 
 /**
- * `compaction` leaves gaps and empty batches in unread input. `new-partition` adds one to the input.
+ * `new-partition` adds one to the input.
  * `idle-reset` closes idle connections at their next request. `reauthentication` limits the run's SASL
  * sessions to 12 s. `rejected-write` rejects single Produce requests, which later ones can overtake.
  */
 export interface ClientFault extends Omit<FaultTiming, 'for'> {
-  readonly fault:
-    | 'compaction'
-    | 'new-partition'
-    | 'idle-reset'
-    | 'reauthentication'
-    | 'rejected-write'
+  readonly fault: 'new-partition' | 'idle-reset' | 'reauthentication' | 'rejected-write'
 }
 
 /** Restarts the Connect task that sent the triggering request, or else every task. */
@@ -266,6 +271,7 @@ export type ScheduledFault<State = unknown> =
   | BacklogFault
   | CompressionFault
   | TransactionFault
+  | CompactionFault
   | RetentionFault
   | IdleDropFault
   | RecoveryFault

@@ -93,6 +93,7 @@ const trigger = {
   part: optional(integer(1, MAX_PARTS)),
 }
 const lasting = { ...trigger, for: optional(duration) }
+const automatic = optional(v.union([boolean, v.literal('auto')], expected("a boolean or 'auto'")))
 const interrupt = optional(oneOf(['kill', 'stop', 'rebalance']))
 const transaction = object({
   producer: optional(integer(1, 10)),
@@ -116,7 +117,7 @@ export const FAULT_SCHEMAS: Record<Extract<ScheduledFault['fault'], string>, v.G
   backlog: object({ ...trigger, records: optional(integer(1, 20_000)), interrupt }),
   'transactional-input': object({
     ...trigger,
-    aborts: optional(v.union([boolean, v.literal('auto')], expected("a boolean or 'auto'"))),
+    aborts: automatic,
     transactions: optional(
       v.pipe(
         array(transaction),
@@ -126,7 +127,7 @@ export const FAULT_SCHEMAS: Record<Extract<ScheduledFault['fault'], string>, v.G
     ),
   }),
   'compressed-input': object({ ...trigger, codecs: optional(array(oneOf(CODECS))), interrupt }),
-  compaction: object(trigger),
+  compaction: object({ ...trigger, emptyBatches: automatic }),
   retention: object({ ...trigger, restart: optional(boolean) }),
   'new-partition': object(trigger),
   'idle-reset': object(trigger),

@@ -207,7 +207,7 @@ export class BatchFaults {
       this.#capacity = Math.ceil((count * BACKLOG_MS) / Math.max(1, clock.nowMs() - startedMs))
       if (stall !== null || count === wanted) return
       if (this.#capacity < Math.min(wanted, 2 * count)) break
-      count = Math.min(wanted, this.#capacity)
+      count = this.#capacity > wanted * (2 / 3) ? wanted : this.#capacity
     }
 
     const rate = Math.ceil((this.#capacity * 1000) / BACKLOG_MS)

@@ -96,7 +96,7 @@ export class FaultInjector {
       case 'compressed-input':
         return this.#batches.compress(fault, firing)
       case 'compaction':
-        return compactInput(this.#options, firing)
+        return compactInput(this.#options, fault, firing)
       case 'retention':
         return passCommittedOffset(this.#options, fault, firing)
       case 'new-partition':

@@ -55,6 +55,7 @@ export function thirdSchedule(
       ...shuffle(random, brokerSteps(shape)),
       [['reauthentication', { fault: 'reauthentication' }]],
       [['app-kill', isCommand && { ...kill, ...atWork('after'), uptime: UPTIME }]],
+      ...recover('restart', 'lost-response'),
     ],
     shuffle(random, [
       ...errorBlocks(shape),
@@ -71,11 +72,7 @@ export function thirdSchedule(
           isCommand && hasInput && { ...kill, after: FETCHES, for: '300ms', atStart: true },
         ],
       ],
-      ...shuffle(random, [
-        ...appBlocks(shape, scenario),
-        recover('rebalance', 'move'),
-        recover('restart', 'lost-response'),
-      ]).flat(),
+      ...shuffle(random, appBlocks(shape, scenario)).flat(),
     ],
     hasInput ? inputEntries(shape, declared).map((entry) => [entry]) : [],
     [
@@ -86,6 +83,7 @@ export function thirdSchedule(
             shape.writes && { fault: 'idle-drop', quick: !declared.named.has('idle-drop') },
         ],
       ],
+      ...recover('rebalance', 'move'),
     ],
   ]
 
@@ -97,7 +95,7 @@ export function thirdSchedule(
 
 function inputEntries(
   { isCommand, random }: Shape,
-  { hasTransactions, codecs, skipped }: Declarations,
+  { hasTransactions, codecs, named, skipped }: Declarations,
 ): readonly Entry[] {
   const allows = (kind: FaultKind): boolean => isCommand && !skipped.has(kind)
   const backlog = (interrupt: 'kill' | 'rebalance'): ScheduledFault => ({
@@ -113,7 +111,7 @@ function inputEntries(
     ],
     ...shuffle<Entry>(random, [
       ['committed-input', { fault: 'transactional-input' }],
-      ['compaction', { fault: 'compaction' }],
+      ['compaction', { fault: 'compaction', emptyBatches: named.has('compaction') || 'auto' }],
       ['retention', { fault: 'retention' }],
       ['retention', allows('app-stop') && { fault: 'retention', restart: true }],
       ['new-partition', { fault: 'new-partition' }],

@@ -3,7 +3,7 @@
 // seen, and inputs that it has finished, so every input still needs its output.
 import type { InputLog } from '../input/input-log.ts'
 import { quote, type Item } from '../record-id.ts'
-import type { RetentionFault } from '../scenario.ts'
+import type { CompactionFault, RetentionFault } from '../scenario.ts'
 import {
   awaitProgress,
   feedOf,
@@ -62,6 +62,7 @@ export async function passCommittedOffset(
 
 export async function compactInput(
   options: InjectorOptions,
+  { emptyBatches = true }: CompactionFault,
   firing: Firing,
 ): Promise<string | null> {
   const { configs } = options.environment.cluster.admin
@@ -85,6 +86,12 @@ export async function compactInput(
       })),
     )
 
+  const isCompacted = before.some(({ value }) => value?.includes('compact'))
+  const keepsEmpty =
+    emptyBatches === 'auto'
+      ? isCompacted || !(await warnIfEmptyBatchesCrash(options))
+      : emptyBatches
+
   firing.held?.release()
   // Every other partition gets responses that end with a gap, or have no record at all.
   const single = shortenFetches(options, ([first], partition) =>
@@ -97,6 +104,7 @@ export async function compactInput(
       const copies = await writeWithCopies(
         log,
         feed.allow(RECORDS_PER_PARTITION * log.records.partitions),
+        keepsEmpty,
       )
       await compactAway(options, copies)
       await configure()
@@ -141,23 +149,47 @@ export async function deleteThrough(
   for (const result of results.values()) if (result instanceof Error) throw result
 }
 
+/** The defect matters only on a compacted topic, and would fail every service with that client. */
+async function warnIfEmptyBatchesCrash({
+  environment,
+  history,
+}: InjectorOptions): Promise<boolean> {
+  const members = await environment.members()
+  if (!members.some(({ clientId }) => clientId.includes('segmentio/kafka-go'))) return false
+
+  history.add({
+    kind: 'warning',
+    message: 'kafka-go 0.4.47 panics on the empty batches that compaction can leave in a topic',
+  })
+  history.add({
+    kind: 'untested',
+    message: 'empty batches, because the input is not compacted; --faults compaction tests them',
+  })
+  return true
+}
+
 /**
  * Writes inputs between copies of later ones, and returns the copies. They are at the start, in the
  * middle and at the end of a batch, and fill three more. The cleaner keeps two of those as empty
- * batches, because each is the last of its producer.
+ * batches, if each is the last of an idempotent producer.
  */
-async function writeWithCopies(log: InputLog, count: number): Promise<readonly Item[]> {
+async function writeWithCopies(
+  log: InputLog,
+  count: number,
+  keepsEmpty: boolean,
+): Promise<readonly Item[]> {
   const records = log.peek(count)
   const early = records.slice(0, Math.floor(count / 2))
   const late = records.slice(early.length)
-  const first = log.openProducer()
+  const properties = { 'enable.idempotence': keepsEmpty }
+  const first = log.openProducer(properties)
 
   const mixed = await log.send([...early.flatMap((record) => [...late, record]), ...late], first)
   const isInput = (index: number): boolean => index % (late.length + 1) === late.length
   log.items.push(...mixed.filter((_, index) => isInput(index)))
 
   const copies = mixed.filter((_, index) => !isInput(index))
-  for (const producer of [first, first, log.openProducer()])
+  for (const producer of [first, first, log.openProducer(properties)])
     copies.push(...(await log.send(late, producer)))
 
   log.items.push(...(await log.send(late)))
