@@ -206,7 +206,7 @@ export class BatchFaults {
 
       this.#capacity = Math.ceil((count * BACKLOG_MS) / Math.max(1, clock.nowMs() - startedMs))
       if (stall !== null || count === wanted) return
-      if (this.#capacity < Math.min(wanted, 2 * count)) break
+      if (this.#capacity < Math.min(wanted, 1.5 * count)) break
       count = this.#capacity > wanted * (2 / 3) ? wanted : this.#capacity
     }
 

@@ -60,20 +60,27 @@ export class ServiceFaults {
     held?.release()
 
     for (let round = 0; round < REJECTED_WRITES && clock.nowMs() < endMs; round += 1) {
-      const fault = cluster.fault({
-        api: 'Produce',
-        clientId,
-        error,
-        delayMs: REJECTION_DELAY_MS,
-        optional: true,
-      })
+      const faults = cluster.brokers.map(({ id: broker }) =>
+        cluster.fault({
+          api: 'Produce',
+          broker,
+          clientId,
+          error,
+          delayMs: REJECTION_DELAY_MS,
+          optional: true,
+        }),
+      )
       await source?.burst(2 * BURST_RECORDS)
-      const hasHit = await clock.until(app.pacing.hitTimeoutMs, () => fault.hits > 0)
-      fault.remove()
-      if (!hasHit) return round === 0 ? 'no Produce request arrived' : null
+      const hasHit = await clock.until(app.pacing.hitTimeoutMs, () =>
+        faults.some(({ hits }) => hits > 0),
+      )
+      if (hasHit) {
+        log('injected', `Each broker rejects one Produce request with ${error}`)
+        await catchUp?.waitAtMost(REJECTING_MS)
+      }
 
-      log('injected', `One Produce request fails with ${error}`)
-      await catchUp?.waitAtMost(REJECTING_MS)
+      for (const fault of faults) fault.remove()
+      if (!hasHit) return round === 0 ? 'no Produce request arrived' : null
     }
     return null
   }

@@ -86,10 +86,10 @@ export async function compactInput(
       })),
     )
 
-  const isCompacted = before.some(({ value }) => value?.includes('compact'))
+  const wasCompacted = before.some(({ value }) => value?.includes('compact'))
   const keepsEmpty =
     emptyBatches === 'auto'
-      ? isCompacted || !(await warnIfEmptyBatchesCrash(options))
+      ? wasCompacted || !(await warnIfEmptyBatchesCrash(options))
       : emptyBatches
 
   firing.held?.release()
@@ -181,7 +181,7 @@ async function writeWithCopies(
   const records = log.peek(count)
   const early = records.slice(0, Math.floor(count / 2))
   const late = records.slice(early.length)
-  const properties = { 'enable.idempotence': keepsEmpty }
+  const properties = { 'enable.idempotence': `${keepsEmpty}` }
   const first = log.openProducer(properties)
 
   const mixed = await log.send([...early.flatMap((record) => [...late, record]), ...late], first)
