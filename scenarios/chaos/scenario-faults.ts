@@ -149,11 +149,13 @@ export interface InputTransaction {
 /** Writes input in transactions twice: once for a single fetch, and once for a fetch of each batch. */
 export interface TransactionFault extends Omit<FaultTiming, 'for'> {
   readonly fault: 'transactional-input'
+  /** Whether some of the transactions abort. Default false. */
+  readonly aborts?: boolean
   /**
-   * Whether some of the transactions abort. With `auto`, they do, but the fault fires only for an
-   * application that uses `read_committed` or transactions. Default false.
+   * Skips aborts unless the application uses `read_committed` or transactions, and commits for a client
+   * that is known to deliver their markers. The run has a warning instead. Default false.
    */
-  readonly aborts?: boolean | 'auto'
+  readonly lenient?: boolean
   /** Replaces the built-in transactions. It cannot be combined with `aborts`. */
   readonly transactions?: readonly InputTransaction[]
 }
@@ -162,10 +164,10 @@ export interface TransactionFault extends Omit<FaultTiming, 'for'> {
 export interface CompactionFault extends Omit<FaultTiming, 'for'> {
   readonly fault: 'compaction'
   /**
-   * Whether batches without records remain. With `auto`, a client that is known to crash on them gets
-   * a warning instead, unless the topic is already compacted. Default true.
+   * Leaves no empty batches for a client that is known to crash on them, unless the topic is already
+   * compacted. The run has a warning instead. Default false.
    */
-  readonly emptyBatches?: boolean | 'auto'
+  readonly lenient?: boolean
 }
 
 /** Moves the log start offsets of the input past the committed offsets. */

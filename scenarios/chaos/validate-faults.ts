@@ -93,7 +93,6 @@ const trigger = {
   part: optional(integer(1, MAX_PARTS)),
 }
 const lasting = { ...trigger, for: optional(duration) }
-const automatic = optional(v.union([boolean, v.literal('auto')], expected("a boolean or 'auto'")))
 const interrupt = optional(oneOf(['kill', 'stop', 'rebalance']))
 const transaction = object({
   producer: optional(integer(1, 10)),
@@ -117,7 +116,8 @@ export const FAULT_SCHEMAS: Record<Extract<ScheduledFault['fault'], string>, v.G
   backlog: object({ ...trigger, records: optional(integer(1, 20_000)), interrupt }),
   'transactional-input': object({
     ...trigger,
-    aborts: automatic,
+    aborts: optional(boolean),
+    lenient: optional(boolean),
     transactions: optional(
       v.pipe(
         array(transaction),
@@ -127,7 +127,7 @@ export const FAULT_SCHEMAS: Record<Extract<ScheduledFault['fault'], string>, v.G
     ),
   }),
   'compressed-input': object({ ...trigger, codecs: optional(array(oneOf(CODECS))), interrupt }),
-  compaction: object({ ...trigger, emptyBatches: automatic }),
+  compaction: object({ ...trigger, lenient: optional(boolean) }),
   retention: object({ ...trigger, restart: optional(boolean) }),
   'new-partition': object(trigger),
   'idle-reset': object(trigger),

@@ -102,7 +102,7 @@ describe('kafkette chaos', { timeout: 120_000 }, () => {
     const [{ violation, rerun }] = JSON.parse(stdout).runs
     expect(violation).toMatchObject({ kind: 'crashed', summary: /4 restarts[^]*corrupt state/ })
     expect(rerun).toContain(
-      `--faults app-kill --no-baseline --schedule 2 --seed 1 -- sh -c '${script}' '${directory}/it'\\''s`,
+      `--faults app-kill --no-baseline --schedule 3 --seed 1 -- sh -c '${script}' '${directory}/it'\\''s`,
     )
     expect(readFileSync(junit, 'utf8')).toContain('type="crashed"')
     expect(code).toBe(1)

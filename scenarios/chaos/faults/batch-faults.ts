@@ -22,6 +22,7 @@ import {
 } from './consumer-lag.ts'
 import { CODECS } from './fault-kinds.ts'
 import { TRIGGER_TIMEOUT_MS, type Firing, type InjectorOptions } from './firing.ts'
+import { warnOfDefect } from './known-defects.ts'
 import { restartApp } from './restart-app.ts'
 import { awaitDeletable, deleteThrough, findDeletionObstacle } from './topic-faults.ts'
 
@@ -86,17 +87,22 @@ export class BatchFaults {
   }
 
   async transactions(fault: TransactionFault, firing: Firing): Promise<string | null> {
-    const { aborts = false, transactions = aborts === false ? COMMITTED : MIXED } = fault
+    const { lenient = false, transactions = fault.aborts === true ? MIXED : COMMITTED } = fault
+    const aborts = transactions.some(({ end }) => end === 'abort')
     const options = this.#options
     const feed = feedOf(options)
-    if (aborts === 'auto' && !(await this.#expectsAborts())) {
+
+    if (lenient && aborts && !(await this.#expectsAborts())) {
       return 'the consumer uses read_uncommitted; if a producer of its input uses transactions, pass --transactional-input'
     }
-    if (aborts === false && feed.allow(1) === 0) return NO_INPUT_LEFT
+    if (lenient && !aborts && (await warnOfDefect(options, 'markers'))) {
+      return 'the client cannot skip transaction markers; --faults committed-input tests it'
+    }
+    if (!aborts && feed.allow(1) === 0) return NO_INPUT_LEFT
 
     firing.held?.release()
     await feed.withLog(async (log) => {
-      const ends = transactions.some(({ end }) => end === 'abort') ? 'commit or abort' : 'commit'
+      const ends = aborts ? 'commit or abort' : 'commit'
       const write = (): Promise<void> => this.#transact(log, transactions, firing)
       firing.witness(0)
 

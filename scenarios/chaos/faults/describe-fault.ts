@@ -88,7 +88,7 @@ export function describeEffect(fault: ScheduledFault): string {
     case 'backlog':
       return `Build a backlog${describeInterrupt(fault)}`
     case 'transactional-input':
-      return `Write input in transactions${(fault.aborts ?? false) === false ? '' : ', and abort some'}`
+      return `Write input in transactions${fault.aborts === true ? ', and abort some' : ''}`
     case 'compressed-input':
       return `Compress the input${describeInterrupt(fault)}`
     case 'compaction':

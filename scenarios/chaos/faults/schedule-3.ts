@@ -110,8 +110,14 @@ function inputEntries(
       { fault: 'compressed-input', codecs, ...(allows('app-stop') && { interrupt: 'stop' }) },
     ],
     ...shuffle<Entry>(random, [
-      ['committed-input', { fault: 'transactional-input' }],
-      ['compaction', { fault: 'compaction', emptyBatches: named.has('compaction') || 'auto' }],
+      [
+        'committed-input',
+        {
+          fault: 'transactional-input',
+          lenient: !hasTransactions && !named.has('committed-input'),
+        },
+      ],
+      ['compaction', { fault: 'compaction', lenient: !named.has('compaction') }],
       ['retention', { fault: 'retention' }],
       ['retention', allows('app-stop') && { fault: 'retention', restart: true }],
       ['new-partition', { fault: 'new-partition' }],
@@ -120,7 +126,7 @@ function inputEntries(
     ['backlog', !skipped.has('rebalance') && backlog('rebalance')],
     ['backlog', allows('app-kill') && backlog('kill')],
     // Several clients do not filter aborted records, which must not hide their other bugs.
-    ['aborted-input', { fault: 'transactional-input', aborts: hasTransactions || 'auto' }],
+    ['aborted-input', { fault: 'transactional-input', aborts: true, lenient: !hasTransactions }],
   ]
 }
 

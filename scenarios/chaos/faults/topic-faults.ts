@@ -12,6 +12,7 @@ import {
   whileLagging,
 } from './consumer-lag.ts'
 import { TRIGGER_TIMEOUT_MS, type Firing, type InjectorOptions } from './firing.ts'
+import { warnOfDefect } from './known-defects.ts'
 import { restartApp } from './restart-app.ts'
 import { TimeoutError } from '../../../src/base/errors.ts'
 import { describePosition } from '../verdict/delivery.ts'
@@ -62,7 +63,7 @@ export async function passCommittedOffset(
 
 export async function compactInput(
   options: InjectorOptions,
-  { emptyBatches = true }: CompactionFault,
+  { lenient = false }: CompactionFault,
   firing: Firing,
 ): Promise<string | null> {
   const { configs } = options.environment.cluster.admin
@@ -87,10 +88,12 @@ export async function compactInput(
     )
 
   const wasCompacted = before.some(({ value }) => value?.includes('compact'))
-  const keepsEmpty =
-    emptyBatches === 'auto'
-      ? wasCompacted || !(await warnIfEmptyBatchesCrash(options))
-      : emptyBatches
+  const keepsEmpty = !lenient || wasCompacted || !(await warnOfDefect(options, 'empty-batches'))
+  if (!keepsEmpty) {
+    const message =
+      'empty batches, because the input is not compacted; --faults compaction tests them'
+    options.history.add({ kind: 'untested', message })
+  }
 
   firing.held?.release()
   // Every other partition gets responses that end with a gap, or have no record at all.
@@ -147,25 +150,6 @@ export async function deleteThrough(
     tails.map(({ topic, partition, offset }) => ({ topic, partition, offset: offset + 1 })),
   )
   for (const result of results.values()) if (result instanceof Error) throw result
-}
-
-/** The defect matters only on a compacted topic, and would fail every service with that client. */
-async function warnIfEmptyBatchesCrash({
-  environment,
-  history,
-}: InjectorOptions): Promise<boolean> {
-  const members = await environment.members()
-  if (!members.some(({ clientId }) => clientId.includes('segmentio/kafka-go'))) return false
-
-  history.add({
-    kind: 'warning',
-    message: 'kafka-go 0.4.47 panics on the empty batches that compaction can leave in a topic',
-  })
-  history.add({
-    kind: 'untested',
-    message: 'empty batches, because the input is not compacted; --faults compaction tests them',
-  })
-  return true
 }
 
 /**

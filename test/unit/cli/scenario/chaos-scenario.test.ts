@@ -16,6 +16,7 @@ const EVERY_INPUT_FLAG =
   '--input a --output b --output c --expect ordered --match json:id --output-match key --rate 5 --keys 4 ' +
   '--undecodable-input --duplicate-input --dead-letter d --values --ignore-field at --instances 2 ' +
   '--env A={port} --allow-untested commits,error --skip-faults scale --outage 3s --setup ./reset ' +
+  '--transactional-input --input-compression lz4,zstd ' +
   '--proxy DB --proxy API=api:80 --topic e --timeout 5s --port 9092 --registry --tls mutual'
 const EVERY_WORKLOAD_FLAG =
   '--workload-http http://localhost:{port}/ --workload-method PUT --workload-header A:b --workload-body {id} ' +
@@ -42,7 +43,7 @@ describe('the scenario', () => {
       baseline: true,
       expect: [{ output: '*', guarantee: 'at-least-once' }],
     })
-    expect([faults, notice]).toEqual([productionFaults()(7, scenario), undefined])
+    expect([faults, notice]).toEqual([productionFaults({ schedule: 3 })(7, scenario), undefined])
   })
 
   it('has the flags of a consumer', () => {
@@ -69,7 +70,14 @@ describe('the scenario', () => {
       timeout: 5000,
     })
     expect(faults).toEqual(
-      productionFaults({ skip: ['scale'], duplicateInput: true, outage: 3000 })(7, scenario),
+      productionFaults({
+        schedule: 3,
+        transactionalInput: true,
+        inputCompression: ['lz4', 'zstd'],
+        skip: ['scale'],
+        duplicateInput: true,
+        outage: 3000,
+      })(7, scenario),
     )
   })
 
@@ -109,6 +117,9 @@ describe('the scenario', () => {
     ['--input a --env A', '--env: expected NAME=VALUE'],
     ['--input a --proxy ABSENT', '--proxy ABSENT: the variable is not set'],
     ['--input a --proxy DB --env DB=a', 'also sets this variable'],
+    ['--input a --schedule 2 --faults backlog', 'requires schedule 3'],
+    ['--input a --schedule 2 --transactional-input', '--transactional-input requires schedule 3'],
+    ['--input a --faults scale --input-compression lz4', 'the kind of fault "compressed-input"'],
     ['--input a --schedule 1 --outage 1s', '--outage requires --schedule 2'],
     ['--input a --schedule 1 --faults scale', '--faults scale requires --schedule 2'],
     ['--input a --schedule 1,2 --skip-faults rebalance', '--skip-faults requires --schedule 2'],
@@ -149,7 +160,7 @@ describe('a Rerun line', () => {
     `${OLD} --faults scale --seed 7`,
     `${OLD} --registry --seed 7`,
   ])('is not assumed for %s', (line) => {
-    expect(convert(line).flags.schedule).toBe('2')
+    expect(convert(line).flags.schedule).toBe('3')
   })
 
   it.each([EVERY_INPUT_FLAG, EVERY_WORKLOAD_FLAG])('repeats every flag of line %#', (line) => {

@@ -33,7 +33,9 @@ it.each(Object.entries(SHAPES))('depends only on the seed, and is valid for %s',
 })
 
 it('has every kind, but duplicates the input only on request', () => {
-  expect(kindsOf(SHAPES.sink, 1, { duplicateInput: true })).toEqual(new Set(APPLICATION_KINDS))
+  expect(kindsOf(SHAPES.sink, 1, { schedule: 3, duplicateInput: true })).toEqual(
+    new Set(APPLICATION_KINDS),
+  )
   expect(kindsOf(SHAPES.sink)).not.toContain('duplicate-input')
 })
 
@@ -60,4 +62,23 @@ it.skipIf(process.platform === 'win32')('keeps the schedules of seed 1', async (
     schedule(scenario).map((fault, index) => `${name} ${index + 1} ${JSON.stringify(fault)}\n`),
   )
   await expect(lines.join('')).toMatchFileSnapshot('production-faults.seed-1.txt')
+})
+
+it.skipIf(process.platform === 'win32')('keeps schedule 3 of seed 1', async () => {
+  const lines = Object.entries(SHAPES).flatMap(([name, scenario]) =>
+    schedule(scenario, 1, { schedule: 3 }).map(
+      (fault, index) => `${name} ${index + 1} ${JSON.stringify(fault)}\n`,
+    ),
+  )
+  await expect(lines.join('')).toMatchFileSnapshot('schedule-3.seed-1.txt')
+})
+
+it('does not inject a skipped kind as a part of another', () => {
+  const faults = schedule(TOPICS, 1, {
+    schedule: 3,
+    skip: ['aborted-input', 'app-kill', 'rebalance'],
+  })
+
+  expect(JSON.stringify(faults)).not.toMatch(/abort|rebalance|"interrupt":"kill"|"cause":"restart"/)
+  expect(faults).toContainEqual(expect.objectContaining({ kind: 'committed-input' }))
 })
