@@ -18,11 +18,11 @@ import {
   aliasesOf,
   comparisonsOf,
   connectorAppOf,
-  controlsInput,
   deliveriesOf,
   hasSasl,
   inputOf,
   isRemote,
+  watchesClients,
 } from './scenario-fields.ts'
 import type { HeldRecords } from './watch/held-records.ts'
 import type { RecordPosition } from './report.ts'
@@ -115,7 +115,7 @@ export class RunEnvironment {
       this.clusters.set(alias, await startCluster({ ...withDefaults(options), ...own, signal }))
     }
 
-    if (this.#faults.some(controlsInput)) this.clients.watch(this.cluster, this.appIds)
+    if (this.#faults.some(watchesClients)) this.clients.watch(this.cluster, this.appIds)
   }
 
   startLinks(): Promise<void> {

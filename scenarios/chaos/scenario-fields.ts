@@ -114,18 +114,21 @@ export function hasSasl({ cluster }: Scenario): boolean {
   return (cluster?.security?.users ?? cluster?.security?.mechanisms) !== undefined
 }
 
-const CLIENT_FAULTS = new Set<unknown>([
+const INPUT_FAULTS = new Set<unknown>([
   'backlog',
   'transactional-input',
   'compressed-input',
   'compaction',
   'retention',
   'new-partition',
-  'idle-reset',
-  'idle-drop',
 ])
 
-/** Whether the fault takes control of the input topic, and depends on the application's connections. */
+/** Whether the fault takes control of the input topic. */
 export function controlsInput(fault: ScheduledFault): boolean {
-  return CLIENT_FAULTS.has(fault.fault === 'interrupted-recovery' ? fault.cause : fault.fault)
+  return INPUT_FAULTS.has(fault.fault === 'interrupted-recovery' ? fault.cause : fault.fault)
+}
+
+/** Whether the fault depends on the application's connections. */
+export function watchesClients(fault: ScheduledFault): boolean {
+  return controlsInput(fault) || fault.fault === 'idle-reset' || fault.fault === 'idle-drop'
 }

@@ -36,6 +36,7 @@ import {
   isInline,
   requestsOf,
   SINK_URL,
+  watchesClients,
 } from './scenario-fields.ts'
 import type {
   MachineFault,
@@ -228,7 +229,7 @@ function triggerProblem(fault: ScheduledFault, scenario: Scenario): string | nul
   const usesRequests =
     (fault.kind ?? fault.uptime) !== undefined ||
     fault.topic === '*' ||
-    controlsInput(fault) ||
+    watchesClients(fault) ||
     REQUEST_FAULTS.has(fault.fault)
   if (usesRequests && !isInline(scenario)) return 'this fault requires isolation "inline"'
   if (fault.fault === 'error' && !Object.hasOwn(ErrorCode, fault.error)) {

@@ -6,7 +6,7 @@ import { formatMs } from '../format-ms.ts'
 import { hasSasl } from '../scenario-fields.ts'
 import type { IdleDropFault } from '../scenario.ts'
 import { connectionOf } from './client-watch.ts'
-import { awaitDone, feedOf } from './consumer-lag.ts'
+import { awaitDone } from './consumer-lag.ts'
 import { BURST_RECORDS, TRIGGER_TIMEOUT_MS, type Firing, type InjectorOptions } from './firing.ts'
 import { SASL_SESSION_MS } from '../limits.ts'
 
@@ -35,7 +35,7 @@ export async function resetIdle(options: InjectorOptions, firing: Firing): Promi
       return 'drop'
     },
   })
-  await feedOf(options).burst(BURST_RECORDS)
+  await options.source?.burst(BURST_RECORDS)
   const isUsed = await clock.until(USE_MS, () => idle.size < size)
   if (isUsed) await catchUp?.waitAtMost(USE_MS)
 
@@ -83,7 +83,7 @@ export async function dropIdle(
     },
   })
 
-  await feedOf(options).burst(BURST_RECORDS)
+  await options.source?.burst(BURST_RECORDS)
   if (!(await clock.until(TRIGGER_TIMEOUT_MS, () => lost.length > 0))) {
     observer.remove()
     return 'the producer used no connection that had been idle'
@@ -123,8 +123,10 @@ export async function awaitReauthentication(
 function findIdle(options: InjectorOptions, { held }: Firing): Promise<Set<string>> {
   const { requests } = options.environment.clients
   held?.release()
+  // A workload cannot be paused, but its connections can break in the same way.
+  if (options.feed === null) return Promise.resolve(new Set(requests.keys()))
 
-  return feedOf(options).withLog(async ({ items }) => {
+  return options.feed.withLog(async ({ items }) => {
     await awaitDone(options, items, TRIGGER_TIMEOUT_MS)
     const before = new Map(requests)
     await options.clock.sleep(IDLE_MS)

@@ -60,6 +60,13 @@ export async function addPartition(
   )
   await rotateLeaders(cluster, [topic])
 
+  // A client may take the new leaders from its Fetch responses (KIP-951), but not after a disconnect.
+  const disconnects = members
+    .filter(({ clientId }) => !informed.has(clientId))
+    .map(({ clientId }) =>
+      cluster.fault({ api: 'Fetch', clientId, disconnect: true, optional: true }),
+    )
+
   const mustNotice = (): boolean =>
     members.every(
       ({ clientId }) =>
@@ -76,7 +83,7 @@ export async function addPartition(
     async () => mustNotice() || isAssigned(),
     POLL_MS,
   )
-  observer.remove()
+  for (const each of [observer, ...disconnects]) each.remove()
   if (needsNoHelp) return null
 
   const message =

@@ -51,7 +51,7 @@ export function thirdSchedule(
 
   const parts: readonly (readonly Step[])[] = [
     [
-      [['idle-reset', hasInput && { fault: 'idle-reset' }]],
+      [['idle-reset', { fault: 'idle-reset' }]],
       ...shuffle(random, brokerSteps(shape)),
       [['reauthentication', { fault: 'reauthentication' }]],
       [['app-kill', isCommand && { ...kill, ...atWork('after'), uptime: UPTIME }]],
@@ -76,13 +76,7 @@ export function thirdSchedule(
     ],
     hasInput ? inputEntries(shape, declared).map((entry) => [entry]) : [],
     [
-      [
-        [
-          'idle-drop',
-          hasInput &&
-            shape.writes && { fault: 'idle-drop', quick: !declared.named.has('idle-drop') },
-        ],
-      ],
+      [['idle-drop', { fault: 'idle-drop', quick: !declared.named.has('idle-drop') }]],
       ...recover('rebalance', 'move'),
     ],
   ]
