@@ -164,7 +164,7 @@ export interface TransactionFault extends Omit<FaultTiming, 'for'> {
 export interface CompactionFault extends Omit<FaultTiming, 'for'> {
   readonly fault: 'compaction'
   /**
-   * Leaves no empty batches for a client that is known to crash on them, unless the topic is already
+   * Omits the responses on which the client is known to crash or stall, unless the topic is already
    * compacted. The run has a warning instead. Default false.
    */
   readonly lenient?: boolean

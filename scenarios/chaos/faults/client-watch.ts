@@ -69,6 +69,13 @@ export class ClientWatch {
     if (request.api === 'ApiVersions' && request.body.clientSoftwareName !== '') {
       this.#software.set(clientId, request.body.clientSoftwareName)
     }
+    // kafkajs does not send its name, but no other client has this assignor.
+    if (
+      request.api === 'JoinGroup' &&
+      request.body.protocols.some(({ name }) => name === 'RoundRobinAssigner')
+    ) {
+      this.#software.set(clientId, 'kafkajs')
+    }
     if (request.api !== 'Produce') return
 
     this.producer = { clientId, timeoutMs: request.body.timeoutMs }

@@ -7,6 +7,10 @@ const DEFECTS = {
     library: /segmentio\/kafka-go/,
     message: 'kafka-go 0.4.47 panics on the empty batches that compaction can leave in a topic',
   },
+  'trailing-gaps': {
+    library: /^kafkajs$/,
+    message: 'kafkajs 2.2.4 stalls if compaction has removed the last records of a Fetch response',
+  },
   markers: {
     library: /segmentio\/kafka-go/,
     message: 'kafka-go 0.4.47 delivers transaction markers as if they were records',

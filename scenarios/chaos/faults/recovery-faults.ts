@@ -37,6 +37,9 @@ export class InterruptedRecovery {
   readonly #options: InjectorOptions
   readonly #firing: Firing
   readonly #hit = new Set<RequestName>()
+  /** The last member to join, and the one that had when a request was last hit. */
+  #joined = ''
+  #interrupted = ''
   #effects: readonly Effect[] = []
   #moves: Promise<void> = Promise.resolve()
 
@@ -67,7 +70,7 @@ export class InterruptedRecovery {
   async #provoke(fault: RecoveryFault, app: AppFaults): Promise<string | null> {
     const options = this.#options
     const firing = this.#firing
-    const arm = (): void => void (this.#effects = this.#arm(fault))
+    const arm = (): void => void (this.#effects = [...this.#arm(fault), this.#expireAbandoned()])
 
     if (fault.cause === 'restart') return restartApp(options, 'kill', firing, arm).then(() => null)
 
@@ -102,6 +105,27 @@ export class InterruptedRecovery {
         onRequest: () => void this.#claim(api, `The next ${api} request fails with ${error}`),
       }),
     ])
+  }
+
+  /** The group would wait a session timeout for a member whose client starts over with a new ID. */
+  #expireAbandoned(): Effect {
+    const { cluster, appIds: clientId } = this.#options.environment
+
+    return cluster.observe({
+      api: 'JoinGroup',
+      clientId,
+      onRequest: async ({ body: { groupId, memberId } }) => {
+        const abandoned = this.#interrupted
+        if (memberId !== '') this.#joined = memberId
+        if (memberId !== '' || abandoned === '') return
+
+        this.#interrupted = ''
+        // The member may have left on its own.
+        await cluster.admin.groups
+          .removeMember(groupId, abandoned, 'evicted by a scenario')
+          .catch(() => undefined)
+      },
+    })
   }
 
   #lose({ api, body }: ObservedRequest): ObserverResult {
@@ -142,6 +166,7 @@ export class InterruptedRecovery {
     if (this.#hit.has(api)) return false
 
     this.#hit.add(api)
+    this.#interrupted = this.#joined
     this.#firing.log('injected', text)
     return true
   }

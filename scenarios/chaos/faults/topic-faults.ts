@@ -88,17 +88,19 @@ export async function compactInput(
     )
 
   const wasCompacted = before.some(({ value }) => value?.includes('compact'))
-  const keepsEmpty = !lenient || wasCompacted || !(await warnOfDefect(options, 'empty-batches'))
-  if (!keepsEmpty) {
+  const isStrict = !lenient || wasCompacted
+  const keepsEmpty = isStrict || !(await warnOfDefect(options, 'empty-batches'))
+  const endsInGaps = isStrict || !(await warnOfDefect(options, 'trailing-gaps'))
+  if (!keepsEmpty || !endsInGaps) {
     const message =
-      'empty batches, because the input is not compacted; --faults compaction tests them'
+      "the client's known defect with compaction, because the input is not compacted; --faults compaction tests it"
     options.history.add({ kind: 'untested', message })
   }
 
   firing.held?.release()
   // Every other partition gets responses that end with a gap, or have no record at all.
   const single = shortenFetches(options, ([first], partition) =>
-    partition % 2 === 0 ? first : undefined,
+    endsInGaps && partition % 2 === 0 ? first : undefined,
   )
 
   await feed.withLog(async (log) => {
