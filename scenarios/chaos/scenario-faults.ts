@@ -180,8 +180,8 @@ export interface RetentionFault extends Omit<FaultTiming, 'for'> {
 /** Discards the requests on a producer's idle connection, until the producer uses another. */
 export interface IdleDropFault extends Omit<FaultTiming, 'for'> {
   readonly fault: 'idle-drop'
-  /** Skips the fault if the producer's request timeout would prolong the run. Default false. */
-  readonly quick?: boolean
+  /** Skips the fault if the request timeout is long, or the client is known not to recover. Default false. */
+  readonly lenient?: boolean
 }
 
 /** Makes the clients recover from `cause`, and applies `effect` once to each API that they use for that. */

@@ -132,7 +132,7 @@ export const FAULT_SCHEMAS: Record<Extract<ScheduledFault['fault'], string>, v.G
   retention: object({ ...trigger, restart: optional(boolean) }),
   'new-partition': object(trigger),
   'idle-reset': object(trigger),
-  'idle-drop': object({ ...trigger, quick: optional(boolean) }),
+  'idle-drop': object({ ...trigger, lenient: optional(boolean) }),
   reauthentication: object(trigger),
   'interrupted-recovery': object({
     ...trigger,

@@ -6,6 +6,8 @@ import { CODECS } from './fault-kinds.ts'
 
 /** The position of the low byte of a batch's attributes. */
 const ATTRIBUTES_BYTE = 22
+/** The other clients that send no name use version 0. */
+const KAFKAJS_API_VERSIONS = 2
 
 /** `held` delays new fetches. `sealed` also drops the responses to earlier ones. */
 export type FetchGate = 'open' | 'held' | 'sealed'
@@ -66,15 +68,10 @@ export class ClientWatch {
     const connection = connectionOf(request)
     this.requests.set(connection, (this.requests.get(connection) ?? 0) + 1)
 
-    if (request.api === 'ApiVersions' && request.body.clientSoftwareName !== '') {
-      this.#software.set(clientId, request.body.clientSoftwareName)
-    }
-    // kafkajs does not send its name, but no other client has this assignor.
-    if (
-      request.api === 'JoinGroup' &&
-      request.body.protocols.some(({ name }) => name === 'RoundRobinAssigner')
-    ) {
-      this.#software.set(clientId, 'kafkajs')
+    if (request.api === 'ApiVersions') {
+      const name =
+        request.version === KAFKAJS_API_VERSIONS ? 'kafkajs' : request.body.clientSoftwareName
+      if (name !== '') this.#software.set(clientId, name)
     }
     if (request.api !== 'Produce') return
 

@@ -8,6 +8,7 @@ import type { IdleDropFault } from '../scenario.ts'
 import { connectionOf } from './client-watch.ts'
 import { awaitDone } from './consumer-lag.ts'
 import { BURST_RECORDS, TRIGGER_TIMEOUT_MS, type Firing, type InjectorOptions } from './firing.ts'
+import { warnOfDefect } from './known-defects.ts'
 import { SASL_SESSION_MS } from '../limits.ts'
 
 const IDLE_MS = 700
@@ -54,10 +55,14 @@ export async function dropIdle(
   const { producer } = clients
   if (producer === null) return 'the application has no producer, whose connections could be idle'
 
+  if (fault.lenient === true && (await warnOfDefect(options, 'dead-connection', [producer]))) {
+    return 'the client is known not to recover; --faults idle-drop tests it'
+  }
+
   const isAlone = history.faults.every((each) => (each.fault.part ?? fault.part) === fault.part)
   const isSlow = LIBRDKAFKA.test(clients.libraryOf(producer.clientId))
   if (
-    fault.quick === true &&
+    fault.lenient === true &&
     producer.timeoutMs > AFFORDABLE_MS[isAlone && !isSlow ? 'alone' : 'shared']
   ) {
     return "it waits for the producer's request timeout; --faults idle-drop tests it"

@@ -1,5 +1,5 @@
 // Some defects of a library would fail every service that uses it, but matter only with a certain
-// kind of input. A lenient fault reports them as a warning instead.
+// input or network. A lenient fault reports them as a warning instead.
 import type { InjectorOptions } from './firing.ts'
 
 const DEFECTS = {
@@ -11,21 +11,27 @@ const DEFECTS = {
     library: /^kafkajs$/,
     message: 'kafkajs 2.2.4 stalls if compaction has removed the last records of a Fetch response',
   },
+  'dead-connection': {
+    library: /^kafkajs$/,
+    message:
+      'kafkajs 2.2.4 keeps using a connection after a request has timed out, so a silently dropped connection stalls it',
+  },
   markers: {
     library: /segmentio\/kafka-go/,
     message: 'kafka-go 0.4.47 delivers transaction markers as if they were records',
   },
 }
 
-/** Returns whether a consumer of the application has the defect. */
+/** Returns whether one of these clients, by default the application's consumers, has the defect. */
 export async function warnOfDefect(
   { environment, history }: InjectorOptions,
   name: keyof typeof DEFECTS,
+  clients?: readonly { readonly clientId: string | null }[],
 ): Promise<boolean> {
   const { library, message } = DEFECTS[name]
-  const members = await environment.members()
+  const suspects = clients ?? (await environment.members())
 
-  const isAffected = members.some(({ clientId }) =>
+  const isAffected = suspects.some(({ clientId }) =>
     library.test(environment.clients.libraryOf(clientId)),
   )
   if (isAffected) history.add({ kind: 'warning', message })

@@ -4,22 +4,21 @@ import { findTopicRoles } from '../history/topic-use.ts'
 import { inPartition } from '../input/input-records.ts'
 import { quote } from '../record-id.ts'
 import { commandOf } from '../scenario-fields.ts'
-import { feedOf } from './consumer-lag.ts'
+import { awaitProgress, feedOf } from './consumer-lag.ts'
 import type { Firing, InjectorOptions } from './firing.ts'
 import { rotateLeaders } from './replica-sizes.ts'
 import { restartApp } from './restart-app.ts'
 
 /** These libraries either rebalance when they receive the new metadata, or never do. */
-const WITHOUT_LATER_CHECK = /apache-kafka-java|^kafka-python|aiokafka|kafkajs|segmentio|^kgo$/
+const WITHOUT_LATER_CHECK = /apache-kafka-java|aiokafka|kafkajs|segmentio|^kgo$/
 const NOTICE_MS = 3000
-const POLL_MS = 100
 
 /** Resolves when the fault has ended, with null or with the reason why it did not apply. */
 export async function addPartition(
   options: InjectorOptions,
   firing: Firing,
 ): Promise<string | null> {
-  const { environment, clock, history } = options
+  const { environment, history } = options
   const { cluster, clients } = environment
   const feed = feedOf(options)
   const { topic, partitions: added } = feed
@@ -72,17 +71,9 @@ export async function addPartition(
       ({ clientId }) =>
         informed.has(clientId) && WITHOUT_LATER_CHECK.test(clients.libraryOf(clientId)),
     )
-  const isAssigned = async (): Promise<boolean> => {
-    const owners = (await environment.members()).filter(({ partitions }) =>
-      partitions.some((each) => each.topic === topic && each.partition === added),
-    )
-    return members.every(({ groupId }) => owners.some((owner) => owner.groupId === groupId))
-  }
-  const needsNoHelp = await clock.until(
-    NOTICE_MS,
-    async () => mustNotice() || isAssigned(),
-    POLL_MS,
-  )
+  const isConsumed = (): boolean =>
+    feed.items.some((item) => item.partition === added && options.progress.isProcessed(item))
+  const needsNoHelp = await awaitProgress(options, NOTICE_MS, () => mustNotice() || isConsumed())
   for (const each of [observer, ...disconnects]) each.remove()
   if (needsNoHelp) return null
 

@@ -76,7 +76,7 @@ export function thirdSchedule(
     ],
     hasInput ? inputEntries(shape, declared).map((entry) => [entry]) : [],
     [
-      [['idle-drop', { fault: 'idle-drop', quick: !declared.named.has('idle-drop') }]],
+      [['idle-drop', { fault: 'idle-drop', lenient: !declared.named.has('idle-drop') }]],
       ...recover('rebalance', 'move'),
     ],
   ]
