@@ -137,7 +137,6 @@ export interface CompressionFault extends Omit<BacklogFault, 'fault' | 'records'
   readonly codecs?: readonly Codec[]
 }
 
-/** It stays open until the next transaction of its producer, or until the end of the list. */
 export interface InputTransaction {
   /** From 1 to 10. Default 1. */
   readonly producer?: number
@@ -156,6 +155,11 @@ export interface TransactionFault extends Omit<FaultTiming, 'for'> {
    * that is known to deliver their markers. The run has a warning instead. Default false.
    */
   readonly lenient?: boolean
+  /**
+   * Keeps each transaction open until the next one of its producer. Default true, but false with a
+   * warning for a client that is known to deliver aborted records then.
+   */
+  readonly interleaved?: boolean
   /** Replaces the built-in transactions. It cannot be combined with `aborts`. */
   readonly transactions?: readonly InputTransaction[]
 }

@@ -118,6 +118,7 @@ export const FAULT_SCHEMAS: Record<Extract<ScheduledFault['fault'], string>, v.G
   'transactional-input': object({
     ...trigger,
     aborts: optional(boolean),
+    interleaved: optional(boolean),
     lenient: optional(boolean),
     transactions: optional(
       v.pipe(

@@ -100,10 +100,18 @@ export class BatchFaults {
     }
     if (!aborts && feed.allow(1) === 0) return NO_INPUT_LEFT
 
+    const interleaved =
+      fault.interleaved ?? !(aborts && (await warnOfDefect(options, 'interleaved-aborts')))
+    if (!interleaved && fault.interleaved === undefined) {
+      const message =
+        'overlapping aborted transactions, because the client is known to deliver them; --transactional-input tests them'
+      options.history.add({ kind: 'untested', message })
+    }
+
     firing.held?.release()
     await feed.withLog(async (log) => {
       const ends = aborts ? 'commit or abort' : 'commit'
-      const write = (): Promise<void> => this.#transact(log, transactions, firing)
+      const write = (): Promise<void> => this.#transact(log, transactions, interleaved, firing)
       firing.witness(0)
 
       firing.log(
@@ -265,6 +273,7 @@ export class BatchFaults {
   async #transact(
     log: InputLog,
     transactions: readonly InputTransaction[],
+    interleaved: boolean,
     { number, witness }: Firing,
   ): Promise<void> {
     const feed = feedOf(this.#options)
@@ -272,7 +281,7 @@ export class BatchFaults {
 
     for (const { producer: id = 1, records, end } of transactions) {
       const previous = open.get(id)
-      await previous?.producer.end(previous.isCommit)
+      if (interleaved) await previous?.producer.end(previous.isCommit)
 
       const producer = previous?.producer ?? log.openTransactional(id)
       const isCommit = end === 'commit'
@@ -282,8 +291,10 @@ export class BatchFaults {
         ? log.append(feed.allow(records), producer)
         : log.appendAborted(records, producer, number))
       witness(items.length)
+      if (!interleaved) await producer.end(isCommit)
     }
 
+    if (!interleaved) return
     for (const { producer, isCommit } of open.values()) await producer.end(isCommit)
   }
 

@@ -16,6 +16,11 @@ const DEFECTS = {
     message:
       'kafkajs 2.2.4 keeps using a connection after a request has timed out, so a silently dropped connection stalls it',
   },
+  'interleaved-aborts': {
+    library: /^kafkajs$/,
+    message:
+      'kafkajs 2.2.4 can deliver aborted records if the transactions of several producers overlap',
+  },
   markers: {
     library: /segmentio\/kafka-go/,
     message: 'kafka-go 0.4.47 delivers transaction markers as if they were records',

@@ -59,7 +59,7 @@ export function productionFaults(options: ProductionFaultOptions = {}): FaultGen
   for (const kind of skipped) kinds.delete(kind)
   checkVersion(options, named, kinds)
 
-  const hasTransactions = options.transactionalInput ?? named.has('aborted-input')
+  const hasTransactions = options.transactionalInput === true
   const declared = { named, skipped, hasTransactions, codecs: options.inputCompression }
   const generate: FaultGenerator = (seed, scenario) => {
     const shape = shapeOf(scenario, SimRandom.ofSeed(seed), options.outage ?? OUTAGE)

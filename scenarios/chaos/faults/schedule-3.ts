@@ -120,7 +120,15 @@ function inputEntries(
     ['backlog', !skipped.has('rebalance') && backlog('rebalance')],
     ['backlog', allows('app-kill') && backlog('kill')],
     // Several clients do not filter aborted records, which must not hide their other bugs.
-    ['aborted-input', { fault: 'transactional-input', aborts: true, lenient: !hasTransactions }],
+    [
+      'aborted-input',
+      {
+        fault: 'transactional-input',
+        aborts: true,
+        lenient: !hasTransactions && !named.has('aborted-input'),
+        ...(hasTransactions && { interleaved: true }),
+      },
+    ],
   ]
 }
 
