@@ -181,6 +181,11 @@ export interface RetentionFault extends Omit<FaultTiming, 'for'> {
   readonly restart?: boolean
 }
 
+/** Adds a partition to the input, and makes the clients refresh their metadata. */
+export interface NewPartitionFault extends Omit<FaultTiming, 'for'> {
+  readonly fault: 'new-partition'
+}
+
 /** Discards the requests on a producer's idle connection, until the producer uses another. */
 export interface IdleDropFault extends Omit<FaultTiming, 'for'> {
   readonly fault: 'idle-drop'
@@ -197,12 +202,11 @@ export interface RecoveryFault extends Omit<FaultTiming, 'for'> {
 }
 
 /**
- * `new-partition` adds one to the input.
  * `idle-reset` closes idle connections at their next request. `reauthentication` limits the run's SASL
  * sessions to 12 s. `rejected-write` rejects single Produce requests, which later ones can overtake.
  */
 export interface ClientFault extends Omit<FaultTiming, 'for'> {
-  readonly fault: 'new-partition' | 'idle-reset' | 'reauthentication' | 'rejected-write'
+  readonly fault: 'idle-reset' | 'reauthentication' | 'rejected-write'
 }
 
 /** Restarts the Connect task that sent the triggering request, or else every task. */
@@ -279,6 +283,7 @@ export type ScheduledFault<State = unknown> =
   | TransactionFault
   | CompactionFault
   | RetentionFault
+  | NewPartitionFault
   | IdleDropFault
   | RecoveryFault
   | ClientFault

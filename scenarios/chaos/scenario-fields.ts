@@ -114,18 +114,27 @@ export function hasSasl({ cluster }: Scenario): boolean {
   return (cluster?.security?.users ?? cluster?.security?.mechanisms) !== undefined
 }
 
-const INPUT_FAULTS = new Set<unknown>([
+const INPUT_FAULTS = [
   'backlog',
   'transactional-input',
   'compressed-input',
   'compaction',
   'retention',
   'new-partition',
-])
+] as const
+
+/** A fault that changes the log of the input topic. */
+export type LogFault = Extract<ScheduledFault, { readonly fault: (typeof INPUT_FAULTS)[number] }>
+
+export function isLogFault(fault: ScheduledFault): fault is LogFault {
+  return INPUT_FAULTS.some((name) => name === fault.fault)
+}
 
 /** Whether the fault takes control of the input topic. */
 export function controlsInput(fault: ScheduledFault): boolean {
-  return INPUT_FAULTS.has(fault.fault === 'interrupted-recovery' ? fault.cause : fault.fault)
+  return (
+    isLogFault(fault) || (fault.fault === 'interrupted-recovery' && fault.cause === 'retention')
+  )
 }
 
 /** Whether the fault depends on the application's connections. */

@@ -6,8 +6,6 @@ import { CODECS } from './fault-kinds.ts'
 
 /** The position of the low byte of a batch's attributes. */
 const ATTRIBUTES_BYTE = 22
-/** The other clients that send no name use version 0. */
-const KAFKAJS_API_VERSIONS = 2
 
 /** `held` delays new fetches. `sealed` also drops the responses to earlier ones. */
 export type FetchGate = 'open' | 'held' | 'sealed'
@@ -19,7 +17,6 @@ export class ClientWatch {
   readonly codecs = new Set<Codec>()
   /** The client and the timeout of the last Produce request. */
   producer: { readonly clientId: string | null; readonly timeoutMs: number } | null = null
-  readonly #software = new Map<string | null, string>()
   /** The connections whose fetch has had no response yet. */
   readonly #waiting = new Set<string>()
   #gate: FetchGate = 'open'
@@ -43,11 +40,6 @@ export class ClientWatch {
     return this.#waiting.size > 0
   }
 
-  /** The name of a client's library, or else its client ID, whose default usually has that name. */
-  libraryOf(clientId: string | null): string {
-    return this.#software.get(clientId) ?? clientId ?? ''
-  }
-
   setGate(gate: FetchGate): void {
     this.#gate = gate
     if (gate !== 'open') return
@@ -68,11 +60,6 @@ export class ClientWatch {
     const connection = connectionOf(request)
     this.requests.set(connection, (this.requests.get(connection) ?? 0) + 1)
 
-    if (request.api === 'ApiVersions') {
-      const name =
-        request.version === KAFKAJS_API_VERSIONS ? 'kafkajs' : request.body.clientSoftwareName
-      if (name !== '') this.#software.set(clientId, name)
-    }
     if (request.api !== 'Produce') return
 
     this.producer = { clientId, timeoutMs: request.body.timeoutMs }

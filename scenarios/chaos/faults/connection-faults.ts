@@ -3,6 +3,7 @@
 import type { ObservedRequest } from '../../../fixture/index.ts'
 import { topicPartitionKey } from '../../../src/base/topic-partition.ts'
 import { formatMs } from '../format-ms.ts'
+import { libraryOf } from '../history/clients.ts'
 import { hasSasl } from '../scenario-fields.ts'
 import type { IdleDropFault } from '../scenario.ts'
 import { connectionOf } from './client-watch.ts'
@@ -60,7 +61,7 @@ export async function dropIdle(
   }
 
   const isAlone = history.faults.every((each) => (each.fault.part ?? fault.part) === fault.part)
-  const isSlow = LIBRDKAFKA.test(clients.libraryOf(producer.clientId))
+  const isSlow = LIBRDKAFKA.test(libraryOf(history.events, producer.clientId))
   if (
     fault.lenient === true &&
     producer.timeoutMs > AFFORDABLE_MS[isAlone && !isSlow ? 'alone' : 'shared']

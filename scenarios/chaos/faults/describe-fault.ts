@@ -3,7 +3,7 @@ import { parseDurationMs } from '../../../src/base/duration.ts'
 import { isMachineFault, MACHINE_EFFECTS } from './machine-faults.ts'
 import { formatMs } from '../format-ms.ts'
 import type { FaultTiming, ScheduledFault } from '../scenario.ts'
-import { requestsOf } from '../scenario-fields.ts'
+import { isLogFault, requestsOf, type LogFault } from '../scenario-fields.ts'
 
 const VERBS = { kill: 'Kill', stop: 'Stop', pause: 'Pause' }
 const PEERS = { all: 'the network', clients: 'the clients', brokers: 'the other brokers' }
@@ -61,6 +61,7 @@ export function describeEffect(fault: ScheduledFault): string {
   if (isMachineFault(fault)) {
     return `Give ${describeTarget(fault.target)} ${MACHINE_EFFECTS[fault.fault]}`
   }
+  if (isLogFault(fault)) return describeLogFault(fault)
   switch (fault.fault) {
     case 'kill':
     case 'stop':
@@ -85,18 +86,6 @@ export function describeEffect(fault: ScheduledFault): string {
       return 'Abort a transaction on the input topic'
     case 'duplicate-input':
       return 'Write input records again'
-    case 'backlog':
-      return `Build a backlog${describeInterrupt(fault)}`
-    case 'transactional-input':
-      return `Write input in transactions${fault.aborts === true ? ', and abort some' : ''}`
-    case 'compressed-input':
-      return `Compress the input${describeInterrupt(fault)}`
-    case 'compaction':
-      return 'Compact the input'
-    case 'retention':
-      return `Delete the input beyond the committed offsets${fault.restart === true ? ' during a restart' : ''}`
-    case 'new-partition':
-      return 'Add an input partition'
     case 'idle-reset':
       return 'Reset idle connections'
     case 'idle-drop':
@@ -129,6 +118,23 @@ export function describeEffect(fault: ScheduledFault): string {
         : `${fault.target} ${DEPENDENCY_EFFECTS[fault.effect]}`
     default:
       return fault.name
+  }
+}
+
+function describeLogFault(fault: LogFault): string {
+  switch (fault.fault) {
+    case 'backlog':
+      return `Build a backlog${describeInterrupt(fault)}`
+    case 'transactional-input':
+      return `Write input in transactions${fault.aborts === true ? ', and abort some' : ''}`
+    case 'compressed-input':
+      return `Compress the input${describeInterrupt(fault)}`
+    case 'compaction':
+      return 'Compact the input'
+    case 'retention':
+      return `Delete the input beyond the committed offsets${fault.restart === true ? ' during a restart' : ''}`
+    case 'new-partition':
+      return 'Add an input partition'
   }
 }
 

@@ -29,6 +29,7 @@ import type {
   RequestFault,
   ScheduledFault,
 } from '../scenario.ts'
+import { isLogFault, type LogFault } from '../scenario-fields.ts'
 import { ServiceFaults } from './service-faults.ts'
 import { leaveUnreplicated } from './unreplicated-records.ts'
 import { WorkerFaults } from './worker-faults.ts'
@@ -66,6 +67,7 @@ export class FaultInjector {
   /** Resolves when the fault has ended, with null or with the reason why it did not apply. */
   async inject(fault: ScheduledFault, firing: Firing): Promise<string | null> {
     if (isMachineFault(fault)) return this.#onBroker(fault, firing)
+    if (isLogFault(fault)) return this.#onLog(fault, firing)
     switch (fault.fault) {
       case 'kill':
       case 'stop':
@@ -89,18 +91,6 @@ export class FaultInjector {
       case 'aborted-input':
       case 'duplicate-input':
         return this.#onInput(fault.fault === 'aborted-input', firing)
-      case 'backlog':
-        return this.#batches.backlog(fault, firing)
-      case 'transactional-input':
-        return this.#batches.transactions(fault, firing)
-      case 'compressed-input':
-        return this.#batches.compress(fault, firing)
-      case 'compaction':
-        return compactInput(this.#options, fault, firing)
-      case 'retention':
-        return passCommittedOffset(this.#options, fault, firing)
-      case 'new-partition':
-        return addPartition(this.#options, firing)
       case 'idle-reset':
         return resetIdle(this.#options, firing)
       case 'idle-drop':
@@ -138,6 +128,23 @@ export class FaultInjector {
         throw new Error('kill-if-ahead has no trigger, so the schedule runs it')
       default:
         return this.#custom(fault, firing)
+    }
+  }
+
+  #onLog(fault: LogFault, firing: Firing): Promise<string | null> {
+    switch (fault.fault) {
+      case 'backlog':
+        return this.#batches.backlog(fault, firing)
+      case 'transactional-input':
+        return this.#batches.transactions(fault, firing)
+      case 'compressed-input':
+        return this.#batches.compress(fault, firing)
+      case 'compaction':
+        return compactInput(this.#options, fault, firing)
+      case 'retention':
+        return passCommittedOffset(this.#options, fault, firing)
+      case 'new-partition':
+        return addPartition(this.#options, firing)
     }
   }
 

@@ -1,5 +1,6 @@
 // Some defects of a library would fail every service that uses it, but matter only with a certain
 // input or network. A lenient fault reports them as a warning instead.
+import { libraryOf } from '../history/clients.ts'
 import type { InjectorOptions } from './firing.ts'
 
 const DEFECTS = {
@@ -37,7 +38,7 @@ export async function warnOfDefect(
   const suspects = clients ?? (await environment.members())
 
   const isAffected = suspects.some(({ clientId }) =>
-    library.test(environment.clients.libraryOf(clientId)),
+    library.test(libraryOf(history.events, clientId)),
   )
   if (isAffected) history.add({ kind: 'warning', message })
   return isAffected

@@ -1,5 +1,6 @@
 // Adds a partition to the input. No timer can tell a client that never notices it from one that checks
 // every ten minutes, so only a client that is known to have no such check must react without help.
+import { libraryOf } from '../history/clients.ts'
 import { findTopicRoles } from '../history/topic-use.ts'
 import { inPartition } from '../input/input-records.ts'
 import { quote } from '../record-id.ts'
@@ -19,7 +20,7 @@ export async function addPartition(
   firing: Firing,
 ): Promise<string | null> {
   const { environment, history } = options
-  const { cluster, clients } = environment
+  const { cluster } = environment
   const feed = feedOf(options)
   const { topic, partitions: added } = feed
 
@@ -69,7 +70,7 @@ export async function addPartition(
   const mustNotice = (): boolean =>
     members.every(
       ({ clientId }) =>
-        informed.has(clientId) && WITHOUT_LATER_CHECK.test(clients.libraryOf(clientId)),
+        informed.has(clientId) && WITHOUT_LATER_CHECK.test(libraryOf(history.events, clientId)),
     )
   const isConsumed = (): boolean =>
     feed.items.some((item) => item.partition === added && options.progress.isProcessed(item))

@@ -19,6 +19,15 @@ export function describeClient({ name, version }: ClientSoftware): string {
   return `${name} ${version}`
 }
 
+/** The name of a client's library, or else its client ID, whose default usually has that name. */
+export function libraryOf(events: readonly Evidence[], clientId: string | null): string {
+  const entries = events
+    .filter((entry) => entry.kind === 'client')
+    .filter((entry) => entry.clientId === clientId)
+  const isKafkajs = entries.some(({ requestVersion }) => requestVersion === KAFKAJS.apiVersions)
+  return listClients(entries)[0]?.name ?? (isKafkajs ? 'kafkajs' : (clientId ?? ''))
+}
+
 export function isFromKafkajs(events: readonly Evidence[], send: ProduceEntry): boolean {
   return (
     send.version === KAFKAJS.produce &&

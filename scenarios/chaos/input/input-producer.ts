@@ -30,7 +30,7 @@ export class InputProducer {
 
   constructor(options: ProducerOptions, properties: Properties) {
     this.#options = options
-    this.#transactionalId = String(properties['transactional.id'] ?? '')
+    this.#transactionalId = properties['transactional.id'] ?? ''
     this.#producer = new Producer(
       // Faults and the request log ignore this client.
       { ...options.cluster.ownConnection, 'client.id': OWN_CLIENT_ID, ...properties },
