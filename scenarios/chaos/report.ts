@@ -169,6 +169,7 @@ export type StallPattern =
   | 'rebalancing'
   | 'not-fetched'
   | 'request-loop'
+  | 'not-retried'
   | 'refetching'
   | 'empty-fetches'
   | 'crashing-at-offset'

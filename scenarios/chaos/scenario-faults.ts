@@ -199,6 +199,8 @@ export interface RecoveryFault extends Omit<FaultTiming, 'for'> {
   readonly cause: 'leader-move' | 'restart' | 'rebalance' | 'retention'
   /** `move` changes the leader or the coordinator while the request is held. An `error` is retriable. */
   readonly effect: 'move' | 'error' | 'lost-response'
+  /** Warns instead of aiming at a request from which the client is known not to recover. Default false. */
+  readonly lenient?: boolean
 }
 
 /**

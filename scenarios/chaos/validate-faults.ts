@@ -139,6 +139,7 @@ export const FAULT_SCHEMAS: Record<Extract<ScheduledFault['fault'], string>, v.G
     ...trigger,
     cause: oneOf(['leader-move', 'restart', 'rebalance', 'retention']),
     effect: oneOf(['move', 'error', 'lost-response']),
+    lenient: optional(boolean),
   }),
   'rejected-write': object(trigger),
   error: object({ ...lasting, api: requests, error: string }),

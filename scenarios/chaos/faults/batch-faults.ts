@@ -30,6 +30,8 @@ const BACKLOG_RECORDS = 3000
 const FIRST_BACKLOG_RECORDS = 90
 /** How long the application should need for one backlog. */
 const BACKLOG_MS = 4000
+/** A backlog above the 500 records of a default poll is worth more time, as on a busy machine. */
+const USEFUL_BACKLOG = { records: 1000, ms: 20_000 }
 const COMPRESSED_RECORDS = 90
 /** How long a marker stays the last entry of the log after the application has reached it. */
 const QUIET_MS = 600
@@ -220,8 +222,11 @@ export class BatchFaults {
 
       this.#capacity = Math.ceil((count * BACKLOG_MS) / Math.max(1, clock.nowMs() - startedMs))
       if (stall !== null || count === wanted) return
-      if (this.#capacity < Math.min(wanted, 1.5 * count)) break
-      count = this.#capacity > wanted * (2 / 3) ? wanted : this.#capacity
+
+      const affordable = Math.floor((this.#capacity * USEFUL_BACKLOG.ms) / BACKLOG_MS)
+      const next = Math.max(this.#capacity, Math.min(USEFUL_BACKLOG.records, affordable))
+      if (next < Math.min(wanted, 1.5 * count)) break
+      count = next > wanted * (2 / 3) ? wanted : next
     }
 
     const rate = Math.ceil((this.#capacity * 1000) / BACKLOG_MS)

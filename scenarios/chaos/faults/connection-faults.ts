@@ -9,7 +9,7 @@ import type { IdleDropFault } from '../scenario.ts'
 import { connectionOf } from './client-watch.ts'
 import { awaitDone } from './consumer-lag.ts'
 import { BURST_RECORDS, TRIGGER_TIMEOUT_MS, type Firing, type InjectorOptions } from './firing.ts'
-import { warnOfDefect } from './known-defects.ts'
+import { LIBRDKAFKA, warnOfDefect } from './known-defects.ts'
 import { SASL_SESSION_MS } from '../limits.ts'
 
 const IDLE_MS = 700
@@ -18,7 +18,6 @@ const USE_MS = 2000
 const AFFORDABLE_MS = { shared: 5000, alone: 30_000 }
 /** A client's socket timeout can exceed the timeout in its requests. librdkafka's is 60 s. */
 const SOCKET_TIMEOUT_MS = 65_000
-const LIBRDKAFKA = /rdkafka|confluent/
 const POLL_MS = 100
 
 /** A load balancer that has forgotten a connection resets it at its next use. */

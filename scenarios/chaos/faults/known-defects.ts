@@ -3,7 +3,14 @@
 import { libraryOf } from '../history/clients.ts'
 import type { InjectorOptions } from './firing.ts'
 
+export const LIBRDKAFKA = /rdkafka|confluent/
+
 const DEFECTS = {
+  'offset-fetch': {
+    library: LIBRDKAFKA,
+    message:
+      'librdkafka 2.16 stalls if its coordinator moves during OffsetFetch (https://github.com/confluentinc/librdkafka/issues/5586); --faults interrupted-recovery tests it',
+  },
   'empty-batches': {
     library: /segmentio\/kafka-go/,
     message: 'kafka-go 0.4.47 panics on the empty batches that compaction can leave in a topic',

@@ -4,6 +4,7 @@ import type { ErrorFault, RecoveryFault, RequestName } from '../scenario.ts'
 import type { AppFaults } from './app-faults.ts'
 import { RECOVERY_CAUSES } from './describe-fault.ts'
 import type { Firing, InjectorOptions } from './firing.ts'
+import { warnOfDefect } from './known-defects.ts'
 import { rotateLeaders } from './replica-sizes.ts'
 import { restartApp } from './restart-app.ts'
 import { passCommittedOffset } from './topic-faults.ts'
@@ -40,6 +41,7 @@ export class InterruptedRecovery {
   /** The last member to join, and the one that had when a request was last hit. */
   #joined = ''
   #interrupted = ''
+  #spared: RequestName | null = null
   #effects: readonly Effect[] = []
   #moves: Promise<void> = Promise.resolve()
 
@@ -53,6 +55,10 @@ export class InterruptedRecovery {
     const { environment, catchUp, history } = this.#options
     const needsMove = fault.cause === 'leader-move' || fault.effect === 'move'
     if (needsMove && environment.cluster.brokers.length === 1) return 'it requires several brokers'
+
+    const mayBeSpared = fault.lenient === true && fault.effect === 'move'
+    if (mayBeSpared && (await warnOfDefect(this.#options, 'offset-fetch')))
+      this.#spared = 'OffsetFetch'
 
     this.#firing.held?.release()
     const missed = await this.#provoke(fault, app)
@@ -88,7 +94,7 @@ export class InterruptedRecovery {
     const { cluster, appIds: clientId } = this.#options.environment
 
     if (effect === 'move') {
-      const api = [...TO_LEADER, ...TO_COORDINATOR]
+      const api = [...TO_LEADER, ...TO_COORDINATOR].filter((each) => each !== this.#spared)
       return [cluster.observe({ api, clientId, onRequest: (request) => this.#move(request) })]
     }
 

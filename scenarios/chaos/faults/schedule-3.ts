@@ -43,9 +43,15 @@ export function thirdSchedule(
       rebalance: hasInput && !declared.skipped.has('rebalance'),
       retention: hasInput && !declared.skipped.has('retention'),
     }[cause]
+    const lenient = !declared.named.has('interrupted-recovery')
     const isAllowed = isPossible && !declared.skipped.has(effect)
     return [
-      [['interrupted-recovery', isAllowed && { fault: 'interrupted-recovery', cause, effect }]],
+      [
+        [
+          'interrupted-recovery',
+          isAllowed && { fault: 'interrupted-recovery', cause, effect, lenient },
+        ],
+      ],
     ]
   }
 

@@ -18,6 +18,7 @@ const REBALANCING = new Set([
   'Assigning',
   'Reconciling',
 ])
+const LOOKUPS = new Set(['OffsetFetch', 'ListOffsets', 'OffsetForLeaderEpoch'])
 const WRITES = new Set(['Produce', 'AddPartitionsToTxn'])
 
 export interface StallEvidence {
@@ -114,6 +115,8 @@ function examine(
     (each) => isRecent(each) && ['Fetch', 'ShareFetch'].includes(each.api),
   )
 
+  const last = loop ?? own.at(-1)
+
   const findPattern = (): StallPattern => {
     if (isCommitted) return 'committed-without-output'
     if (stall.crashes.length > 1 || stall.isCrashLoop)
@@ -122,6 +125,7 @@ function examine(
     if (REBALANCING.has(group?.state ?? '')) return 'rebalancing'
     if (owner === undefined && ['consumer', 'share'].includes(group?.protocolType ?? ''))
       return 'not-assigned'
+    if (last !== undefined && !isRecent(last) && isFailedLookup(last)) return 'not-retried'
 
     const fetched = fetchedOffset ?? 0
     if (fetching !== undefined && fetching.count >= LOOP && (fetching.offset ?? Infinity) < fetched)
@@ -132,7 +136,6 @@ function examine(
     return fetching === undefined ? 'not-fetched' : 'empty-fetches'
   }
 
-  const last = loop ?? own.at(-1)
   return {
     topic: end.topic,
     partition: end.partition,
@@ -144,6 +147,11 @@ function examine(
     lastRequest: last === undefined ? null : reportRequest(last),
     pattern: findPattern(),
   }
+}
+
+/** A consumer cannot fetch until it has found its position. */
+function isFailedLookup({ api, result, isPending }: LastRequestEntry): boolean {
+  return LOOKUPS.has(api) && !isPending && (result ?? 'NONE') !== 'NONE'
 }
 
 /** A missing output may be the work of another group, or of a later stage. */

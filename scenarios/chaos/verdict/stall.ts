@@ -17,6 +17,7 @@ import { evidenceOf, plainViolation, type RunEvidence } from './explain.ts'
 import { findLaggingPartitions } from './lagging-partitions.ts'
 import { quote } from '../record-id.ts'
 import type { Rules } from './rules.ts'
+import { ErrorCode, isRetriable } from '../../../src/wire/error-codes.ts'
 
 const MAX_PARTITIONS = 12
 
@@ -25,6 +26,7 @@ const PATTERNS: Readonly<Record<StallPattern, string>> = {
   rebalancing: 'its group is still rebalancing',
   'not-fetched': 'assigned but not fetched',
   'request-loop': 'one request fails in a loop',
+  'not-retried': 'a request failed, and the client did not retry it',
   refetching: 'the same records are fetched again and again',
   'empty-fetches': 'its fetches return no records',
   'crashing-at-offset': 'the application crashes at one offset',
@@ -153,6 +155,8 @@ function causeWithoutFault(
 
 /** The application's own code takes no part in finding a leader or validating a position. */
 function isStuckInLibrary({ pattern, lastRequest }: LaggingPartition): boolean {
+  if (pattern === 'not-retried')
+    return isRetriable(ErrorCode[lastRequest?.error as keyof typeof ErrorCode])
   if (lastRequest === null || (pattern !== 'request-loop' && pattern !== 'not-fetched'))
     return false
   return (

@@ -309,6 +309,14 @@ describe('a stall', () => {
       'request-loop',
       [request(), request({ api: 'Produce', ...OUT, result: 'INVALID_RECORD' }), lag],
     ],
+    [
+      'not-retried',
+      [
+        fetch(2, 4),
+        request({ api: 'OffsetFetch', result: 'NOT_COORDINATOR', count: 1, lastMs: -1e6 }),
+        lag,
+      ],
+    ],
     ['refetching', [fetch(2, 4), request(), lag]],
     ['empty-fetches', [request(), lag]],
     ['crashing-at-offset', [fetch(2, 4), crash, fetch(2, 4), crash, lag]],
