@@ -197,7 +197,10 @@ class AppRun {
 
     const addresses = Object.values({ ...env, ...outputs.env }).join()
     const ports = [...addresses.matchAll(/:(\d+)/g)].map(([, port]) => Number(port))
-    const isStateless = watchExternalState(app.listProcesses?.() ?? [], ports)
+    const isStateless = watchExternalState(app.listProcesses?.() ?? [], [
+      ...ports,
+      ...(app.listPorts?.() ?? []),
+    ])
 
     await (workload?.awaitAccepted(this.#plan.count ?? 1) ?? flow.source.finish())
     flow.source.pause()

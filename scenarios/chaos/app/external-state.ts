@@ -29,7 +29,7 @@ export function watchExternalState(
     const { writableFiles, listeningPorts, peerPorts } = await readResources(pids)
     return (
       writableFiles.every((path) => PRIVATE_FILE.test(path)) &&
-      listeningPorts.every((port) => port >= FIRST_EPHEMERAL_PORT) &&
+      listeningPorts.every((port) => port >= FIRST_EPHEMERAL_PORT || ownPorts.includes(port)) &&
       // A container's own files and connections are out of sight.
       peerPorts.length > 0 &&
       peerPorts.every((port) => ownPorts.includes(port))

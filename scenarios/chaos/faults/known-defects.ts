@@ -6,10 +6,15 @@ import type { InjectorOptions } from './firing.ts'
 export const LIBRDKAFKA = /rdkafka|confluent/
 
 const DEFECTS = {
+  'list-offsets': {
+    library: /aiokafka/,
+    message:
+      'aiokafka 0.15 keeps sending ListOffsets to the old leader if the leader moves during that request',
+  },
   'offset-fetch': {
     library: LIBRDKAFKA,
     message:
-      'librdkafka 2.16 stalls if its coordinator moves during OffsetFetch (https://github.com/confluentinc/librdkafka/issues/5586); --faults interrupted-recovery tests it',
+      'librdkafka 2.16 stalls if its coordinator moves during OffsetFetch (https://github.com/confluentinc/librdkafka/issues/5586)',
   },
   'empty-batches': {
     library: /segmentio\/kafka-go/,

@@ -28,6 +28,10 @@ const ERRORS = new Map<RequestName, ErrorFault['error']>([
 ])
 const TO_LEADER: readonly RequestName[] = ['OffsetForLeaderEpoch', 'ListOffsets']
 const TO_COORDINATOR: readonly RequestName[] = ['SyncGroup', 'OffsetFetch']
+const DEFECTS = [
+  ['OffsetFetch', 'offset-fetch'],
+  ['ListOffsets', 'list-offsets'],
+] as const
 
 interface Effect {
   remove(): void
@@ -41,7 +45,7 @@ export class InterruptedRecovery {
   /** The last member to join, and the one that had when a request was last hit. */
   #joined = ''
   #interrupted = ''
-  #spared: RequestName | null = null
+  readonly #spared = new Set<RequestName>()
   #effects: readonly Effect[] = []
   #moves: Promise<void> = Promise.resolve()
 
@@ -56,9 +60,7 @@ export class InterruptedRecovery {
     const needsMove = fault.cause === 'leader-move' || fault.effect === 'move'
     if (needsMove && environment.cluster.brokers.length === 1) return 'it requires several brokers'
 
-    const mayBeSpared = fault.lenient === true && fault.effect === 'move'
-    if (mayBeSpared && (await warnOfDefect(this.#options, 'offset-fetch')))
-      this.#spared = 'OffsetFetch'
+    if (fault.lenient === true && fault.effect === 'move') await this.#spareKnownDefects()
 
     this.#firing.held?.release()
     const missed = await this.#provoke(fault, app)
@@ -71,6 +73,16 @@ export class InterruptedRecovery {
       history.add({ kind: 'untested', message })
     }
     return missed
+  }
+
+  async #spareKnownDefects(): Promise<void> {
+    for (const [api, defect] of DEFECTS) {
+      if (!(await warnOfDefect(this.#options, defect))) continue
+
+      this.#spared.add(api)
+      const message = `a move during ${api}, because the client is known to stall; --faults interrupted-recovery tests it`
+      this.#options.history.add({ kind: 'untested', message })
+    }
   }
 
   async #provoke(fault: RecoveryFault, app: AppFaults): Promise<string | null> {
@@ -94,7 +106,7 @@ export class InterruptedRecovery {
     const { cluster, appIds: clientId } = this.#options.environment
 
     if (effect === 'move') {
-      const api = [...TO_LEADER, ...TO_COORDINATOR].filter((each) => each !== this.#spared)
+      const api = [...TO_LEADER, ...TO_COORDINATOR].filter((each) => !this.#spared.has(each))
       return [cluster.observe({ api, clientId, onRequest: (request) => this.#move(request) })]
     }
 

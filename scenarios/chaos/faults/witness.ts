@@ -1,5 +1,4 @@
 // Counts the records that one firing of a fault affects.
-import type { Evidence } from '../history/evidence.ts'
 import type { FaultStep, Witness } from '../report.ts'
 import { actsOnApp, actsOnWorkers, isCustom, isInline } from '../scenario-fields.ts'
 import type { ScheduledFault } from '../scenario.ts'
@@ -56,11 +55,10 @@ export class WitnessCounter {
 
   /** Call this when the fault has ended. Returns null if the runner cannot see the records. */
   async finish(): Promise<Witness | null> {
-    const { source, scenario, clock, history } = this.#options
+    const { source, scenario, clock } = this.#options
     const fault = this.#fault
     if (fault.fault === 'kill' && fault.unreplicated === true) {
-      const count = (): number =>
-        countTruncated(history.events.slice(this.#firstEvent), this.#broker)
+      const count = (): number => this.#countTruncated()
       await clock.until(EVENT_DELAY_MS, () => count() > 0)
       return { kind: 'unreplicated', records: count() }
     }
@@ -79,12 +77,22 @@ export class WitnessCounter {
     const isAtWork = this.#held === null || WORK_APIS.has(this.#held.api)
     return (actsOnApp(fault) || actsOnWorkers(fault)) && ENDING.has(fault.fault) && isAtWork
   }
-}
 
-/** A broker that returns truncates the records that it alone had. */
-function countTruncated(events: readonly Evidence[], broker: number | null): number {
-  return events
-    .filter((entry) => entry.kind === 'log')
-    .filter(({ topic, truncated }) => truncated?.broker === broker && !topic.startsWith('__'))
-    .reduce((sum, { truncated }) => sum + (truncated?.records ?? 0), 0)
+  /**
+   * A broker that returns truncates the records that it alone had. The runner writes its input again,
+   * so that does not test a producer of the application.
+   */
+  #countTruncated(): number {
+    const { history, outputs, feed } = this.#options
+    const isTested = (topic: string): boolean =>
+      topic === feed?.topic
+        ? outputs.targets.every(({ isSink }) => isSink)
+        : !topic.startsWith('__')
+
+    return history.events
+      .slice(this.#firstEvent)
+      .filter((entry) => entry.kind === 'log')
+      .filter(({ topic, truncated }) => truncated?.broker === this.#broker && isTested(topic))
+      .reduce((sum, { truncated }) => sum + (truncated?.records ?? 0), 0)
+  }
 }
