@@ -196,9 +196,9 @@ export interface IdleDropFault extends Omit<FaultTiming, 'for'> {
 /** Makes the clients recover from `cause`, and applies `effect` once to each API that they use for that. */
 export interface RecoveryFault extends Omit<FaultTiming, 'for'> {
   readonly fault: 'interrupted-recovery'
-  readonly cause: 'leader-move' | 'restart' | 'rebalance' | 'retention'
+  readonly cause: 'leader-move' | 'coordinator-move' | 'restart' | 'rebalance' | 'retention'
   /** `move` changes the leader or the coordinator while the request is held. An `error` is retriable. */
-  readonly effect: 'move' | 'error' | 'lost-response'
+  readonly effect: 'move' | 'error' | 'lost-response' | 'delay'
   /** Warns instead of aiming at a request from which the client is known not to recover. Default false. */
   readonly lenient?: boolean
 }

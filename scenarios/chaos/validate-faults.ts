@@ -137,8 +137,8 @@ export const FAULT_SCHEMAS: Record<Extract<ScheduledFault['fault'], string>, v.G
   reauthentication: object(trigger),
   'interrupted-recovery': object({
     ...trigger,
-    cause: oneOf(['leader-move', 'restart', 'rebalance', 'retention']),
-    effect: oneOf(['move', 'error', 'lost-response']),
+    cause: oneOf(['leader-move', 'coordinator-move', 'restart', 'rebalance', 'retention']),
+    effect: oneOf(['move', 'error', 'lost-response', 'delay']),
     lenient: optional(boolean),
   }),
   'rejected-write': object(trigger),

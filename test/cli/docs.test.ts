@@ -64,7 +64,8 @@ describe('the manual', () => {
   it.each([
     ['guides/test-fixture.md#reset-a-cluster', 'reference/fixture#reset-a-cluster'],
     ['protobuf#limits', 'reference/schema-registry#limits-protobuf'],
-    ['reference/chaos#faults', 'reference/chaos#faults-applications'],
+    ['reference/chaos#faults', 'reference/chaos-faults#kinds'],
+    ['reference/chaos#limits', 'reference/chaos#limits-applications'],
     ['control-api#from-a-shell', 'guides/other-languages#any-other-language'],
   ])('follows the section %s to %s', (link, place) => {
     expect(placeOf(link)).toBe(place)

@@ -14,12 +14,14 @@ const DEPENDENCY_EFFECTS = {
   delay: 'gets its requests late',
 }
 export const RECOVERY_CAUSES = {
+  'coordinator-move': 'a coordinator change',
   'leader-move': 'a leader change',
   restart: 'a crash',
   rebalance: 'a rebalance',
   retention: 'an offset out of range',
 }
 const RECOVERY_EFFECTS = {
+  delay: 'Delay requests',
   move: 'Move the leader or the coordinator',
   error: 'Reject requests',
   'lost-response': 'Drop responses',

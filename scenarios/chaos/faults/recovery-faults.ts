@@ -8,9 +8,13 @@ import { warnOfDefect } from './known-defects.ts'
 import { rotateLeaders } from './replica-sizes.ts'
 import { restartApp } from './restart-app.ts'
 import { passCommittedOffset } from './topic-faults.ts'
+import { formatMs } from '../format-ms.ts'
+import { coordinatorOf } from '../../simulator/plan/selectors.ts'
 
 /** Limits the time that a client with long backoffs spends in one fault. */
 const RECOVERY_MS = 4000
+/** Longer than the default auto-commit interval, and than the usual timeouts of a poll. */
+const DELAYS_MS = { FindCoordinator: 5500, OffsetFetch: 1500 }
 
 /** Each request with a retriable error that Kafka returns for it during a failover. */
 const ERRORS = new Map<RequestName, ErrorFault['error']>([
@@ -57,7 +61,7 @@ export class InterruptedRecovery {
   /** Resolves when the fault has ended, with null or with the reason why it did not apply. */
   async run(fault: RecoveryFault, app: AppFaults): Promise<string | null> {
     const { environment, catchUp, history } = this.#options
-    const needsMove = fault.cause === 'leader-move' || fault.effect === 'move'
+    const needsMove = fault.cause.endsWith('-move') || fault.effect === 'move'
     if (needsMove && environment.cluster.brokers.length === 1) return 'it requires several brokers'
 
     if (fault.lenient === true && fault.effect === 'move') await this.#spareKnownDefects()
@@ -96,18 +100,31 @@ export class InterruptedRecovery {
     if (fault.cause === 'rebalance') return app.rebalance(fault, firing)
     if (fault.cause === 'retention') return passCommittedOffset(options, {}, firing)
 
+    if (fault.cause === 'coordinator-move') {
+      firing.log('injected', "The coordinators of the application's groups move")
+      await this.#enqueue(() => this.#moveCoordinators())
+      // The consumer keeps fetching, and notices the move only at its next heartbeat or commit.
+      await options.clock.until(RECOVERY_MS, () => this.#hit.size > 0)
+      return null
+    }
+
     const topics = [...options.traffic.fetched, ...options.traffic.written]
     firing.log('injected', "The leaders of the application's topics move")
     await this.#enqueue(() => rotateLeaders(options.environment.cluster, topics))
     return null
   }
 
-  #arm({ effect }: RecoveryFault): readonly Effect[] {
+  #arm({ cause, effect }: RecoveryFault): readonly Effect[] {
     const { cluster, appIds: clientId } = this.#options.environment
 
     if (effect === 'move') {
       const api = [...TO_LEADER, ...TO_COORDINATOR].filter((each) => !this.#spared.has(each))
       return [cluster.observe({ api, clientId, onRequest: (request) => this.#move(request) })]
+    }
+
+    if (effect === 'delay') {
+      const api = cause === 'coordinator-move' ? 'FindCoordinator' : 'OffsetFetch'
+      return [cluster.observe({ api, clientId, onRequest: () => this.#delay(api) })]
     }
 
     if (effect === 'lost-response') {
@@ -154,24 +171,33 @@ export class InterruptedRecovery {
       : undefined
   }
 
-  #move({ api, broker, topics }: ObservedRequest): ObserverResult {
-    const { environment } = this.#options
-    const { cluster } = environment
+  #delay(api: keyof typeof DELAYS_MS): ObserverResult {
+    const text = `The ${api} request takes ${formatMs(DELAYS_MS[api])}`
+    if (!this.#claim(api, text)) return this.#moves
+    return this.#enqueue(() => this.#options.clock.sleep(DELAYS_MS[api]))
+  }
+
+  #move({ api, topics }: ObservedRequest): ObserverResult {
+    const { cluster } = this.#options.environment
     const isForLeader = TO_LEADER.includes(api)
     const text = `The ${isForLeader ? 'leaders move' : 'coordinator moves'} during the ${api} request`
     if (!this.#claim(api, text)) return this.#moves
 
-    return this.#enqueue(async () => {
-      if (isForLeader)
-        return rotateLeaders(
-          cluster,
-          topics.map(({ name }) => name),
-        )
+    const names = topics.map(({ name }) => name)
+    return this.#enqueue(() =>
+      isForLeader ? rotateLeaders(cluster, names) : this.#moveCoordinators(),
+    )
+  }
 
-      const next = cluster.brokers.find(({ id }) => id !== broker)?.id ?? broker
-      for (const { groupId } of await environment.readGroups())
-        await cluster.moveCoordinator(groupId, next)
-    })
+  async #moveCoordinators(): Promise<void> {
+    const { environment } = this.#options
+    const { cluster } = environment
+
+    for (const { groupId } of await environment.readGroups()) {
+      const current = await environment.findBroker(coordinatorOf(groupId))
+      const next = cluster.brokers.find((each) => each !== current)
+      if (next !== undefined) await cluster.moveCoordinator(groupId, next.id)
+    }
   }
 
   #enqueue(move: () => Promise<void>): Promise<void> {

@@ -39,6 +39,7 @@ export function thirdSchedule(
   const recover = (cause: RecoveryFault['cause'], effect: RecoveryFault['effect']): Block => {
     const isPossible = {
       'leader-move': hasInput,
+      'coordinator-move': hasInput,
       restart: isCommand && !declared.skipped.has('app-kill'),
       rebalance: hasInput && !declared.skipped.has('rebalance'),
       retention: hasInput && !declared.skipped.has('retention'),
@@ -78,7 +79,11 @@ export function thirdSchedule(
           isCommand && hasInput && { ...kill, after: FETCHES, for: '300ms', atStart: true },
         ],
       ],
-      ...shuffle(random, appBlocks(shape, scenario)).flat(),
+      ...shuffle(random, [
+        ...appBlocks(shape, scenario),
+        recover('coordinator-move', 'delay'),
+        recover('restart', 'delay'),
+      ]).flat(),
     ],
     hasInput ? inputEntries(shape, declared).map((entry) => [entry]) : [],
     [

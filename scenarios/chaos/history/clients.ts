@@ -2,8 +2,8 @@
 import type { ClientSoftware } from '../report.ts'
 import type { Evidence, ProduceEntry, UnsupportedEntry } from './evidence.ts'
 
-/** The highest request versions of kafkajs 2.2.4, which does not send its name. */
-const KAFKAJS = { apiVersions: 2, produce: 7 }
+/** The request versions of kafkajs 2.2.4, which does not send its name. kafka-python 2.1 has the first too. */
+const KAFKAJS = Object.entries({ ApiVersions: 2, Metadata: 6 })
 
 export function listClients(events: readonly Evidence[]): readonly ClientSoftware[] {
   return distinctClients(
@@ -24,20 +24,14 @@ export function libraryOf(events: readonly Evidence[], clientId: string | null):
   const entries = events
     .filter((entry) => entry.kind === 'client')
     .filter((entry) => entry.clientId === clientId)
-  const isKafkajs = entries.some(({ requestVersion }) => requestVersion === KAFKAJS.apiVersions)
+  const isKafkajs = KAFKAJS.every(([api, version]) =>
+    entries.some((each) => each.api === api && each.requestVersion === version),
+  )
   return listClients(entries)[0]?.name ?? (isKafkajs ? 'kafkajs' : (clientId ?? ''))
 }
 
 export function isFromKafkajs(events: readonly Evidence[], send: ProduceEntry): boolean {
-  return (
-    send.version === KAFKAJS.produce &&
-    events.some(
-      (entry) =>
-        entry.kind === 'client' &&
-        entry.clientId === send.clientId &&
-        entry.requestVersion === KAFKAJS.apiVersions,
-    )
-  )
+  return libraryOf(events, send.clientId ?? null) === 'kafkajs'
 }
 
 export function describeUnsupported({ reason }: UnsupportedEntry): string {

@@ -107,11 +107,12 @@ export interface SubscriptionEntry {
   readonly topic: string
 }
 
-/** The first ApiVersions request of a client. Versions before 3 do not name the software (KIP-511). */
+/** A client's first request of this API. ApiVersions names the software from version 3 (KIP-511). */
 export interface ClientEntry {
   readonly kind: 'client'
   readonly atMs: number
   readonly clientId: string | null
+  readonly api: 'ApiVersions' | 'Metadata'
   readonly requestVersion: number
   readonly software: ClientSoftware | null
 }

@@ -8,6 +8,7 @@ import { topicName } from './request-evidence.ts'
 /** The requests that a stalled client may be repeating, apart from those that carry records. */
 export const CLIENT_APIS = [
   'ApiVersions',
+  'Metadata',
   'OffsetForLeaderEpoch',
   'FindCoordinator',
   'JoinGroup',
@@ -53,7 +54,8 @@ export class ClientEvidence {
   }
 
   onRequest(request: ObservedRequest, atMs: number): void {
-    if (request.api === 'ApiVersions') return this.#noteClient(request, atMs)
+    if (request.api === 'ApiVersions' || request.api === 'Metadata')
+      return this.#noteClient(request, atMs)
 
     const places = placesOf(request)
     for (const place of places) this.#noteReset(place, atMs)
@@ -66,7 +68,7 @@ export class ClientEvidence {
   }
 
   onResponse({ request, body }: ObservedResponse): void {
-    if (request.api === 'ApiVersions') return
+    if (request.api === 'ApiVersions' || request.api === 'Metadata') return
 
     const { errorCode, partitions } = resultsOf(request, body)
     for (const [key, result] of partitions) this.#notePosition(request, key, result)
@@ -81,9 +83,15 @@ export class ClientEvidence {
     }
   }
 
-  #noteClient({ clientId, version, body }: ObservedRequest<'ApiVersions'>, atMs: number): void {
-    const software = { name: body.clientSoftwareName, version: body.clientSoftwareVersion }
-    const key = `${clientId} ${version} ${software.name} ${software.version}`
+  #noteClient(
+    { api, clientId, version, body }: ObservedRequest<'ApiVersions' | 'Metadata'>,
+    atMs: number,
+  ): void {
+    const isNamed = api === 'ApiVersions' && body.clientSoftwareName !== ''
+    const software = isNamed
+      ? { name: body.clientSoftwareName, version: body.clientSoftwareVersion }
+      : null
+    const key = `${clientId} ${api} ${version} ${software?.name} ${software?.version}`
     if (this.#clients.has(key) || this.#clients.size >= MAX_ENTRIES) return
 
     this.#clients.add(key)
@@ -91,8 +99,9 @@ export class ClientEvidence {
       kind: 'client',
       atMs,
       clientId,
+      api,
       requestVersion: version,
-      software: software.name === '' ? null : software,
+      software,
     })
   }
 

@@ -24,6 +24,7 @@ import type { RunClock } from '../run-clock.ts'
 import type { FaultTiming, RequestName } from '../scenario.ts'
 import { requestsOf } from '../scenario-fields.ts'
 import { TOPIC_APIS, TopicEvidence } from './topic-evidence.ts'
+import { LoopThrottle } from './loop-throttle.ts'
 
 const UNSUPPORTED_ATTEMPTS = 3
 
@@ -68,6 +69,7 @@ export class Traffic {
   readonly #seen = new Set<RequestName>()
   readonly #topicNames = new Map<string, string>()
   readonly #topics = new TopicEvidence()
+  readonly #throttle: LoopThrottle
   readonly #clients: ClientEvidence
   readonly #unsupported = new Map<string, UnsupportedRequest & { readonly count: number }>()
   #appIds: RegExp | undefined
@@ -81,6 +83,7 @@ export class Traffic {
   constructor(clock: RunClock, evidence: Evidence[]) {
     this.evidence = evidence
     this.#clock = clock
+    this.#throttle = new LoopThrottle(clock)
     this.#clients = new ClientEvidence(evidence)
   }
 
@@ -227,7 +230,10 @@ export class Traffic {
       const { request, body } = response
       this.evidence.push(...fetchEntries(request, request.body, body, this.#clock.nowMs()))
     }
-    const held = hasError(response.body) ? undefined : this.#hold('after', response.request)
+
+    const isRejected = hasError(response.body)
+    const throttled = this.#throttle.onResponse(response.request, isRejected)
+    const held = isRejected ? throttled : this.#hold('after', response.request)
     return held?.then((decision) => decision ?? deliver()) ?? deliver()
   }
 

@@ -17,6 +17,7 @@ import { diagnoseStall, explainStall } from '../../../../scenarios/chaos/verdict
 import { Target } from '../../../../scenarios/chaos/verdict/target.ts'
 import { Redactor } from '../../../../src/base/redaction.ts'
 import { topicPartitionKey } from '../../../../src/base/topic-partition.ts'
+import { libraryOf } from '../../../../scenarios/chaos/history/clients.ts'
 
 const IN = { topic: 'in', partition: 0 }
 const OUT = { topic: 'out', partition: 0 }
@@ -194,7 +195,8 @@ describe('the cause', () => {
     [2, 3, 'ignored-send-error'],
   ])('with ApiVersions v%i and a move to broker %i is %s', (requestVersion, leader, cause) => {
     const steps = [
-      { kind: 'client', requestVersion, software: null },
+      { kind: 'client', api: 'ApiVersions', clientId: null, requestVersion, software: null },
+      { kind: 'client', api: 'Metadata', clientId: null, requestVersion: 6, software: null },
       fetch(0, 1),
       { kind: 'log', ...OUT, partition: 1, leader, text: 'Election' },
       send(0, { version: 7 }),
@@ -348,4 +350,16 @@ describe('a stall', () => {
     expect(findings.stall?.lastCrash?.output).toContain('Error: ')
     expect(JSON.stringify(findings)).not.toContain('hunter2')
   })
+})
+
+it.each([
+  [6, 'kafkajs'],
+  [7, 'billing'],
+])('a nameless client with Metadata v%i is %s', (requestVersion, library) => {
+  const client = { kind: 'client', atMs: 0, clientId: 'billing', software: null } as const
+  const events = [
+    { ...client, api: 'ApiVersions', requestVersion: 2 },
+    { ...client, api: 'Metadata', requestVersion },
+  ] as const
+  expect(libraryOf(events, 'billing')).toBe(library)
 })
