@@ -88,3 +88,16 @@ it.each([
 
   expect(eventsOf(history, 'reset')).toMatchObject(resets)
 })
+
+it('ends a read with the run, even while the broker does not respond', async () => {
+  const { k, clock } = await watch()
+  const reason = new Error('the run has ended')
+  const onStart = () =>
+    void k
+      .broker(1)
+      .pause()
+      .then(() => clock.abort(reason))
+
+  await expect(k.readWith('in', {}, { onStart, signal: clock.signal })).rejects.toBe(reason)
+  await k.broker(1).resume()
+})

@@ -34,7 +34,6 @@ export interface FetchEntry extends PartitionEntry {
 export interface ProduceEntry extends PartitionEntry, Outcome {
   readonly kind: 'produce'
   readonly clientId?: string | null
-  readonly version?: number
   readonly broker: number
   readonly acks: number
   readonly producerId: number

@@ -157,7 +157,11 @@ export class InputFeed implements Source {
     const { cluster, input } = this.#options
     return this.#enqueue(async () => {
       const extras = new Set(this.extras.map(({ item }) => describePosition(item)))
-      const records = await new HeldRecords().read(cluster, input.topic, timeoutMs)
+      const records = await new HeldRecords(this.#options.clock.signal).read(
+        cluster,
+        input.topic,
+        timeoutMs,
+      )
       return records.filter((each) => !extras.has(describePosition(each)))
     })
   }
@@ -165,7 +169,12 @@ export class InputFeed implements Source {
   /** The records of the transactions that other producers have not committed. */
   async readUncommitted(timeoutMs: number): Promise<readonly Item[]> {
     const { cluster, input } = this.#options
-    const all = await new HeldRecords().read(cluster, input.topic, timeoutMs, 'read_uncommitted')
+    const all = await new HeldRecords(this.#options.clock.signal).read(
+      cluster,
+      input.topic,
+      timeoutMs,
+      'read_uncommitted',
+    )
     const committed = await this.read(timeoutMs)
 
     // A record after the last committed one may be in a transaction that is still open.

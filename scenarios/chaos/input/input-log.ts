@@ -79,6 +79,9 @@ export class InputLog {
 
   /** The producer lasts as long as the caller's access. */
   openProducer(properties: Properties = {}): InputProducer {
+    // Nothing would close a producer that a fault opens after the end of the run.
+    this.#options.clock.signal.throwIfAborted()
+
     const options = { ...this.#options, topic: this.topic, partitions: this.records.partitions }
     const producer = new InputProducer(options, properties)
     this.#producers.push(producer)

@@ -98,24 +98,7 @@ function examine(
   const lastFetch = fetches.at(-1)
   const fetchedOffset = lastFetch === undefined ? null : lastFetch.to + 1
 
-  const requests = eventsOf(stall, 'last-request')
-    .filter((each) => each.group === null || group === undefined || each.group === group.groupId)
-    .sort((a, b) => a.lastMs - b.lastMs)
-  const own = requests.filter(
-    (each) =>
-      each.api === 'ShareFetch' ||
-      (isSamePartition(each, end) && isOwn(each) && !WRITES.has(each.api)),
-  )
-  const shared = requests.filter(({ topic, api }) => topic === null || WRITES.has(api))
-  const isRecent = ({ lastMs }: LastRequestEntry): boolean => lastMs >= stall.recentMs
-  const loop = [...shared, ...own].findLast(
-    (each) => isRecent(each) && each.result !== 'NONE' && each.count >= LOOP,
-  )
-  const fetching = own.findLast(
-    (each) => isRecent(each) && ['Fetch', 'ShareFetch'].includes(each.api),
-  )
-
-  const last = loop ?? own.at(-1)
+  const { loop, fetching, last, isAbandoned } = findRequests(stall, end, group, isOwn)
 
   const findPattern = (): StallPattern => {
     if (isCommitted) return 'committed-without-output'
@@ -125,7 +108,7 @@ function examine(
     if (REBALANCING.has(group?.state ?? '')) return 'rebalancing'
     if (owner === undefined && ['consumer', 'share'].includes(group?.protocolType ?? ''))
       return 'not-assigned'
-    if (last !== undefined && !isRecent(last) && isFailedLookup(last)) return 'not-retried'
+    if (isAbandoned) return 'not-retried'
 
     const fetched = fetchedOffset ?? 0
     if (fetching !== undefined && fetching.count >= LOOP && (fetching.offset ?? Infinity) < fetched)
@@ -147,6 +130,44 @@ function examine(
     lastRequest: last === undefined ? null : reportRequest(last),
     pattern: findPattern(),
   }
+}
+
+/** The requests that concern one partition of a group. */
+interface Requests {
+  readonly loop: LastRequestEntry | undefined
+  /** A recent fetch. */
+  readonly fetching: LastRequestEntry | undefined
+  readonly last: LastRequestEntry | undefined
+  /** Whether `last` has failed, and was not retried. */
+  readonly isAbandoned: boolean
+}
+
+function findRequests(
+  stall: StallEvidence,
+  end: RecordPosition,
+  group: GroupReading | undefined,
+  isOwn: (request: LastRequestEntry) => boolean,
+): Requests {
+  const requests = eventsOf(stall, 'last-request')
+    .filter((each) => each.group === null || group === undefined || each.group === group.groupId)
+    .sort((a, b) => a.lastMs - b.lastMs)
+  const own = requests.filter(
+    (each) =>
+      each.api === 'ShareFetch' ||
+      (isSamePartition(each, end) && isOwn(each) && !WRITES.has(each.api)),
+  )
+  const shared = requests.filter(({ topic, api }) => topic === null || WRITES.has(api))
+  const isRecent = ({ lastMs }: LastRequestEntry): boolean => lastMs >= stall.recentMs
+  const loop = [...shared, ...own].findLast(
+    (each) => isRecent(each) && each.result !== 'NONE' && each.count >= LOOP,
+  )
+  const fetching = own.findLast(
+    (each) => isRecent(each) && ['Fetch', 'ShareFetch'].includes(each.api),
+  )
+
+  const last = loop ?? own.at(-1)
+  const isAbandoned = last !== undefined && !isRecent(last) && isFailedLookup(last)
+  return { loop, fetching, last, isAbandoned }
 }
 
 /** A consumer cannot fetch until it has found its position. */

@@ -9,7 +9,13 @@ const HEADER_BYTES = 32
 
 /** Counts the memory of the records of one comparison. */
 export class HeldRecords {
+  readonly #signal: AbortSignal | undefined
   #bytes = 0
+
+  /** `signal` ends the reads in progress, which would keep the process alive. */
+  constructor(signal?: AbortSignal) {
+    this.#signal = signal
+  }
 
   /** Throws `KafketteError` APPLICATION above the limit. */
   add(item: Item): Item {
@@ -34,7 +40,7 @@ export class HeldRecords {
       items.push(this.add(decodeItem(record)))
       return false
     }
-    await cluster.readWith(topic, { timeoutMs, isolation }, { accept })
+    await cluster.readWith(topic, { timeoutMs, isolation }, { accept, signal: this.#signal })
     return items.sort((a, b) => a.partition - b.partition || a.offset - b.offset)
   }
 }

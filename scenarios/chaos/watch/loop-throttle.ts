@@ -1,4 +1,4 @@
-import type { ArrivedRequest } from '../../../fixture/index.ts'
+import type { ObservedRequest } from '../../../fixture/index.ts'
 import type { RunClock } from '../run-clock.ts'
 
 const MAX_REJECTIONS = 500
@@ -19,7 +19,7 @@ export class LoopThrottle {
 
   /** Returns a promise if the response must wait for it. */
   onResponse(
-    request: Pick<ArrivedRequest, 'broker' | 'clientPort' | 'api'>,
+    request: Pick<ObservedRequest, 'broker' | 'clientPort' | 'api'>,
     isRejected: boolean,
   ): Promise<undefined> | undefined {
     const key = `${request.broker} ${request.clientPort} ${request.api}`

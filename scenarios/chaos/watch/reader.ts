@@ -15,9 +15,11 @@ import type { Target } from '../verdict/target.ts'
 import { HeldRecords } from './held-records.ts'
 import type { Outputs } from './outputs.ts'
 import type { Progress } from './progress.ts'
+import type { RunClock } from '../run-clock.ts'
 
 export interface ReaderOptions {
   readonly environment: RunEnvironment
+  readonly clock: RunClock
   readonly history: Recorder
   readonly rules: Rules
   readonly outputs: Outputs
@@ -88,7 +90,7 @@ export class Reader {
         (topic) => isDeclared(topic) || !(internal.has(topic) || matchesTopic(ignoreTopics, topic)),
       )
 
-    const held = new HeldRecords()
+    const held = new HeldRecords(this.#options.clock.signal)
     const readTarget = async (target: Target, index: number): Promise<readonly Item[]> => [
       ...(await outputs
         .readSink(target, held)

@@ -209,7 +209,7 @@ function produceEntries(
       const batch = bytes === null ? null : decodeBatch(Buffer.from(bytes))
       if (batch === null) return []
       const place = { atMs, topic: topicName(info, name, topicId), partition, broker: info.broker }
-      const client = { clientId: info.clientId, version: info.version }
+      const client = { clientId: info.clientId }
       return { ...PENDING, ...place, ...client, ...batch, kind: 'produce', acks, baseOffset: -1 }
     }),
   )
