@@ -106,7 +106,7 @@ export class Schedule {
     const isHealthy = environment.cluster.brokers.every(({ isResponsive }) => isResponsive)
     if (this.#isCutShort || !isHealthy) return
     this.#unchecked.push(...due)
-    if (hitsBrokers(members)) {
+    if (hitsBrokers(members.filter(hasFired))) {
       // As with `auto.leader.rebalance.enable`. A failure to move a leader must not end the run.
       await this.#restoreLeaders?.().catch(() => undefined)
       // Only a restart of the application could hide a stall, so the check can wait for the next step.

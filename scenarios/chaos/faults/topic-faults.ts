@@ -207,7 +207,7 @@ async function compactAway(
       )
     if (new Set(sizes).size > partitions.length) return false
 
-    const records = await new HeldRecords().read(cluster, first.topic, timeoutMs)
+    const records = await new HeldRecords(clock.signal).read(cluster, first.topic, timeoutMs)
     return !records.some((each) => positions.has(describePosition(each)))
   }
 
