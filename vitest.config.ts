@@ -20,7 +20,11 @@ const SYSTEM = {
   maxWorkers: CORES + 1,
   sequence: { groupOrder: 2 },
   globalSetup: ['test/support/tiers/current-build.ts'],
-  setupFiles: [...SETUP, 'test/support/tiers/provoked-warnings.ts'],
+  setupFiles: [
+    ...SETUP,
+    'test/support/tiers/provoked-warnings.ts',
+    'test/support/tiers/budget-guard.ts',
+  ],
   execArgv: [...NODE_FLAGS, '--disable-warning=KafketteWarning'],
 }
 /** Simulations only compute, so their duration depends on the machine. */

@@ -3,6 +3,7 @@ import { Readable } from 'node:stream'
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
 import { countJsonValues } from '../base/json-limits.ts'
 import {
+  Account,
   budget,
   formatMib,
   LimitError,
@@ -48,9 +49,15 @@ export function memoryOf(request: FastifyRequest): Reservation {
 
 /** Gives each request a reservation, and reads its body into a Buffer. */
 export function addLimits(app: FastifyInstance): void {
+  const account = new Account()
+  app.addHook('onClose', (_, done) => {
+    account.close()
+    done()
+  })
+
   let inProgress = 0
   app.addHook('preParsing', (request, reply, _, done) => {
-    const memory = new Reservation()
+    const memory = new Reservation(account)
     reservations.set(request, memory)
     inProgress += 1
     onceEnded(reply, () => {

@@ -33,10 +33,34 @@ const heapBytes = Math.max(v8LimitBytes - YOUNG_BYTES, v8LimitBytes / 4)
 
 export const budget = { heapBytes, limitBytes: heapBytes / 2, reservedBytes: 0 }
 
+/** The share of the budget that the requests of one server hold. */
+export class Account {
+  #bytes = 0
+  #isClosed = false
+
+  add(bytes: number): void {
+    if (this.#isClosed) return
+
+    this.#bytes += bytes
+    budget.reservedBytes += bytes
+  }
+
+  /** The handlers of a killed server never settle, so they cannot release their reservations. */
+  close(): void {
+    this.add(-this.#bytes)
+    this.#isClosed = true
+  }
+}
+
 /** The share of the budget that one request holds. */
 export class Reservation {
+  readonly #account: Account
   #bytes = 0
   #holders = 1
+
+  constructor(account: Account) {
+    this.#account = account
+  }
 
   /** Throws `LimitError` if the bytes do not fit in the budget. */
   charge(bytes: number, purpose: Purpose): void {
@@ -50,7 +74,7 @@ export class Reservation {
       )
     }
     this.#bytes = total
-    if (this.#holders > 0) budget.reservedBytes += bytes
+    if (this.#holders > 0) this.#account.add(bytes)
   }
 
   /** Like `charge`, but also requires room beside the lasting state, such as topics and schemas. */
@@ -71,7 +95,7 @@ export class Reservation {
 
   /** Keeps the memory reserved during `work`, which continues if the client disconnects. */
   async during<T>(work: () => T | Promise<T>): Promise<T> {
-    if (this.#holders === 0) budget.reservedBytes += this.#bytes
+    if (this.#holders === 0) this.#account.add(this.#bytes)
     this.#holders += 1
     try {
       return await work()
@@ -82,13 +106,13 @@ export class Reservation {
 
   /** Returns all charges so far, when their memory is no longer in use. */
   refund(): void {
-    if (this.#holders > 0) budget.reservedBytes -= this.#bytes
+    if (this.#holders > 0) this.#account.add(-this.#bytes)
     this.#bytes = 0
   }
 
   release(): void {
     this.#holders -= 1
-    if (this.#holders === 0) budget.reservedBytes -= this.#bytes
+    if (this.#holders === 0) this.#account.add(-this.#bytes)
   }
 }
 

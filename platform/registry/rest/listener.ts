@@ -64,6 +64,10 @@ export async function openListener(options: ListenerOptions): Promise<OpenListen
       const closed = once(server.close(), 'close')
       for (const socket of sockets) socket.destroy()
       await closed
+
+      // Returns the memory of the requests in progress to the budget.
+      const created = await app?.catch(() => null)
+      await created?.close()
     },
   }
 }
