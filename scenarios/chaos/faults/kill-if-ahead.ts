@@ -51,8 +51,13 @@ export async function killIfAhead(
   }
   const pause = (): Promise<void> => clock.sleep(Math.max(POLL_MS, watched.length / SCANNED_PER_MS))
   const maxKills = app.pacing.maxKillsIfAhead
+  let victim: Item | undefined
+
   for (; !state.isOver && state.kills < maxKills; await pause()) {
     if (findAhead().length === 0) continue
+    // Another kill would only delay the proof that the first one has lost its record.
+    if (victim !== undefined && progress.isAhead(victim)) continue
+
     if (hasSink && hasTopic && (await findStuck(0)) === undefined) {
       await clock.sleep(SINK_POLL_MS)
       continue
@@ -74,6 +79,7 @@ export async function killIfAhead(
       resume?.('new')
       if (await killed) {
         state.kills += 1
+        victim = record
         watched = watched.filter((item) => !progress.isAhead(item))
         onKilled(records)
       }

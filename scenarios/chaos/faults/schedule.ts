@@ -11,6 +11,7 @@ import { actsOnApp, actsOnWorkers, requestsOf } from '../scenario-fields.ts'
 import type { ScheduledFault } from '../scenario.ts'
 import type { Triggered } from '../watch/traffic.ts'
 import { hasFired, isActive, type FaultRecord } from '../history/fault-record.ts'
+import { eventsOf } from '../history/history.ts'
 import { findWorkingSinceMs } from '../history/processes.ts'
 import { WitnessCounter } from './witness.ts'
 
@@ -110,10 +111,18 @@ export class Schedule {
       // As with `auto.leader.rebalance.enable`. A failure to move a leader must not end the run.
       await this.#restoreLeaders?.().catch(() => undefined)
       // Only a restart of the application could hide a stall, so the check can wait for the next step.
-      if (hitsBrokers(next) && due.every(hasFired)) return
+      if (hitsBrokers(next) && due.every(hasFired) && !this.#suspectsLoss(due)) return
     }
     const faults = this.#unchecked.splice(0)
     if (faults.length > 0 && !(await check(faults))) this.#isCutShort = this.#hasResult = true
+  }
+
+  #suspectsLoss(ended: readonly FaultRecord[]): boolean {
+    const { source, progress, history } = this.#options
+    const hasTruncated = ended.some(({ fault }) => 'unreplicated' in fault)
+    if (hasTruncated && eventsOf(history, 'produce').some(({ acks }) => acks >= 0)) return true
+
+    return source?.items.some((item) => progress.isAhead(item)) ?? false
   }
 
   async #runFault(record: FaultRecord, onFired: () => void): Promise<void> {
