@@ -5,6 +5,7 @@ import {
   findReordered,
   type Delivered,
   type Delivery,
+  type Missing,
 } from './delivery.ts'
 import {
   diagnoseAborted,
@@ -12,33 +13,25 @@ import {
   diagnoseDuplicate,
   diagnoseLoss,
   diagnoseReordering,
-  isAcknowledged,
   type Diagnosis,
-  type LossContext,
   type RecordHistory,
 } from './diagnose.ts'
-import { fetchesOf, isSamePartition, type Evidence, type Shutdown } from '../history/evidence.ts'
-import { reportOf } from '../history/fault-record.ts'
-import type { ExtraRecord, History } from '../history/history.ts'
-import { listShutdowns } from '../history/processes.ts'
-import type { ScheduledFault } from '../scenario.ts'
-import type { Rules } from './rules.ts'
+import { fetchesOf } from '../history/evidence.ts'
+import type { ExtraRecord } from '../history/history.ts'
 import { blameLibrary } from '../history/clients.ts'
-import { routeKey } from './compare-contents.ts'
-import { showsKafkajsDefect } from './kafkajs-defect.ts'
+import { LossCircumstances } from './loss-circumstances.ts'
+import type { RunEvidence } from './run-evidence.ts'
 import { EvidenceIndex } from './record-history.ts'
 import { REMEDIES, SHARE_REMEDIES } from './remedies.ts'
 import { FaultHistory, shorten, type TimelineOptions } from './timeline.ts'
 import { findWrongStep } from './wrong-step.ts'
 import { quote } from '../record-id.ts'
-import type { Cause, FaultReport, RecordPosition, Violation, ViolationKind } from '../report.ts'
+import type { Cause, RecordPosition, Violation, ViolationKind } from '../report.ts'
 
 const FILTER_HINT = 'If the application drops records on purpose, use a baseline.'
 const RARE_FILTER_HINT =
   'If the application drops rare records on purpose, the baseline may have missed them; feed it with --records.'
 const SAMPLE_RECORDS = 100
-/** How far from a lost record to look for others of the same `send` call. */
-const SIBLING_DISTANCE = 20
 const EXTRA_CAUSES = new Set<Cause>(['read-uncommitted', 'aborted-not-filtered', 'duplicate-input'])
 /** With these causes, the application no longer had the record when it committed. */
 const DISCARDING_CAUSES = new Set<Cause>([
@@ -47,48 +40,6 @@ const DISCARDING_CAUSES = new Set<Cause>([
   'ignored-send-error',
   'kafkajs-dropped-partition',
 ])
-
-export interface RunEvidence {
-  readonly evidence: readonly Evidence[]
-  readonly faults: readonly FaultReport[]
-  /** False if the evidence lacks requests, because brokers ran in other processes or clusters. */
-  readonly hasRequests: boolean
-  /** Whether the application consists of connectors, whose bugs have other causes. */
-  readonly isConnect?: boolean
-  readonly extras?: readonly ExtraRecord[]
-  /** When a service accepted each ID of its workload. */
-  readonly acceptedMs?: ReadonlyMap<string, number>
-  readonly shutdowns?: readonly Shutdown[]
-  /** The numbers of the faults that make a dependency or the registry fail. */
-  readonly dependencyFaults?: readonly number[]
-  /** The numbers of the faults that reassign the partitions of a running instance. */
-  readonly rebalanceFaults?: readonly number[]
-  /** The whole history, and the targets that its lists of outputs belong to. */
-  readonly history?: History
-  readonly targets?: Rules['targets']
-}
-
-type Lost = Delivery['lost'][number]
-
-export function evidenceOf(history: History, { hasRequests, app, targets }: Rules): RunEvidence {
-  const { events, faults, contents } = history
-  const numbersOf = (...names: readonly ScheduledFault['fault'][]): readonly number[] =>
-    faults.flatMap(({ fault, number }) => (names.includes(fault.fault) ? number : []))
-
-  return {
-    history,
-    targets,
-    evidence: events,
-    faults: faults.map(reportOf),
-    hasRequests,
-    isConnect: app === 'connectors',
-    extras: contents.extras,
-    acceptedMs: contents.acceptedMs,
-    shutdowns: listShutdowns(history),
-    dependencyFaults: numbersOf('dependency', 'registry-outage'),
-    rebalanceFaults: numbersOf('scale-out', 'scale-in', 'rebalance'),
-  }
-}
 
 /** Returns null if the delivery meets its guarantee. */
 export function explainDelivery(delivery: Delivery, run: RunEvidence): Violation | null {
@@ -112,6 +63,7 @@ class Explanation {
   readonly #run: RunEvidence
   readonly #index: EvidenceIndex
   readonly #faults: FaultHistory
+  readonly #circumstances: LossCircumstances
   readonly #histories = new Map<Delivered, RecordHistory>()
 
   constructor(delivery: Delivery, run: RunEvidence) {
@@ -119,6 +71,7 @@ class Explanation {
     this.#run = run
     this.#faults = new FaultHistory(run.evidence, run.faults)
     this.#index = new EvidenceIndex(run.evidence, delivery.target)
+    this.#circumstances = new LossCircumstances(delivery, run, (record) => this.#historyOf(record))
   }
 
   of(kind: ViolationKind): Violation {
@@ -170,7 +123,7 @@ class Explanation {
       accepted: acceptedMs === undefined ? undefined : { atMs: acceptedMs, text },
       ...(kind === 'lost' && {
         heldIn: holderOf(diagnosis),
-        overtakenMs: this.#overtakenMs(record),
+        overtakenMs: this.#circumstances.overtakenMs(record),
       }),
     })
 
@@ -285,11 +238,11 @@ class Explanation {
       }))
     const isConcurrent = findReordered(target, unkeyed).length > 0
     const samples = new Map<string | undefined, readonly RecordHistory[]>()
-    const diagnose = (record: Lost): Diagnosis => {
+    const diagnose = (record: Missing): Diagnosis => {
       const [topic] = record.missing
       samples.set(topic, samples.get(topic) ?? sample(topic))
       const history = this.#historyOf(record)
-      const context = this.#contextOf(record, history, samples.get(topic) ?? [])
+      const context = this.#circumstances.contextOf(record, history, samples.get(topic) ?? [])
       const diagnoser = this.#run.isConnect === true ? diagnoseConnectorLoss : diagnoseLoss
       return diagnoser(history, { ...context, isConcurrent })
     }
@@ -298,7 +251,7 @@ class Explanation {
     const sent = lost.filter(({ id }) => this.#index.wasSent(id)).slice(0, SAMPLE_RECORDS)
     const record = (sent.find((each) => diagnose(each)[0] !== 'unknown') ??
       lost.find(({ id }) => !this.#index.wasSent(id)) ??
-      lost[0]) as Lost
+      lost[0]) as Missing
     const [topic = ''] = record.missing
     const place = topic === target.place ? target.name : quote(topic)
     const problem =
@@ -314,113 +267,6 @@ class Explanation {
       return violation
     const hint = target.model === null ? FILTER_HINT : RARE_FILTER_HINT
     return { ...violation, remedy: `${violation.remedy} ${hint}` }
-  }
-
-  #contextOf(lost: Lost, history: RecordHistory, others: readonly RecordHistory[]): LossContext {
-    const { target, delivered } = this.#delivery
-    const { evidence, shutdowns = [] } = this.#run
-    const { input, missing } = lost
-    const { fetches, produces, commits } = history
-    const commit = commits.at(-1)
-    const [fromMs, toMs] = [fetches[0]?.atMs ?? 0, commit?.atMs ?? Infinity]
-    // Transaction markers and compaction leave gaps, so the last input may be further below the commit.
-    const isCovered = (each: Delivered): boolean =>
-      each.input.partition === input.partition && each.input.offset < (commit?.offset ?? 0)
-    const lastLost = this.#delivery.lost.findLast(isCovered) ?? lost
-    const tail = delivered.findLast(
-      (each) => isCovered(each) && each.input.offset > lastLost.input.offset,
-    )
-    const isSink = target.isSink && missing.includes(target.place)
-    const wasStored = (record: Delivered): boolean =>
-      isSink ||
-      this.#historyOf(record).produces.some(
-        (send) => isAcknowledged(send) && (send.respondedMs ?? 0) <= toMs,
-      )
-
-    // A record that had already failed or been overtaken was not lost by the runner's own restart.
-    const isCulprit = (stop: Shutdown): boolean =>
-      this.#faults.hasFaultAt(stop.fromMs) ||
-      (this.#overtakenMs(lost) > stop.fromMs &&
-        !produces.some(({ respondedMs = Infinity }) => respondedMs < stop.fromMs))
-    const siblings = delivered
-      .filter(
-        (each) => isCovered(each) && Math.abs(each.input.offset - input.offset) <= SIBLING_DISTANCE,
-      )
-      .map((each) => this.#historyOf(each))
-      .filter((each) => each.commits[0] === commits[0])
-
-    return {
-      others,
-      fitsKafkajsDefect: showsKafkajsDefect(evidence, history, siblings),
-      wasCurrent: this.#wasCurrent(input, history),
-      hadValidOffset: this.#hadValidOffset(input, history),
-      hadElection: evidence.some(
-        (entry) =>
-          entry.kind === 'log' &&
-          missing.includes(entry.topic) &&
-          entry.atMs >= fromMs &&
-          entry.atMs <= toMs,
-      ),
-      isSink,
-      isAccepted: input.partition < 0,
-      wasOvertaken:
-        tail !== undefined &&
-        tail.outputs.some(({ topic }) => missing.includes(topic)) &&
-        wasStored(tail),
-      isShutdown: shutdowns.some(
-        (each) => each.isGraceful && each.fromMs <= toMs && toMs <= each.toMs && isCulprit(each),
-      ),
-      hadRebalance: this.#faults.wasActive(this.#run.rebalanceFaults, fromMs, toMs),
-      wasRedelivered: fetchesOf(evidence, input).length > 1,
-      hadDependencyErrors: this.#faults.wasActive(this.#run.dependencyFaults, fromMs, toMs),
-      hadWriteErrors: evidence.some(
-        (entry) =>
-          entry.kind === 'produce' &&
-          (entry.error ?? 'NONE') !== 'NONE' &&
-          entry.atMs >= fromMs &&
-          entry.atMs <= toMs,
-      ),
-    }
-  }
-
-  #wasCurrent(input: RecordPosition, { commits, produces }: RecordHistory): boolean {
-    const { evidence } = this.#run
-    const commit = commits.at(-1)
-    const followsLoss = this.#delivery.lost.some(
-      (each) => isSamePartition(each.input, input) && each.input.offset === input.offset - 1,
-    )
-    if (commit?.offset !== input.offset + 1 || commit.from !== undefined || followsLoss)
-      return false
-
-    const later = evidence.slice(evidence.indexOf(commit))
-    const exit = later.findIndex((each) => each.kind === 'process' && each.change === 'exited')
-    const isProgress = (each: Evidence): boolean =>
-      (each.kind === 'commit' && isSamePartition(each, input) && each.offset > commit.offset) ||
-      (each.kind === 'produce' && each.isDelivered && !produces.includes(each))
-    return exit >= 0 && !later.slice(0, exit).some(isProgress)
-  }
-
-  #hadValidOffset(input: RecordPosition, { commits }: RecordHistory): boolean {
-    const { evidence, history } = this.#run
-    if (history?.contents.deleted.some((each) => isSamePartition(each, input)) === true)
-      return false
-
-    return evidence
-      .filter((entry) => entry.kind === 'commit')
-      .filter((entry) => isSamePartition(entry, input) && entry.group === commits[0]?.group)
-      .some(({ error, offset }) => error === 'NONE' && offset >= 0 && offset <= input.offset)
-  }
-
-  /** When a reading first had the output of a later input in place of a missing one. */
-  #overtakenMs({ input, missing = [] }: Delivered & Partial<Lost>): number {
-    const { evidence, targets = [] } = this.#run
-    const target = targets.indexOf(this.#delivery.target)
-    const keys = missing.map((place) => routeKey(target, { partition: input.partition, place }))
-    const reading = evidence.find(
-      (each) =>
-        each.kind === 'reading' && keys.some((key) => (each.reached.get(key) ?? -1) > input.offset),
-    )
-    return reading?.atMs ?? Infinity
   }
 
   #historyOf(record: Delivered): RecordHistory {

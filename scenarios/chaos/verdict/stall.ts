@@ -13,7 +13,8 @@ import type {
   StallReport,
   Violation,
 } from '../report.ts'
-import { evidenceOf, plainViolation, type RunEvidence } from './explain.ts'
+import { plainViolation } from './explain.ts'
+import { evidenceOf, type RunEvidence } from './run-evidence.ts'
 import { findLaggingPartitions } from './lagging-partitions.ts'
 import { quote } from '../record-id.ts'
 import type { Rules } from './rules.ts'
