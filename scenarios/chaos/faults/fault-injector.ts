@@ -7,7 +7,7 @@ import { BatchFaults } from './batch-faults.ts'
 import { awaitReauthentication, dropIdle, resetIdle } from './connection-faults.ts'
 import { addPartition } from './new-partition.ts'
 import { InterruptedRecovery } from './recovery-faults.ts'
-import { compactInput, passCommittedOffset } from './topic-faults.ts'
+import { applyRetention, compactInput } from './topic-faults.ts'
 import { describePosition } from '../verdict/delivery.ts'
 import {
   DEFAULT_MS,
@@ -142,7 +142,7 @@ export class FaultInjector {
       case 'compaction':
         return compactInput(this.#options, fault, firing)
       case 'retention':
-        return passCommittedOffset(this.#options, fault, firing)
+        return applyRetention(this.#options, fault, firing)
       case 'new-partition':
         return addPartition(this.#options, firing)
     }

@@ -1,5 +1,6 @@
 // Some defects of a library would fail every service that uses it, but matter only with a certain
 // input or network. A lenient fault reports them as a warning instead.
+import { ErrorCode } from '../../../src/wire/error-codes.ts'
 import { libraryOf } from '../history/clients.ts'
 import type { InjectorOptions } from './firing.ts'
 
@@ -9,7 +10,7 @@ const DEFECTS = {
   'list-offsets': {
     library: /aiokafka/,
     message:
-      'aiokafka 0.15 keeps sending ListOffsets to the old leader if the leader moves during that request',
+      'aiokafka 0.15 keeps sending ListOffsets to a former leader, until it refreshes its metadata for another reason',
   },
   'offset-fetch': {
     library: LIBRDKAFKA,
@@ -54,4 +55,25 @@ export async function warnOfDefect(
   )
   if (isAffected) history.add({ kind: 'warning', message })
   return isAffected
+}
+
+/**
+ * A consumer can keep fetching from a former leader, so any earlier move can make its ListOffsets fail.
+ * A disconnect makes a client with that defect refresh its metadata. Returns null for other clients.
+ */
+export async function disconnectStaleLookups(
+  options: InjectorOptions,
+): Promise<{ remove(): void } | null> {
+  if (!(await warnOfDefect(options, 'list-offsets'))) return null
+
+  const { cluster, appIds: clientId } = options.environment
+  return cluster.observe({
+    api: 'ListOffsets',
+    clientId,
+    onResponse: ({ body }) => {
+      const results = body.topics.flatMap(({ partitions }) => partitions)
+      const isStale = results.some((each) => each.errorCode === ErrorCode.NOT_LEADER_OR_FOLLOWER)
+      return isStale ? 'drop' : undefined
+    },
+  })
 }

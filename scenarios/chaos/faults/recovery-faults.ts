@@ -7,7 +7,7 @@ import type { Firing, InjectorOptions } from './firing.ts'
 import { warnOfDefect } from './known-defects.ts'
 import { rotateLeaders } from './replica-sizes.ts'
 import { restartApp } from './restart-app.ts'
-import { passCommittedOffset } from './topic-faults.ts'
+import { applyRetention, passCommittedOffset } from './topic-faults.ts'
 import { formatMs } from '../format-ms.ts'
 import { coordinatorOf } from '../../simulator/plan/selectors.ts'
 
@@ -98,7 +98,10 @@ export class InterruptedRecovery {
 
     arm()
     if (fault.cause === 'rebalance') return app.rebalance(fault, firing)
-    if (fault.cause === 'retention') return passCommittedOffset(options, {}, firing)
+    if (fault.cause === 'retention') {
+      const expire = fault.lenient === true ? applyRetention : passCommittedOffset
+      return expire(options, {}, firing)
+    }
 
     if (fault.cause === 'coordinator-move') {
       firing.log('injected', "The coordinators of the application's groups move")

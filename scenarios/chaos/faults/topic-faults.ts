@@ -12,7 +12,7 @@ import {
   whileLagging,
 } from './consumer-lag.ts'
 import { TRIGGER_TIMEOUT_MS, type Firing, type InjectorOptions } from './firing.ts'
-import { warnOfDefect } from './known-defects.ts'
+import { disconnectStaleLookups, warnOfDefect } from './known-defects.ts'
 import { restartApp } from './restart-app.ts'
 import { TimeoutError } from '../../../src/base/errors.ts'
 import { describePosition } from '../verdict/delivery.ts'
@@ -20,6 +20,21 @@ import { HeldRecords } from '../watch/held-records.ts'
 
 const RECORDS_PER_PARTITION = 4
 const POLL_MS = 200
+
+/** Like `passCommittedOffset`, but an earlier leader change cannot stall the offset reset. */
+export async function applyRetention(
+  options: InjectorOptions,
+  fault: Pick<RetentionFault, 'restart'>,
+  firing: Firing,
+): Promise<string | null> {
+  const workaround = fault.restart === true ? null : await disconnectStaleLookups(options)
+  const missed = await passCommittedOffset(options, fault, firing)
+  if (workaround === null) return missed
+
+  await options.catchUp?.wait()
+  workaround.remove()
+  return missed
+}
 
 export async function passCommittedOffset(
   options: InjectorOptions,
