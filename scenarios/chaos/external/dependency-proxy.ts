@@ -15,6 +15,8 @@ import { RelayedConnection, RelayPipe, TcpRelay } from '../../../src/real/tcp-re
 export type { ActiveEffect }
 
 const HOST = '127.0.0.1'
+/** A client that sends nothing for this long is waiting for the server's greeting. */
+const GREETING_MS = 250
 const CONNECT_TIMEOUT_MS = 5000
 const DEFAULT_DELAY_MS = 1500
 /** The proxy keeps reading while it holds data, so that it notices when the client goes away. */
@@ -93,8 +95,17 @@ class DependencyConnection extends RelayedConnection {
     super(client, 'reset')
     this.effects = effects
 
-    if (effects.hit('refuse') !== null) this.abort()
+    if (effects.hit('refuse') !== null) this.#refuse()
     else this.connect(target, new RequestPipe(this), new ResponsePipe(this))
+  }
+
+  /**
+   * An immediate reset would fail either the connect or the request, at random. Spring Kafka starts
+   * counting again when the type of the error changes, so it might never run out of retries.
+   */
+  #refuse(): void {
+    const abort = (): void => this.abort()
+    this.client.once('data', abort).setTimeout(GREETING_MS, abort).resume()
   }
 }
 

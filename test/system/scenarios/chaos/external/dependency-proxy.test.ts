@@ -92,6 +92,17 @@ describe('DependencyProxy', () => {
     expect(effect.hits).toBe(2)
   })
 
+  it('always fails the request, and never the connect, while it refuses', async () => {
+    const { proxy, open } = await start({})
+    proxy.apply('refuse')
+
+    for (let attempt = 0; attempt < 10; attempt += 1) {
+      const client = open()
+      client.write('request')
+      await expect(text(client)).rejects.toMatchObject({ code: 'ECONNRESET', syscall: 'read' })
+    }
+  })
+
   it('lets a forwarded request finish before it refuses', async () => {
     const server = createServer((socket) =>
       socket
