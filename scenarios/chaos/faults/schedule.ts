@@ -97,7 +97,7 @@ export class Schedule {
   }
 
   async #afterStep(members: readonly FaultRecord[], next: readonly FaultRecord[]): Promise<void> {
-    const { environment, check } = this.#options
+    const { environment } = this.#options
     const due = members
       .filter(
         (each) => hasFired(each) || (each.fault.kind !== undefined && this.#expired.has(each)),
@@ -114,7 +114,11 @@ export class Schedule {
       if (hitsBrokers(next) && due.every(hasFired) && !this.#suspectsLoss(due)) return
     }
     const faults = this.#unchecked.splice(0)
-    if (faults.length > 0 && !(await check(faults))) this.#isCutShort = this.#hasResult = true
+    if (faults.length > 0) await this.#check(faults)
+  }
+
+  async #check(after: readonly FaultRecord[]): Promise<void> {
+    if (!(await this.#options.check(after))) this.#isCutShort = this.#hasResult = true
   }
 
   #suspectsLoss(ended: readonly FaultRecord[]): boolean {
@@ -128,9 +132,9 @@ export class Schedule {
   async #runFault(record: FaultRecord, onFired: () => void): Promise<void> {
     const { clock, source, traffic, history, catchUp } = this.#options
     const { fault, number } = record
+    if (!this.#isCutShort) await this.#awaitUptime(fault)
     if (this.#isCutShort) return
 
-    await this.#awaitUptime(fault)
     source?.advance()
     const armedMs = clock.nowMs()
     const reasons: string[] = []
@@ -188,13 +192,25 @@ export class Schedule {
     history.setOutcome(record, { ...outcome, witness, endedMs: clock.nowMs() })
   }
 
-  async #awaitUptime({ uptime }: ScheduledFault): Promise<void> {
+  async #awaitUptime({ uptime, kind }: ScheduledFault): Promise<void> {
     const { clock, history, timeoutMs } = this.#options
     if (uptime === undefined) return
 
     const uptimeMs = parseDurationMs(uptime)
     const isOldEnough = (): boolean => clock.nowMs() - findWorkingSinceMs(history) >= uptimeMs
-    await clock.until(uptimeMs + timeoutMs, isOldEnough, NUDGE_MS / 4)
+    const wait = (isOver: () => boolean): Promise<boolean> =>
+      clock.until(uptimeMs + timeoutMs, isOver, NUDGE_MS / 4)
+
+    // A loss that `kill-if-ahead` causes in the meantime need not wait for this fault.
+    const standing = history.faults.filter(({ fault }) => fault.fault === 'kill-if-ahead')
+    const hasVictim = (): boolean =>
+      kind !== undefined &&
+      standing.some((each) => hasFired(each) && !isActive(each)) &&
+      this.#suspectsLoss([])
+    if (!(await wait(() => isOldEnough() || hasVictim())) || isOldEnough()) return
+
+    await this.#check(standing)
+    if (!this.#isCutShort) await wait(isOldEnough)
   }
 
   /** An application that commits rarely or never must still be killed, unless that would hide a stall. */
