@@ -71,7 +71,9 @@ class Explanation {
     this.#run = run
     this.#faults = new FaultHistory(run.evidence, run.faults)
     this.#index = new EvidenceIndex(run.evidence, delivery.target)
-    this.#circumstances = new LossCircumstances(delivery, run, (record) => this.#historyOf(record))
+    this.#circumstances = new LossCircumstances(delivery, run, this.#faults, (record) =>
+      this.#historyOf(record),
+    )
   }
 
   of(kind: ViolationKind): Violation {

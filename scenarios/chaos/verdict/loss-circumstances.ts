@@ -6,7 +6,7 @@ import type { Delivered, Delivery, Missing } from './delivery.ts'
 import { isAcknowledged, type LossContext, type RecordHistory } from './diagnose.ts'
 import { showsKafkajsDefect } from './kafkajs-defect.ts'
 import type { RunEvidence } from './run-evidence.ts'
-import { FaultHistory } from './timeline.ts'
+import type { FaultHistory } from './timeline.ts'
 
 /** How far from a lost record to look for others of the same `send` call. */
 const SIBLING_DISTANCE = 20
@@ -20,11 +20,12 @@ export class LossCircumstances {
   constructor(
     delivery: Delivery,
     run: RunEvidence,
+    faults: FaultHistory,
     historyOf: (record: Delivered) => RecordHistory,
   ) {
     this.#delivery = delivery
     this.#run = run
-    this.#faults = new FaultHistory(run.evidence, run.faults)
+    this.#faults = faults
     this.#historyOf = historyOf
   }
 
