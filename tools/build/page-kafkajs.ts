@@ -1,7 +1,7 @@
 // A page cannot compile code, so its script has the files of kafkajs as functions.
 import { readFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
-import { bindSource, SANDBOX_GLOBALS } from '../../scenarios/campaigns/kafkajs/commonjs-package.ts'
+import { bindSource, SANDBOX_GLOBALS } from '../../scenarios/sandbox/commonjs-package.ts'
 
 export const KAFKAJS_ENTRY = createRequire(import.meta.url).resolve('kafkajs')
 

@@ -2,12 +2,12 @@ import { compileKafkajs } from '#kafkajs-platform'
 import type { KafkajsProgramPlan } from '../../simulator/plan/workload-plan.ts'
 import type { Actor } from '../../simulator/run/backend.ts'
 import { WorkloadActor, type WorkloadContext } from '../../simulator/workload/workload-actor.ts'
-import { instantiate } from './commonjs-package.ts'
+import { instantiate } from '../../sandbox/commonjs-package.ts'
 import { addCodecs } from './kafkajs-codecs.ts'
 import { KafkajsCopier } from './kafkajs-copier.ts'
 import { KafkajsIncarnation, type KafkajsExports } from './kafkajs-incarnation.ts'
 import { sandboxNames } from './sandbox-globals.ts'
-import { SandboxProcess } from './sandbox-process.ts'
+import { SandboxProcess } from '../../sandbox/sandbox-process.ts'
 
 /** A factory holds only compiled code, so all runs in a process can share one. */
 export type KafkajsFactory = (plan: KafkajsProgramPlan, context: WorkloadContext) => Actor

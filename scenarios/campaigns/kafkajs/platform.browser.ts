@@ -2,7 +2,7 @@
 // @ts-expect-error This port of `node:events` has no declarations.
 import Emitter from 'events3'
 import { present } from '../../../src/base/assert.ts'
-import type { CompiledModule } from './commonjs-package.ts'
+import type { CompiledModule } from '../../sandbox/commonjs-package.ts'
 
 type Callback = (error: Error | null, value: unknown) => void
 type File = readonly [bind: CompiledModule['bind'], required: Readonly<Record<string, number>>]

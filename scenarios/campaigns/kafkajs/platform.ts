@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { compileFunction } from 'node:vm'
 import { getOrInsert } from '../../../src/base/get-or-insert.ts'
-import { bindSource, SANDBOX_GLOBALS, type CompiledModule } from './commonjs-package.ts'
+import { bindSource, SANDBOX_GLOBALS, type CompiledModule } from '../../sandbox/commonjs-package.ts'
 
 export { EventEmitter } from 'node:events'
 export { format, promisify } from 'node:util'

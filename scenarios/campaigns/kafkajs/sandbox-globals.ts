@@ -4,7 +4,7 @@ import { EventEmitter, format, nextTick, promisify } from '#kafkajs-platform'
 import { assert } from '../../../src/base/assert.ts'
 import type { Timer } from '../../../src/ports/clock.ts'
 import type { NodePorts } from '../../../src/ports/ports.ts'
-import type { SandboxNames } from './commonjs-package.ts'
+import type { SandboxNames } from '../../sandbox/commonjs-package.ts'
 import { PortSocket } from './port-socket.ts'
 
 /**

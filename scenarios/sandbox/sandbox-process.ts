@@ -1,6 +1,6 @@
-import type { Clock, Timer } from '../../../src/ports/clock.ts'
-import type { Address, Connection, ConnectionHandler, Network } from '../../../src/ports/network.ts'
-import type { NodePorts } from '../../../src/ports/ports.ts'
+import type { Clock, Timer } from '../../src/ports/clock.ts'
+import type { Address, Connection, ConnectionHandler, Network } from '../../src/ports/network.ts'
+import type { NodePorts } from '../../src/ports/ports.ts'
 
 /** Wraps a node's ports so that `exit` can drop a program's timers, connections and callbacks. */
 export class SandboxProcess {

@@ -1,4 +1,4 @@
-import { present } from '../../../src/base/assert.ts'
+import { present } from '../../src/base/assert.ts'
 
 type ModuleFunction = (exports: unknown, require: unknown, module: unknown) => void
 
