@@ -1,0 +1,52 @@
+// Libraries import and configure these modules without using them, so only I/O escapes.
+import { getBuiltinModule } from 'node:process'
+import { PassThrough } from 'node:stream'
+import { deriveModule, escaping, extendBuiltin } from './module-exports.ts'
+import type { NetworkRuntime } from './network-stack.ts'
+
+export function createTls(runtime: NetworkRuntime): object {
+  const escape = escaping(runtime, 'TLS (tls.TLSSocket)')
+
+  // When it loads, http2-wrapper (which got uses) wraps a dummy stream to find an internal class.
+  function TLSSocket(stream: unknown): object {
+    if (!(stream instanceof PassThrough)) escape()
+    const handle = { _parentWrap: { constructor: escape } }
+    return new Proxy({}, { get: (_, key) => (key === '_handle' ? handle : escape()) })
+  }
+
+  return deriveModule(runtime, 'tls', {
+    need: 'TLS',
+    pure: [
+      'checkServerIdentity',
+      'createSecureContext',
+      'SecureContext',
+      'getCiphers',
+      'getCACertificates',
+    ],
+    simulated: { TLSSocket },
+  })
+}
+
+export function createHttps(runtime: NetworkRuntime): object {
+  const Agent = extendBuiltin(getBuiltinModule('node:https').Agent, {
+    createConnection: escaping(runtime, 'TLS (a connection of an https.Agent)'),
+  })
+
+  return deriveModule(runtime, 'https', {
+    need: 'TLS',
+    simulated: { Agent, globalAgent: new Agent({ keepAlive: true }) },
+  })
+}
+
+export function createHttp2(runtime: NetworkRuntime): object {
+  return deriveModule(runtime, 'http2', {
+    need: 'HTTP/2',
+    pure: [
+      'Http2ServerRequest',
+      'Http2ServerResponse',
+      'getDefaultSettings',
+      'getPackedSettings',
+      'getUnpackedSettings',
+    ],
+  })
+}
