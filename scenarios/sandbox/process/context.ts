@@ -1,0 +1,53 @@
+// Tracks which simulated process the running code belongs to, through promises and next ticks.
+import { AsyncLocalStorage, AsyncResource } from 'node:async_hooks'
+import type { Randomness } from '../randomness.ts'
+import type { Runtime } from '../runtime.ts'
+import type { TimerFunctions } from '../timers.ts'
+import type { EventLoop } from './event-loop.ts'
+
+/** A simulated process, as its own built-in modules and the patched host see it. */
+export interface ProcessContext extends Runtime {
+  readonly hostname: string
+  readonly loop: EventLoop
+  readonly timers: TimerFunctions
+  readonly randomness: Randomness
+  readonly process: NodeJS.Process
+  /** The globals that differ from the host's. */
+  readonly globals: Record<PropertyKey, unknown>
+  builtin(name: string): unknown
+  signal(name: string): void
+  /** Emits `exit` and ends the process with `process.exitCode`. */
+  exit(): void
+  /** Ends the process as a signal without a listener does. */
+  kill(signal: string): void
+  checkAlive(): void
+  /** Called when no referenced handle remains after `beforeExit`. */
+  onIdle(): void
+  onUncaught(error: unknown, origin?: NodeJS.UncaughtExceptionOrigin): void
+  onUnhandledRejection(reason: unknown, promise: Promise<unknown>): void
+}
+
+const storage = new AsyncLocalStorage<ProcessContext | undefined>()
+
+export function currentProcess(): ProcessContext | undefined {
+  return storage.getStore()
+}
+
+/** The new scope keeps a service's own `enterWith` from reaching the runner. */
+export function runInside(context: ProcessContext, fn: () => void): void {
+  new AsyncResource('SimulatedEvent').runInAsyncScope(() => {
+    storage.enterWith(context)
+    fn()
+  })
+}
+
+/** Runs `fn` with the host's real globals, even if a simulated process is the caller. */
+export function runOutside<T>(fn: () => T): T {
+  return storage.run(undefined, fn)
+}
+
+/** Like `AsyncResource.bind`, which is many times slower. */
+export function bindContext(fn: () => void): () => void {
+  const resource = new AsyncResource('SimulatedCallback')
+  return () => resource.runInAsyncScope(fn)
+}

@@ -1,0 +1,76 @@
+// Processes share the host's classes and prototypes. Patches to them are undone when the last
+// process ends, so that they reach neither a restart nor the next schedule.
+import { EventEmitter } from 'node:events'
+import process from 'node:process'
+import { Duplex, Readable, Stream, Transform, Writable } from 'node:stream'
+import { inspect } from 'node:util'
+import { removeAddedGlobals } from './global-object.ts'
+
+let users = 0
+let restorers: (() => void)[] = []
+
+/** Returns the function to call when the process has ended. */
+export function borrowSharedObjects(): () => void {
+  if (users === 0) restorers = [saveGlobalNames(), saveSettings(), ...sharedObjects().map(save)]
+  users += 1
+
+  return () => {
+    users -= 1
+    if (users === 0) for (const restore of restorers) restore()
+  }
+}
+
+function sharedObjects(): object[] {
+  const classes = [
+    [Object, Function, Array, String, Number, BigInt, Symbol, Promise, Error, RegExp, Map, Set],
+    [globalThis.Date, Buffer, EventEmitter, Stream, Readable, Writable, Duplex, Transform],
+  ].flat()
+  const prototypes = classes.map((each) => each.prototype as object)
+  return [JSON, Math, inspect.defaultOptions, ...classes, ...prototypes]
+}
+
+function save(target: object): () => void {
+  const saved = new Map<PropertyKey, PropertyDescriptor>()
+  for (const key of Reflect.ownKeys(target)) {
+    saved.set(key, Object.getOwnPropertyDescriptor(target, key) ?? {})
+  }
+
+  return () => {
+    for (const key of Reflect.ownKeys(target)) {
+      if (!saved.has(key)) Reflect.deleteProperty(target, key)
+    }
+    for (const [key, before] of saved) {
+      const now = Object.getOwnPropertyDescriptor(target, key)
+      const isSame = Object.is(now?.value, before.value) && now?.get === before.get
+      if (!isSame) Reflect.defineProperty(target, key, before)
+    }
+  }
+}
+
+/** Sloppy code reaches the real global object by assigning to an undeclared name. */
+function saveGlobalNames(): () => void {
+  const names = new Set(Reflect.ownKeys(globalThis))
+
+  return () => {
+    removeAddedGlobals()
+    for (const name of Reflect.ownKeys(globalThis)) {
+      if (!names.has(name)) Reflect.deleteProperty(globalThis, name)
+    }
+  }
+}
+
+function saveSettings(): () => void {
+  const { defaultMaxListeners, captureRejections } = EventEmitter
+  const timeZone = process.env.TZ
+
+  return () => {
+    Object.assign(EventEmitter, { defaultMaxListeners, captureRejections })
+    setTimeZone(timeZone)
+  }
+}
+
+export function setTimeZone(timeZone: string | undefined): void {
+  if (timeZone === process.env.TZ) return
+  if (timeZone === undefined) delete process.env.TZ
+  else process.env.TZ = timeZone
+}
