@@ -1,0 +1,65 @@
+// `node:module` for a simulated process.
+import RealModule from 'node:module'
+import type { ModuleHost } from './module-context.ts'
+
+const STATELESS_EXPORTS = new Set([
+  'builtinModules',
+  'constants',
+  'findPackageJSON',
+  'findSourceMap',
+  'getSourceMapsSupport',
+  'globalPaths',
+  'isBuiltin',
+  'SourceMap',
+  'stripTypeScriptTypes',
+  'wrap',
+  '_nodeModulePaths',
+])
+
+/** The loader never calls a replacement for one of Node's internals, so installing one escapes. */
+function rejectHooks<Target extends object>(
+  host: ModuleHost,
+  name: string,
+  target: Target,
+): Target {
+  return new Proxy(target, {
+    defineProperty: (_, key) => host.escape(`a module loader hook (${name}.${String(key)})`),
+  })
+}
+
+function unsupportedMethods(host: ModuleHost, name: string, keys: readonly string[]): object {
+  const methods = keys.map((key) => [
+    key,
+    () => host.escape(`a module loader hook (${name}.${key})`),
+  ])
+  return Object.fromEntries(methods) as object
+}
+
+export function createExtensions(host: ModuleHost, hasRunner: boolean): object {
+  const name = 'require.extensions'
+  const extensions = ['.js', '.json', '.node', ...(hasRunner ? ['.ts'] : [])]
+  return rejectHooks(host, name, unsupportedMethods(host, name, extensions))
+}
+
+/** `provided` has the exports that depend on the process's loader. */
+export function createModuleBuiltin(host: ModuleHost, provided: object): object {
+  function Module(): never {
+    return host.escape('a module that is compiled at run time (new Module)')
+  }
+  const methods = unsupportedMethods(host, 'Module.prototype', ['require', 'load', '_compile'])
+  Module.prototype = rejectHooks(host, 'Module.prototype', methods)
+
+  const builtin = rejectHooks(host, 'module', Module)
+  const stateless = Object.entries(RealModule).filter(([key]) => STATELESS_EXPORTS.has(key))
+  Object.assign(Module, {
+    ...unsupportedMethods(host, 'module', Object.keys(RealModule)),
+    ...Object.fromEntries(stateless),
+    ...provided,
+    Module: builtin,
+    // This is how Node behaves with NODE_DISABLE_COMPILE_CACHE.
+    enableCompileCache: () => ({ status: RealModule.constants.compileCacheStatus.DISABLED }),
+    getCompileCacheDir: () => undefined,
+    flushCompileCache: () => undefined,
+  })
+  return builtin
+}

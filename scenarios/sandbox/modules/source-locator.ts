@@ -1,0 +1,75 @@
+import { SourceMap } from 'node:module'
+import type { SourceMapPayload } from 'node:module'
+import { resolve } from 'node:path'
+import { fileURLToPath, pathToFileURL } from 'node:url'
+import type { SourceLine } from '../runtime.ts'
+import { isDependency, readText } from './package-scope.ts'
+import type { SourceEdits } from './source-edits.ts'
+
+interface LoadedMap {
+  readonly map: SourceMap
+  readonly url: URL
+  readonly sourceRoot: string
+}
+
+/** Maps positions in one of the user's scripts to its sources. */
+export class SourceLocator {
+  readonly #file: string
+  readonly #edits: SourceEdits
+  readonly #projectDirectory: string
+  #map: LoadedMap | null | undefined
+
+  constructor(file: string, edits: SourceEdits, projectDirectory: string) {
+    this.#file = file
+    this.#edits = edits
+    this.#projectDirectory = projectDirectory
+  }
+
+  /** Returns null for a compiler's helper code, and for a dependency in a bundle. */
+  locate(line: number, column: number): SourceLine | null {
+    if (this.#map === undefined) this.#map = loadMap(this.#file, this.#edits.source)
+    if (this.#map === null) return { file: this.#file, line }
+
+    const { map, url, sourceRoot } = this.#map
+    const entry = map.findEntry(line - 1, this.#edits.originalColumn(line - 1, column - 1))
+    if (!('originalSource' in entry) || entry.generatedLine !== line - 1) return null
+    if (typeof entry.originalSource !== 'string') return null
+
+    const file = this.#resolveSource(sourceRoot + entry.originalSource, url)
+    return isDependency(file) ? null : { file, line: entry.originalLine + 1 }
+  }
+
+  #resolveSource(source: string, mapUrl: URL): string {
+    if (source.startsWith('file:')) return fileURLToPath(source)
+
+    // Bundlers write sources such as webpack://billing/./src/main.ts.
+    const inProject = /^[\w-]+:\/\/(?:@[^/]*\/)?[^/]*\/(.*)/.exec(source)?.[1]
+    return inProject === undefined
+      ? resolve(fileURLToPath(new URL('.', mapUrl)), source)
+      : resolve(this.#projectDirectory, inProject)
+  }
+}
+
+function loadMap(file: string, source: string): LoadedMap | null {
+  const reference = [...source.matchAll(/\/\/[#@] sourceMappingURL=([^\s'"`]+)\s*$/gm)].at(-1)?.[1]
+  if (reference === undefined) return null
+
+  try {
+    const isInline = reference.startsWith('data:')
+    const url = new URL(isInline ? '' : reference, pathToFileURL(file))
+    const text = isInline ? decodeDataUrl(reference) : readText(fileURLToPath(url))
+    const payload = JSON.parse(text) as SourceMapPayload
+    const sourceRoot = payload.sourceRoot ? payload.sourceRoot.replace(/\/?$/, '/') : ''
+    return { map: new SourceMap(payload), url, sourceRoot }
+  } catch {
+    // As in Node, a missing or invalid map leaves the positions of the script itself.
+    return null
+  }
+}
+
+function decodeDataUrl(url: string): string {
+  const [type = '', data = ''] = url.split(/,(.*)/)
+  return type.endsWith(';base64')
+    ? Buffer.from(data, 'base64').toString()
+    : decodeURIComponent(data)
+}
