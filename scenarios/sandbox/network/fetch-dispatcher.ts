@@ -100,11 +100,6 @@ export class FetchDispatcher {
   }
 
   #receive(response: http.IncomingMessage, handler: Handler): void {
-    // Node's `fetch` would decompress it on the thread pool.
-    if (/gzip|deflate|br|zstd/i.test(response.headers['content-encoding'] ?? '')) {
-      this.#stack.runtime.escape('a compressed response to fetch')
-    }
-
     const { statusCode = 0, statusMessage = '' } = response
     const rawHeaders = response.rawHeaders.map((text) => Buffer.from(text, 'latin1'))
     handler.onHeaders(statusCode, rawHeaders, () => response.resume(), statusMessage)
@@ -156,10 +151,16 @@ function seedBoundary(
 
 function adaptHandler(handler: ControllerHandler): Handler {
   let pauses = 0
-  const controller = { pause: () => pauses++ }
+  const controller = { aborted: false, pause: () => pauses++ }
 
   return {
-    onConnect: (abort) => handler.onRequestStart(Object.assign(controller, { abort })),
+    onConnect(fail) {
+      const abort = (reason: Error): void => {
+        controller.aborted = true
+        fail(reason)
+      }
+      handler.onRequestStart(Object.assign(controller, { abort }))
+    },
     onHeaders(status, rawHeaders, resume, statusText) {
       const headers = Object.create(null) as Record<string, string[]>
       const texts = rawHeaders.map((bytes) => bytes.toString('latin1'))

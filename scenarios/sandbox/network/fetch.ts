@@ -1,20 +1,22 @@
 import type http from 'node:http'
+import { versions } from 'node:process'
 import { checkOrigin, FetchDispatcher } from './fetch-dispatcher.ts'
 import type { NetworkStack } from './network-stack.ts'
 
 // oxlint-disable-next-line no-restricted-globals
 const nodeFetch = globalThis.fetch
 
+/** Where `setGlobalDispatcher` of the undici package stores the dispatcher for Node's `fetch`. */
+const GLOBAL_DISPATCHER = Symbol.for(
+  `undici.globalDispatcher.${Number.parseInt(versions.undici ?? '') >= 8 ? 2 : 1}`,
+)
+
 /** Node's own `fetch`, with a dispatcher that uses the simulated network. */
 export function createFetch(stack: NetworkStack, getHttp: () => typeof http): typeof nodeFetch {
   let ownDispatcher: FetchDispatcher | undefined
-  // Node cancels the body of a collected response, and stops following the signal of a collected
-  // request. They are kept for the life of the process, so garbage collection has no effect.
-  const retained: unknown[] = []
-  stack.runtime.onExit(() => (retained.length = 0))
 
   return async function fetch(input, init) {
-    let dispatcher: unknown = init?.dispatcher
+    let dispatcher: unknown = init?.dispatcher ?? stack.runtime.globals?.[GLOBAL_DISPATCHER]
     if (!dispatcher) {
       // The dispatcher checks too, but by then the caller's line is no longer on the stack.
       const url = URL.parse(input instanceof Request ? input.url : String(input))
@@ -26,10 +28,6 @@ export function createFetch(stack: NetworkStack, getHttp: () => typeof http): ty
     // Spreading would lose inherited options, for example if `init` is a `Request`.
     const get = (_: object, key: string): unknown =>
       key === 'dispatcher' ? dispatcher : init?.[key as keyof RequestInit]
-
-    retained.push(input, init)
-    const response = await nodeFetch(input, new Proxy({}, { get }))
-    retained.push(response)
-    return response
+    return nodeFetch(input, new Proxy({}, { get }))
   }
 }

@@ -6,10 +6,13 @@ import { createFetch } from './fetch.ts'
 import { createHttp } from './http.ts'
 import { deriveModule, escaping } from './module-exports.ts'
 import { createNet } from './net.ts'
-import { NetworkStack } from './network-stack.ts'
+import { NetworkStack, type ProcessGlobals } from './network-stack.ts'
 import { createHttp2, createHttps, createTls } from './unsupported-protocols.ts'
 
-export function createNetworkModules(runtime: Runtime): { modules: Factories; globals: Factories } {
+export function createNetworkModules(runtime: Runtime & ProcessGlobals): {
+  modules: Factories
+  globals: Factories
+} {
   const stack = once(() => new NetworkStack(runtime))
   const net = once(() => createNet(stack()))
   const dns = once(() => createDns(stack()))

@@ -9,7 +9,13 @@ export const LOOPBACK = '127.0.0.1'
 export type NetworkRuntime = Pick<
   Runtime,
   'clock' | 'network' | 'random' | 'openHandle' | 'onExit' | 'canReach' | 'escape'
->
+> &
+  ProcessGlobals
+
+export interface ProcessGlobals {
+  /** The properties that the process has added to its `globalThis`. */
+  readonly globals?: Readonly<Record<symbol, unknown>>
+}
 
 /** The native parser that `node:http` attaches to a socket. */
 export interface HttpParser {

@@ -1,7 +1,7 @@
 import { AsyncResource } from 'node:async_hooks'
 import type { EventEmitter } from 'node:events'
 import net, { type AddressInfo, type ListenOptions, type ServerOpts } from 'node:net'
-import { nextTick } from 'node:process'
+import process from 'node:process'
 import type { Connection, ConnectionHandler, Listener } from '../../../src/ports/network.ts'
 import type { Handle } from '../runtime.ts'
 import { addressInfo, LOOPBACK, type NetworkStack } from './network-stack.ts'
@@ -136,7 +136,7 @@ class Acceptor {
 
     // The network needs its handler even if a listener throws.
     this.connections++
-    nextTick(() => server.emit('connection', socket))
+    process.nextTick(() => server.emit('connection', socket))
     return socket[ACCEPT](connection, local, () => {
       this.connections--
       this.#emitCloseIfIdle()
@@ -152,7 +152,8 @@ class Acceptor {
   }
 
   #emitCloseIfIdle(): void {
-    if (this.#handle === null && this.connections === 0) nextTick(() => this.#server.emit('close'))
+    if (this.#handle === null && this.connections === 0)
+      process.nextTick(() => this.#server.emit('close'))
   }
 }
 
@@ -179,7 +180,7 @@ export function simulateServer(base: new (...args: never[]) => EventEmitter): Se
       this.#acceptor.listen(options)
       if (callback !== undefined) this.once('listening', callback)
 
-      if (options.signal?.aborted) nextTick(() => this.close())
+      if (options.signal?.aborted) process.nextTick(() => this.close())
       else options.signal?.addEventListener('abort', () => this.listening && this.close())
       return this
     }
@@ -195,7 +196,7 @@ export function simulateServer(base: new (...args: never[]) => EventEmitter): Se
     }
 
     getConnections(callback: (error: null, count: number) => void): this {
-      nextTick(callback, null, this.#acceptor.connections)
+      process.nextTick(callback, null, this.#acceptor.connections)
       return this
     }
 

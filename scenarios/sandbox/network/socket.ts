@@ -126,13 +126,19 @@ export class Socket extends Duplex {
     const link = this.#openLink()
 
     if (!options.lookup || isIP(host) !== 0) {
-      this.#dial(link, host, port)
+      this.#dial(link, host, host, port)
       return this
     }
     options.lookup(host, { family: options.family, all: true }, (error, found) => {
       if (this.#link !== link) return
       if (error) this.destroy(error)
-      else this.#dial(link, typeof found === 'string' ? found : (found[0]?.address ?? host), port)
+      else
+        this.#dial(
+          link,
+          host,
+          typeof found === 'string' ? found : (found[0]?.address ?? host),
+          port,
+        )
     })
     return this
   }
@@ -287,10 +293,15 @@ export class Socket extends Duplex {
     return this.#link
   }
 
-  #dial(link: Link, host: string, port: number): void {
+  /** `host` differs from the requested `name` only after a custom lookup. */
+  #dial(link: Link, name: string, host: string, port: number): void {
     const stack = this.#stack
     const address = stack.route(host, port)
-    const handler = this.#createHandler(link, addressInfo(stack.ipOf(host), port))
+    const ip = stack.ipOf(host)
+    if (isIP(name) === 0)
+      stack.defer('socket.lookup', () => this.emit('lookup', null, ip, isIP(ip), name))
+
+    const handler = this.#createHandler(link, addressInfo(ip, port))
     link.connection = stack.runtime.network.connect(address, handler)
   }
 

@@ -95,6 +95,14 @@ const SCENARIOS: Record<string, Scenario> = {
     server.close()
     return [length, context]
   },
+  async 'the lookup event'({ net }) {
+    const server = net.createServer((socket) => socket.end())
+    const socket = net.connect({ host: 'localhost', family: 4, port: await listen(server) })
+
+    const events = await Promise.all([once(socket, 'lookup'), eventsOf(socket)])
+    server.close()
+    return events
+  },
   'a lookup': ({ dns }) =>
     Promise.all([promisify(dns.lookup)('localhost', 4), dns.promises.lookup(HOST, { all: true })]),
 }
