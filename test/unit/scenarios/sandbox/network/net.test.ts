@@ -2,7 +2,7 @@ import { once } from 'node:events'
 import type { AddressInfo } from 'node:net'
 import { describe, expect, it } from 'vitest'
 import { httpOn } from '../../../../../scenarios/sandbox/network/network-modules.ts'
-import { listen, simulatedHost } from '../../../../support/sandbox-network.ts'
+import { HOST, listen, simulatedHost } from '../../../../support/sandbox-network.ts'
 
 describe('simulated net', () => {
   it('measures the idle timeout from the last write', async () => {
@@ -23,7 +23,7 @@ describe('simulated net', () => {
       await once(server.unref(), 'listening')
       expect(handles.size).toBe(0)
 
-      const socket = net.connect(port).unref()
+      const socket = net.connect(port, HOST).unref()
       expect(handles.size).toBe(1)
       await once(socket, 'connect')
       expect(handles.size).toBe(0)
