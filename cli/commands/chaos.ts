@@ -6,7 +6,14 @@ import {
   FAULT_CLASSES,
   FAULT_KINDS,
 } from '../../scenarios/chaos/faults/fault-kinds.ts'
-import { MAX_INSTANCES, MAX_KEYS, MAX_PARTS } from '../../scenarios/chaos/limits.ts'
+import {
+  MAX_INSTANCES,
+  MAX_JOBS,
+  MAX_KEYS,
+  MAX_PARTS,
+  MAX_SAMPLE,
+  MAX_SEED,
+} from '../../scenarios/chaos/limits.ts'
 import { isRecordMatch } from '../../scenarios/chaos/record-id.ts'
 import { ConfigError } from '../../src/base/errors.ts'
 import { strictOption } from '../connect/worker-options.ts'
@@ -38,6 +45,7 @@ export function chaosCommand(): Command {
     'Application:': [...appOptions(), ...processOptions()],
     'Connectors:': connectorOptions(),
     'Faults:': faultOptions(),
+    'Simulation:': simulationOptions(),
     'Cluster:': clusterOptions(),
     'Runs and reports:': [
       new Option('--seed <number>', 'the seed of the fault schedule (default: 1)').argParser(
@@ -231,6 +239,32 @@ function faultOptions(): readonly Option[] {
   ]
 }
 
+function simulationOptions(): readonly Option[] {
+  return [
+    new Option(
+      '--simulate',
+      'run a Node service on virtual time, and try a fault at each of its crash points',
+    ),
+    new Option(
+      '--budget <time>',
+      'real time for the search (default: 10m for single faults, and pairs until 20s have passed)',
+    ).argParser(duration(1)),
+    new Option(
+      '--pairs <count>',
+      'try this many pairs of faults (default: as many as the budget allows)',
+    ).argParser(integer(0, MAX_SEED)),
+    new Option(
+      '--sample <count>',
+      'inject faults during this many inputs (default: enough for every partition and route)',
+    ).argParser(integer(1, MAX_SAMPLE)),
+    new Option(
+      '--jobs <count>',
+      'number of search processes (default: one for each core)',
+    ).argParser(integer(1, MAX_JOBS)),
+    singleOption('--replay <value>', "repeat the run of a Rerun line, with the service's output"),
+  ]
+}
+
 function singleOption(flags: string, description: string): Option {
   return new Option(flags, description).argParser(single(flags.replace(/ .*/, '')))
 }
@@ -280,6 +314,7 @@ The exit code is 0 for a pass, 1 for a violation, and 2 for a setup error or an 
 
 Examples:
   kafkette chaos --input orders -- node app.js
+  kafkette chaos --simulate --input orders -- node app.js
   kafkette chaos --input orders --output invoices --expect exactly-once --runs 10 -- python app.py
   kafkette chaos --input orders --output invoices --records orders.jsonl --match json:id -- npm start
   kafkette chaos --input orders --sink-sql 'SELECT id FROM ledger' --database sqlite:app.db -- ./app

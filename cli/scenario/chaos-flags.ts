@@ -55,11 +55,31 @@ export interface ChaosFlags extends RunFlags, AppFlags {
   readonly skipFaults?: readonly FaultKind[]
   readonly outage?: number
   readonly allowUntested?: Scenario['allowUntested']
+  readonly simulate?: boolean
+  readonly budget?: number
+  readonly pairs?: number
+  readonly sample?: number
+  readonly jobs?: number
+  readonly replay?: string
 }
 
 type Name = keyof ChaosFlags
 
 const SECRET_HEADER = /cookie|auth|signature|(?<!idempotency-)key/i
+
+/** The flags that steer the search of a simulation, which a replay does not have. */
+export const SEARCH_FLAGS: readonly Name[] = [
+  'budget',
+  'pairs',
+  'sample',
+  'jobs',
+  'faults',
+  'skipFaults',
+  'duplicateInput',
+  'transactionalInput',
+  'runs',
+  'shrink',
+]
 
 /** A flag, and the flags that cannot be used without it. */
 const REQUIRED_BY: readonly (readonly [Name, readonly Name[]])[] = [
@@ -81,6 +101,7 @@ const REQUIRED_BY: readonly (readonly [Name, readonly Name[]])[] = [
   ['sinkSql', ['database']],
   ['database', ['sinkSql']],
   ['connector', ['workers', 'workerConfig', 'pluginPath', 'javaPluginPath', 'strict']],
+  ['simulate', ['budget', 'pairs', 'sample', 'jobs', 'replay']],
 ]
 
 const CONFLICTS: readonly (readonly [Name, readonly Name[]])[] = [
@@ -100,6 +121,20 @@ const CONFLICTS: readonly (readonly [Name, readonly Name[]])[] = [
     ],
   ],
   ['pluginPath', ['javaPluginPath']],
+  [
+    'simulate',
+    [
+      'connector',
+      'workload',
+      'rate',
+      'inputCompression',
+      'schedule',
+      'clusters',
+      'only',
+      'repeats',
+    ],
+  ],
+  ['replay', SEARCH_FLAGS],
 ]
 
 /** The flags that defined a scenario before `--schedule` existed, in their order in a Rerun line. */
@@ -217,7 +252,7 @@ function wordsOf(flags: ChaosFlags, name: Name): readonly string[] {
 
 function argumentsOf(name: Name, value: string | number | object): readonly string[] {
   if (typeof value !== 'object')
-    return [`${value}${name === 'timeout' || name === 'outage' ? 'ms' : ''}`]
+    return [`${value}${['timeout', 'outage', 'budget'].includes(name) ? 'ms' : ''}`]
   if (Array.isArray(value)) {
     return ['faults', 'skipFaults', 'allowUntested', 'inputCompression'].includes(name)
       ? [value.join()]

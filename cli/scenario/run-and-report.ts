@@ -2,19 +2,22 @@ import type { RunViewer } from '../../fixture/internal.ts'
 import { checkHttpOption } from '../../src/base/http-options.ts'
 import { formatEntry } from '../../scenarios/chaos/report-text.ts'
 import { formatJUnit, formatReport, runScenario } from '../../scenarios/chaos/index.ts'
-import type { Scenario, ScenarioReport } from '../../scenarios/chaos/index.ts'
+import type { RunOptions, Scenario, ScenarioReport } from '../../scenarios/chaos/index.ts'
 import { colors } from '../../src/real/colors.ts'
 import { guardExit } from '../guard-exit.ts'
 import { writeJUnit } from '../junit-file.ts'
 import { INTERRUPTED, listenForShutdown, REPEAT_GRACE_MS } from '../shutdown.ts'
 import { quoteWord } from './quote-word.ts'
 import type { RunFlags } from './run-flags.ts'
-import { viewRuns } from './view-runs.ts'
+import { viewRuns, type ViewContext } from './view-runs.ts'
 import { redactCommand } from '../../src/base/redaction.ts'
 
 const EXIT_CODES = { pass: 0, fail: 1, error: 2, inconclusive: 2 } as const
 
 type Flags = RunFlags & { readonly clusters?: number }
+type Start = (
+  hooks: Pick<RunOptions, 'viewer' | 'signal' | 'onProgress' | 'onOutput'>,
+) => Promise<ScenarioReport>
 
 /**
  * Runs a scenario, prints its report and sets the exit code. `words` is the command line without
@@ -25,35 +28,37 @@ export async function runAndReport(
   flags: Flags,
   words: readonly string[],
 ): Promise<void> {
-  // An unwritable file should not waste a long run, nor a stale file survive an interrupted one.
-  if (flags.junit !== undefined) writeJUnit(flags.junit, '')
+  const { seed, runs, only, shrink, repeats, negativeControls, clusters } = flags
+  const rerun: RunOptions['rerun'] = (ofSeed, numbers) =>
+    rerunCommand(words, ofSeed, numbers === null ? [] : ['--only', numbers.join() || 'none'])
+  const options = { seed, runs, only, shrink, repeats, negativeControls, clusters, rerun }
+
   // The dashboard that the scenario asks for is served like that of the flag, at one URL for all runs.
   const { dashboard, ...cluster } = scenario.cluster ?? {}
-  await viewRuns(flags, { http: checkHttpOption('dashboard', dashboard) }, (viewer) =>
-    run({ ...scenario, cluster }, flags, words, viewer),
+  await reportRun(flags, { http: checkHttpOption('dashboard', dashboard) }, (hooks) =>
+    runScenario({ ...scenario, cluster }, { ...options, ...hooks }),
   )
 }
 
+/** Shows the progress of a run, prints its report and sets the exit code. */
+export async function reportRun(
+  flags: RunFlags,
+  context: ViewContext,
+  start: Start,
+): Promise<void> {
+  // An unwritable file should not waste a long run, nor a stale file survive an interrupted one.
+  if (flags.junit !== undefined) writeJUnit(flags.junit, '')
+  await viewRuns(flags, context, (viewer) => run(start, flags, viewer))
+}
+
 /** Returns false if it was interrupted. */
-async function run(
-  scenario: Scenario,
-  flags: Flags,
-  words: readonly string[],
-  viewer: RunViewer | undefined,
-): Promise<boolean> {
-  const { seed, runs, only, shrink, repeats, junit, negativeControls } = flags
+async function run(start: Start, flags: RunFlags, viewer: RunViewer | undefined): Promise<boolean> {
+  const { junit } = flags
   const stop = listenForShutdown({ stopsOnStdinEnd: false, repeatGraceMs: REPEAT_GRACE_MS })
   let report: ScenarioReport
   try {
     report = await guardExit('scenario', () =>
-      runScenario(scenario, {
-        seed,
-        runs,
-        only,
-        shrink,
-        repeats,
-        negativeControls,
-        clusters: flags.clusters,
+      start({
         viewer,
         signal: stop.signal,
         onProgress: ({ text, atMs }) =>
@@ -61,7 +66,6 @@ async function run(
             `${colors.dim(atMs === null ? text : formatEntry({ text, atMs }))}\n`,
           ),
         onOutput: flags.verbose === true ? (text) => process.stderr.write(text) : undefined,
-        rerun: (...selection) => rerunCommand(redactCommand(words), ...selection),
       }),
     )
   } catch (error) {
@@ -80,16 +84,13 @@ async function run(
   return true
 }
 
-function rerunCommand(
-  words: readonly string[],
+export function rerunCommand(
+  given: readonly string[],
   seed: number,
-  only: readonly number[] | null,
+  more: readonly string[],
 ): string {
-  const selection = [
-    '--seed',
-    String(seed),
-    ...(only === null ? [] : ['--only', only.join() || 'none']),
-  ]
+  const words = redactCommand(given)
+  const selection = ['--seed', String(seed), ...more]
   const at = words.includes('--') ? words.indexOf('--') : words.length
   return ['npx', 'kafkette', ...words.toSpliced(at, 0, ...selection)].map(quoteWord).join(' ')
 }

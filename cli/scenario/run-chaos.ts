@@ -13,6 +13,16 @@ export async function runChaos(
 ): Promise<void> {
   ignoreWarnings(BLOCKED_WARNING)
   checkFlags(given)
+
+  if (given.simulate === true) {
+    const { runSimulation } = await import('./run-simulation.ts')
+    return runSimulation(
+      chaosScenario(command, given, readAppSettings(given), process.env),
+      given,
+      command,
+    )
+  }
+
   const { flags, notice } = chooseSchedule(given, typed)
   const scenario = chaosScenario(command, flags, readAppSettings(flags), process.env)
   if (notice !== undefined) process.stderr.write(`${notice}\n`)

@@ -73,7 +73,9 @@ export function reportResults(
       stall: 'stall' in conclusion ? conclusion.stall : undefined,
       checks: [...tallies.map(checkOf), ...checks],
     }),
-    faults: faults.map(reportOf).map(redactMissed),
+    faults: faults
+      .map(reportOf)
+      .map((each) => ({ ...redactMissed(each), description: redact(each.description) })),
     ...(coverage.length > 0 && { coverage }),
     ...(untested.length > 0 && { untested: untested.map(redact) }),
     ...(warnings.length > 0 && { warnings: warnings.map(redact) }),

@@ -31,9 +31,11 @@ import { Outputs } from './watch/outputs.ts'
 import { Progress } from './watch/progress.ts'
 import { Reader } from './watch/reader.ts'
 import type { Traffic } from './watch/traffic.ts'
+import { openWorkload } from './external/workload.ts'
+import { inputClusterOf } from './input/input-cluster.ts'
 
 /** After the first Fetch, how long to wait for the application to fetch the other partitions. */
-const ASSIGNMENT_MS = 2000
+export const ASSIGNMENT_MS = 2000
 /** The time between SIGTERM and SIGKILL once the verdict no longer depends on the application. */
 const FINAL_GRACE_MS = 200
 /** Unless the scenario has a timeout: how long a consumer may send no requests at all. */
@@ -154,8 +156,10 @@ export class AppSession {
   }
 
   #openWorkload(context: HookContext): WorkloadFeed | null {
-    const { scenario, clock, plan } = this.#options
-    if (scenario.workload === undefined) return null
+    const { scenario, clock, plan, timeoutMs } = this.#options
+    const { workload } = scenario
+    if (workload === undefined) return null
+
     const ports = (): readonly number[] => {
       const all = this.app.listPorts?.() ?? []
       return all.length > 0 ? all : [0]
@@ -170,7 +174,8 @@ export class AppSession {
       this.#aliases.set(id, assignedId)
     }
     const countBacklog = this.#backlogCounter(() => this.workload?.items ?? [])
-    return (this.workload = new WorkloadFeed(scenario.workload, context, {
+    return (this.workload = new WorkloadFeed((events) => openWorkload(workload, context, events), {
+      timeoutMs,
       clock,
       plan,
       ports,
@@ -195,7 +200,13 @@ export class AppSession {
       (await Promise.all(partitions.map(({ partition }) => hasFetched(partition)))).every(Boolean),
     )
     const countBacklog = this.#backlogCounter(() => feed.items)
-    const options = { cluster, clock, input, plan, countBacklog }
+    const options = {
+      cluster: inputClusterOf(cluster, clock.signal),
+      clock,
+      input,
+      plan,
+      countBacklog,
+    }
     const feed: InputFeed = new InputFeed({
       ...options,
       partitions: partitions.length,
@@ -238,7 +249,7 @@ export class AppSession {
       ...parts,
       reader: new Reader({ ...parts, acceptedMs: workload?.acceptedMs ?? new Map() }),
       isList: input !== null && typeof input.records === 'object' && !isGenerated(input),
-      patienceMs: this.#patienceMs(),
+      patienceMs: patienceMsOf(this.#options, rules),
       describeStall,
     }
     const catchUp = new CatchUp({
@@ -251,18 +262,20 @@ export class AppSession {
 
     return { ...watching, catchUp, completion: new Completion(watching) }
   }
+}
 
-  #patienceMs(): number {
-    const { baseline, timeoutMs } = this.#options
-    const { hasRequests, allowUntested } = this.rules
-    // A record may be waiting in a topic that the runner does not know of.
-    if (!hasRequests) return timeoutMs
+/** How long a committed record may be missing before the runner restarts the application. */
+export function patienceMsOf(
+  { scenario, baseline, timeoutMs }: Pick<SessionOptions, 'scenario' | 'baseline' | 'timeoutMs'>,
+  { hasRequests, allowUntested }: Rules,
+): number {
+  // A record may be waiting in a topic that the runner does not know of.
+  if (!hasRequests) return timeoutMs
 
-    const lacksCommits = this.feed === null || allowUntested.includes('commits')
-    const learnedMs = baseline === 'learning' ? 0 : 2 * (baseline?.latencyMs ?? 0)
-    return Math.min(
-      timeoutMs,
-      Math.max(learnedMs, lacksCommits ? UNCOMMITTED_PATIENCE_MS : PATIENCE_MS),
-    )
-  }
+  const lacksCommits = scenario.input === undefined || allowUntested.includes('commits')
+  const learnedMs = baseline === 'learning' ? 0 : 2 * (baseline?.latencyMs ?? 0)
+  return Math.min(
+    timeoutMs,
+    Math.max(learnedMs, lacksCommits ? UNCOMMITTED_PATIENCE_MS : PATIENCE_MS),
+  )
 }

@@ -29,6 +29,7 @@ export interface BaselineRun extends Learned {
 export async function learnBaseline(
   scenario: Scenario,
   run: (plan: Partial<InputPlan>) => Promise<BaselineRun>,
+  replayRecords = REPLAY_RECORDS,
 ): Promise<Baseline | RunOutcome> {
   const input = inputOf(scenario)
   const period = input === null ? 1 : isGenerated(input) ? periodOf(input) : null
@@ -65,7 +66,7 @@ export async function learnBaseline(
     // A workload cannot be replayed, because the service decides which IDs it accepts.
     if ('models' in result || sample.outcome.verdict !== 'pass' || input === null) return result
   }
-  const first = await run({ count: REPLAY_RECORDS })
+  const first = await run({ count: replayRecords })
   const isPlain = first.observations.every(
     (each) =>
       isUniform(each) &&

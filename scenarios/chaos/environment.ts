@@ -290,7 +290,7 @@ export class RunEnvironment {
   }
 }
 
-function mainOptions(scenario: Scenario): StartClusterOptions {
+export function mainOptions(scenario: Scenario): StartClusterOptions {
   const { cluster, connectors = [] } = scenario
   const local = deliveriesOf(scenario).filter((each) => !isRemote(each, scenario))
   const named = [

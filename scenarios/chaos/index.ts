@@ -5,6 +5,8 @@
  */
 export { defineScenario } from './validate.ts'
 export { assertScenario, runScenario, type RunOptions } from './run-scenario.ts'
+export { assertSimulation } from './simulation/assert-simulation.ts'
+export type * from './simulation/simulation-options.ts'
 export { productionFaults, type ProductionFaultOptions } from './faults/production-faults.ts'
 export { connectorFaults, type ConnectorFaultOptions } from './faults/connector-faults.ts'
 export { connectorScenario, type ConnectorScenarioOptions } from './connect/connector-scenario.ts'

@@ -6,6 +6,9 @@ export const IDS_PER_RUN = 2 * MAX_RECORDS
 export const MAX_INSTANCES = 10
 export const MAX_PARTS = 8
 export const MAX_KEYS = 300
+/** The inputs during which a simulation injects faults, and the processes of its search. */
+export const MAX_SAMPLE = 1000
+export const MAX_JOBS = 64
 /** kafkajs renews a session 10 s before its end, and Kafka rejects two renewals within a second. */
 export const SASL_SESSION_MS = 12_000
 

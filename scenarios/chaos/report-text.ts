@@ -4,7 +4,9 @@ import { describeClient } from './history/clients.ts'
 import { formatFigures } from './figures.ts'
 import type {
   NegativeControlReport,
+  ReplayReport,
   RunReport,
+  SearchReport,
   ScenarioReport,
   ShrunkSchedule,
   TimelineEntry,
@@ -12,13 +14,27 @@ import type {
 } from './report.ts'
 import { formatMs } from './format-ms.ts'
 
+const OUT_OF_TIME = 'Shrinking ran out of time, so fewer may be enough.'
+
 /** Formats a report as plain text. The last line is the verdict. */
 export function formatReport({ runs, verdict }: ScenarioReport): string {
   return [...runs.map(formatRun), `verdict: ${verdict}`].join('\n\n')
 }
 
 export function formatRun(run: RunReport): string {
-  const { seed, verdict, tookMs, faults, checks, crashes, error, violation, shrunk } = run
+  const {
+    seed,
+    verdict,
+    tookMs,
+    faults,
+    checks,
+    crashes,
+    error,
+    violation,
+    shrunk,
+    search,
+    replay,
+  } = run
   if (run.negativeControl !== undefined) {
     // A check may have failed for another reason than the control's defect, such as a TypeError.
     const reason = stripVTControlCharacters(violation?.summary.split('\n')[0] ?? '')
@@ -29,7 +45,8 @@ export function formatRun(run: RunReport): string {
   const count = run.coverage === undefined ? `${fired} of ${faults.length}` : fired
   const untested = (run.untested ?? []).map((text) => `  Not tested: ${text}`)
   const summary = [
-    `Seed ${seed}: ${verdict} in ${formatMs(tookMs)}; ${count} fault${count === 1 ? '' : 's'} fired`,
+    `Seed ${seed}: ${verdict} in ${formatMs(tookMs)}; ${search ? 'simulated' : `${countOf(count, 'fault')} fired`}`,
+    ...(search ? describeSearch(search) : []),
     ...(crashes > 0 ? [`  The application crashed and was restarted ${times(crashes)}`] : []),
     ...(run.observed?.clients ?? []).map((client) => `  Client: ${describeClient(client)}`),
     ...(run.baseline ?? []).map((text) => `  Baseline: ${text}`),
@@ -47,8 +64,12 @@ export function formatRun(run: RunReport): string {
     summary.join('\n'),
     ...(error === null ? [] : [`${verdict === 'error' ? 'Error' : 'Inconclusive'}: ${error}`]),
     ...(violation === null ? [] : describeViolation(shrunk?.violation ?? violation)),
-    ...(shrunk === null ? [] : [describeShrunk(shrunk, faults.length)]),
-    ...(violation === null ? [] : [`Rerun: ${run.rerun}`]),
+    ...(replay
+      ? [describeReplay(replay, run)]
+      : shrunk
+        ? [describeShrunk(shrunk, faults.length)]
+        : []),
+    ...((violation ?? replay) ? [`Rerun: ${run.rerun}`] : []),
   ]
   // The application's output may contain colours and cursor movements.
   return stripVTControlCharacters(sections.join('\n\n'))
@@ -107,11 +128,44 @@ function describeShrunk(shrunk: ShrunkSchedule, total: number): string {
   return [
     heading,
     ...faults.map(({ number, description }) => `  ${number}. ${description}`),
-    ...(isComplete || attempts === 0 ? [] : ['Shrinking ran out of time, so fewer may be enough.']),
+    ...(isComplete || attempts === 0 ? [] : [OUT_OF_TIME]),
     ...(repeats > 0
       ? [`This schedule reproduced it in ${reproduced} of ${repeats} further runs.`]
       : []),
   ].join('\n')
+}
+
+function describeSearch(search: SearchReport): readonly string[] {
+  const { records, points, triedPoints, faults, triedFaults, pairs, isComplete } = search
+
+  return [
+    `  Sweep: ${isComplete ? 'complete' : 'cut short'}; tried ${triedFaults} of ${faults} single faults, at ${triedPoints} of the ${points} crash points of ${countOf(records, 'record')}`,
+    ...(isComplete ? [`  Pairs of faults: ${pairs}`] : []),
+  ]
+}
+
+function describeReplay(
+  { records, traceHash, difference }: ReplayReport,
+  { faults, shrunk }: RunReport,
+): string {
+  const lines = [
+    `The run has ${countOf(records, 'record')} before its markers, and ${faults.length === 0 ? 'no fault.' : `${countOf(faults.length, 'fault')}:`}`,
+    ...faults.map(({ description }) => `  ${description}`),
+  ]
+  if (shrunk?.isComplete === false) lines.push(OUT_OF_TIME)
+
+  lines.push(
+    difference === null
+      ? `The replay was exact (trace ${traceHash}).`
+      : `The replay differed from the original run: ${difference}.`,
+  )
+  if (shrunk?.reproduced === 0) lines.push('It did not have the violation.')
+
+  return lines.join('\n')
+}
+
+function countOf(count: number | string, noun: string): string {
+  return `${count} ${noun}${count === 1 ? '' : 's'}`
 }
 
 function times(count: number): string {

@@ -42,6 +42,10 @@ export interface RunReport {
   readonly observed?: ObservedUse
   /** The result of the scenario's `figures`, if the run got that far. */
   readonly figures?: Figures
+  /** In a simulation: the extent of the search. */
+  readonly search?: SearchReport
+  /** In a simulation: the run that the report describes. Its times are virtual, but `tookMs` is real. */
+  readonly replay?: ReplayReport
   /** Present in a run of a negative control. */
   readonly negativeControl?: NegativeControlReport
   /** How often the application exited on its own and was restarted. */
@@ -50,6 +54,35 @@ export interface RunReport {
   readonly shrunk: ShrunkSchedule | null
   /** A command or a call that repeats the run, with the shrunk schedule if there is one. */
   readonly rerun: string
+}
+
+export interface SearchReport {
+  /** The number of inputs during which faults were injected. */
+  readonly records: number
+  /** The requests, statements, file writes and HTTP calls in the run without faults. */
+  readonly effects: number
+  /** The effects that are crash points. A read that repeats another, with no write between, is none. */
+  readonly points: number
+  /** The points at which at least one fault was tried. */
+  readonly triedPoints: number
+  /** The single faults of the sweep, each of which has a run of its own. */
+  readonly faults: number
+  readonly triedFaults: number
+  /** The runs in which two faults fired. */
+  readonly pairs: number
+  /** False if a finding or the time budget ended the sweep. */
+  readonly isComplete: boolean
+}
+
+export interface ReplayReport {
+  /** The option `replay` repeats the run with this value. */
+  readonly value: string
+  /** The number of inputs before the markers. */
+  readonly records: number
+  /** The hash of the replay's trace. */
+  readonly traceHash: string
+  /** Why it differs from that of the original run; null if the replay was exact. */
+  readonly difference: string | null
 }
 
 /** Measurements by name. A list of rows is printed as a table. */
@@ -309,7 +342,7 @@ export type ScenarioStep =
       readonly broker: number | null
     }
   | { readonly kind: 'app-running' | 'app-exited' | 'checking' | 'shrinking' | 'log' }
-  | { readonly kind: 'baseline' | 'waiting' }
+  | { readonly kind: 'baseline' | 'waiting' | 'searching' }
 
 /** An `unreplicated` kill first blocks replication, and restores it if it has to try again. */
 export type FaultStep = 'replication-blocked' | 'replication-restored' | 'injected' | 'undone'

@@ -26,8 +26,7 @@ export async function shrinkSchedule(
 ): Promise<ShrunkSchedule> {
   const deadlineMs = monotonicMs() + limitMs
   const isSame = (violation: Violation | null): violation is Violation =>
-    violation?.kind === original.kind &&
-    bugsOf(violation).some((bug) => bugsOf(original).includes(bug))
+    isSameViolation(violation, original)
   const firedIn = ({ faults }: RunOutcome) => faults.filter(({ firedMs }) => firedMs !== null)
   let smallest = { faults: firedIn(failing), violation: original }
   const numbers = (): readonly number[] => smallest.faults.map(({ number }) => number)
@@ -66,6 +65,13 @@ export async function shrinkSchedule(
     reproduced,
     repeats,
   }
+}
+
+export function isSameViolation(violation: Violation | null, original: Violation): boolean {
+  return (
+    violation?.kind === original.kind &&
+    bugsOf(violation).some((bug) => bugsOf(original).includes(bug))
+  )
 }
 
 /** Whether an unawaited send reaches a broker before the crash is a matter of timing. */

@@ -59,6 +59,8 @@ export class ChildCalls<Served extends Methods> {
       killSignal: 'SIGKILL',
     })
     const fail = (reason: unknown): void => {
+      // A caller may wait for `ended`.
+      this.#child.ref()
       this.#failure ??= new ConnectionError(`The process ${entry} ended: ${messageOf(reason)}`)
       for (const { reject } of this.#pending.values()) reject(this.#failure)
     }
@@ -98,7 +100,7 @@ export class ChildCalls<Served extends Methods> {
       return (await response.promise) as Awaited<ReturnType<Served[Name]>>
     } finally {
       this.#pending.delete(id)
-      if (this.#pending.size === 0) this.#child.unref()
+      if (this.#pending.size === 0 && this.#failure === null) this.#child.unref()
     }
   }
 }

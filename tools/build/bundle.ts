@@ -20,6 +20,7 @@ const PROGRAMS = [
   'connect/bundled/snowflake/driver-thread',
   'connect/bundled/jdbc/dialects/sqlite-session-process',
   'scenarios/chaos/external/sqlite-query-process',
+  'scenarios/chaos/simulation/search/worker-process',
   'connect/bundled/index',
   'scenarios/catalogue/transactions/transfer/copy-main',
   'bench/load/bare-process',

@@ -7,11 +7,16 @@ import type { FaultStep } from '../report.ts'
 import type { RunClock } from '../run-clock.ts'
 import { actsOnApp, inputOf } from '../scenario-fields.ts'
 import type { RunContext, Scenario } from '../scenario.ts'
+import { exponentialBackoffMs } from '../../../src/base/backoff.ts'
 
 /** The default `terminationGracePeriodSeconds` of Kubernetes. */
 export const GRACE_MS = 30_000
 /** A fault is logged by a poll, which a process that exits at once can beat. */
 const LOG_DELAY_MS = 200
+const MAX_CRASHES_IN_A_ROW = 5
+const FIRST_BACKOFF_MS = 250
+/** A process that has run this long did not crash during its start. */
+const STABLE_MS = 5000
 
 /** It records the starts and the exits of its processes in the run's history. */
 export interface Application {
@@ -107,4 +112,28 @@ export async function requireFault(
 /** Whether a fault is active that can keep the application from starting. */
 export function isUnderFault({ faults }: Recorder): boolean {
   return faults.some((each) => isActive(each) && !actsOnApp(each.fault))
+}
+
+export function quoteOutput(output: string): readonly string[] {
+  return output === '' ? [] : [`Its output ends with:\n${output.replaceAll(/^/gm, '  ')}`]
+}
+
+interface Life {
+  readonly startedMs: number
+  crashesInARow: number
+}
+
+export function countCrash(life: Life, nowMs: number, isExcused: boolean): void {
+  const isFresh = nowMs - life.startedMs > STABLE_MS || isExcused
+  life.crashesInARow = isFresh ? 1 : life.crashesInARow + 1
+}
+
+/** Throws `AppFailure` for a crash loop. */
+export function restartDelayMs(app: Application, { crashesInARow }: Life, failure: string): number {
+  if (crashesInARow >= MAX_CRASHES_IN_A_ROW) {
+    const text = `${failure}, after ${MAX_CRASHES_IN_A_ROW - 1} restarts that all failed`
+    throw new AppFailure(withOutput(app, text))
+  }
+
+  return exponentialBackoffMs(Math.max(0, crashesInARow - 1), FIRST_BACKOFF_MS)
 }

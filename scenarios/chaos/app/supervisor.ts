@@ -1,12 +1,13 @@
-import { exponentialBackoffMs } from '../../../src/base/backoff.ts'
 import type { KafketteError } from '../../../src/base/errors.ts'
 import { findFreePort } from '../../../src/real/free-port.ts'
 import { FunctionApp, AppExitError } from './app.ts'
 import {
   AppFailure,
+  countCrash,
   isUnderFault,
   requireFault,
-  withOutput,
+  restartDelayMs,
+  quoteOutput,
   type Application,
   type ApplicationOptions,
   type Pacing,
@@ -20,10 +21,6 @@ import { formatMs } from '../format-ms.ts'
 import { commandOf, hasKinds, isInline } from '../scenario-fields.ts'
 import type { AppCommand } from '../scenario.ts'
 
-const MAX_CRASHES_IN_A_ROW = 5
-const FIRST_BACKOFF_MS = 250
-/** A process that has run this long did not crash during its start. */
-const STABLE_MS = 5000
 const NOTICE_MS = 10_000
 const HANG_MS = 5000
 const MAX_HANGS = 5
@@ -245,7 +242,7 @@ export class Supervisor implements Application {
   describeOutput(name?: string): readonly string[] {
     const named = this.instances.find((each) => this.nameOf(each) === name)
     const output = (named ?? this.#lastToExit ?? this.instances[0])?.app.output ?? ''
-    return output === '' ? [] : [`Its output ends with:\n${output.replaceAll(/^/gm, '  ')}`]
+    return quoteOutput(output)
   }
 
   onFault(): void {
@@ -304,8 +301,7 @@ export class Supervisor implements Application {
   async #recover(instance: Instance | null, error: KafketteError): Promise<void> {
     const { clock, history, log } = this.#options
     const life = instance ?? this.#functionLife
-    const isFresh = clock.nowMs() - life.startedMs > STABLE_MS || isUnderFault(history)
-    life.crashesInARow = isFresh ? 1 : life.crashesInARow + 1
+    countCrash(life, clock.nowMs(), isUnderFault(history))
     // An instance may join its group before it finds that its port is taken.
     if (
       instance !== null &&
@@ -322,12 +318,9 @@ export class Supervisor implements Application {
     if (instance === null && !hasKinds(history.faults)) throw new AppFailure(error.message)
 
     this.crashes += 1
-    if (life.crashesInARow >= MAX_CRASHES_IN_A_ROW) {
-      const text = `${error.message}, after ${MAX_CRASHES_IN_A_ROW - 1} restarts that all failed`
-      throw new AppFailure(withOutput(this, text))
-    }
+    const delayMs = restartDelayMs(this, life, error.message)
     log(`Unexpectedly, ${error.message}; it is restarted`)
-    await clock.sleep(exponentialBackoffMs(Math.max(0, life.crashesInARow - 1), FIRST_BACKOFF_MS))
+    await clock.sleep(delayMs)
     await this.expireSessions()
     this.#launch(instance)
   }

@@ -14,9 +14,12 @@ import { hookError, type LineParser } from './hook-output.ts'
 const LINGER_MS = 1000
 const SHOWN_LINES = 30
 
-export interface HookContext {
+export interface HookContext extends CommandContext {
   readonly cluster: Cluster
   readonly run: () => RunContext
+}
+
+export interface CommandContext {
   /** Commands get these variables in addition to `process.env` and their own. */
   readonly env: Readonly<Record<string, string>>
   readonly timeoutMs: number
@@ -24,7 +27,10 @@ export interface HookContext {
 }
 
 /** Rejects unless the command exits with 0 in time. */
-export async function runSetupCommand(command: HookCommand, context: HookContext): Promise<void> {
+export async function runSetupCommand(
+  command: HookCommand,
+  context: CommandContext,
+): Promise<void> {
   await new HookProcess('the setup command', command, context).finish()
 }
 
@@ -33,11 +39,11 @@ export class HookProcess extends AppProcess {
   /** Rejects for invalid output, for which the command is killed, or an exit code other than 0. */
   readonly completed: Promise<void>
   readonly #name: string
-  readonly #context: HookContext
+  readonly #context: CommandContext
   readonly #parser: LineParser | undefined
   #failure: unknown = null
 
-  constructor(name: string, command: HookCommand, context: HookContext, parser?: LineParser) {
+  constructor(name: string, command: HookCommand, context: CommandContext, parser?: LineParser) {
     context.signal.throwIfAborted()
     const directory = directoryOf(command.cwd) ?? '.'
     // Node would report that the program is missing.

@@ -27,9 +27,9 @@ export class HttpRecorder implements RecordingEndpoint {
   #receivingBytes = 0
   #failure: Error | null = null
 
-  static async start(): Promise<HttpRecorder> {
+  static async start(http = process.getBuiltinModule('node:http')): Promise<HttpRecorder> {
     // Closing an idle connection could fail a request while no fault is active.
-    const server = process.getBuiltinModule('node:http').createServer({ keepAliveTimeout: 0 })
+    const server = http.createServer({ keepAliveTimeout: 0 })
     await once(server.listen(0, '127.0.0.1'), 'listening')
     return new HttpRecorder(server)
   }

@@ -1,9 +1,10 @@
-import type { IncomingMessage } from 'node:http'
+import type * as Http from 'node:http'
 import { ConfigError, messageOf } from '../../../src/base/errors.ts'
 import { within } from '../../../src/real/until.ts'
 import { formatMs } from '../format-ms.ts'
 import type { HttpWorkload, WorkloadItem } from './external-types.ts'
 import { hookError, MIB } from './hook-output.ts'
+import type { Clock } from '../../../src/ports/clock.ts'
 
 const REQUEST_TIMEOUT_MS = 10_000
 const MAX_RESPONSE_BYTES = MIB
@@ -19,6 +20,7 @@ export async function sendRequest(
   workload: HttpWorkload,
   item: WorkloadItem,
   closed: AbortSignal,
+  simulated?: { readonly http: typeof Http; readonly clock: Clock },
 ): Promise<true> {
   const url = new URL(fillIn(workload.url, { ...item, id: encodeURIComponent(item.id) }))
   const method = workload.method?.toUpperCase() ?? 'POST'
@@ -32,16 +34,16 @@ export async function sendRequest(
   for (const [name, value] of Object.entries(workload.headers ?? {})) {
     headers[name.toLowerCase()] = fillIn(value, item)
   }
-  const { request } = process.getBuiltinModule(
-    url.protocol === 'https:' ? 'node:https' : 'node:http',
-  )
+  const { request } =
+    simulated?.http ??
+    process.getBuiltinModule(url.protocol === 'https:' ? 'node:https' : 'node:http')
   // Without the global agent, no proxy applies and no connection to a killed instance is reused.
   const sent = request(url, { method, headers, agent: false })
   const { promise: ended, resolve: end } = Promise.withResolvers<string>()
   let status: number | undefined
   sent.on('error', (error: NodeJS.ErrnoException) => end(error.code ?? messageOf(error)))
   // Closing the connection at once could make the service cancel its work.
-  sent.on('response', (response: IncomingMessage) => {
+  sent.on('response', (response: Http.IncomingMessage) => {
     let bytes = 0
     status = response.statusCode
     response.on('data', (chunk: Buffer) => {
@@ -51,7 +53,11 @@ export async function sendRequest(
   })
   sent.on('close', () => end('the connection was closed')).end(body)
   // A signal for each request avoids Node's warning about too many listeners.
-  const limits = { timeoutMs: REQUEST_TIMEOUT_MS, signal: AbortSignal.any([closed]) }
+  const limits = {
+    timeoutMs: REQUEST_TIMEOUT_MS,
+    clock: simulated?.clock,
+    signal: AbortSignal.any([closed]),
+  }
   const problem = await within(limits, ended).finally(() => sent.destroy())
   if (status !== undefined && status >= 200 && status < 300) return true
   throw hookError(String(status ?? problem ?? `no response within ${formatMs(REQUEST_TIMEOUT_MS)}`))

@@ -6,7 +6,7 @@ import { monotonicMs } from '../../../src/real/system-timers.ts'
 import { within } from '../../../src/real/until.ts'
 import { formatMs } from '../format-ms.ts'
 import type { HookCommand, Sink } from './external-types.ts'
-import { HookProcess, type HookContext } from './hook-command.ts'
+import { HookProcess, type CommandContext, type HookContext } from './hook-command.ts'
 import {
   hookError,
   LineParser,
@@ -82,10 +82,10 @@ class PolledSink implements OpenSink {
   }
 }
 
-async function readCommand(
+export async function readCommand(
   command: HookCommand,
   name: string,
-  context: HookContext,
+  context: CommandContext,
 ): Promise<readonly SinkRow[]> {
   const rows: SinkRow[] = []
   const parser = new LineParser(new OutputLimits(name, 'line'), (row) => void rows.push(row))

@@ -19,7 +19,7 @@ import { ChildCalls } from '../../../src/real/child-calls.ts'
 import { poll, within } from '../../../src/real/until.ts'
 import { formatMs } from '../format-ms.ts'
 import type { SqlSink } from './external-types.ts'
-import type { HookContext } from './hook-command.ts'
+import type { CommandContext } from './hook-command.ts'
 import { hookError, NotCreatedYetError, type SinkRow } from './hook-output.ts'
 import { createRowMapper } from './sql-rows.ts'
 import type { SqliteQueryCalls } from './sqlite-query-process.ts'
@@ -37,7 +37,7 @@ const READ_ONLY = {
   mysql: 'SET SESSION TRANSACTION READ ONLY',
 }
 
-type Reader = (name: string, context: HookContext) => Promise<readonly SinkRow[]>
+type Reader = (name: string, context: CommandContext) => Promise<readonly SinkRow[]>
 
 /** Throws `ConfigError` for an invalid URL. Aborting the context's signal closes the connection. */
 export function createSqlReader({ sql, database }: SqlSink): Reader {
@@ -94,7 +94,7 @@ class SqliteQuery {
     this.#sql = sql
   }
 
-  async read(name: string, context: HookContext): Promise<readonly SinkRow[]> {
+  async read(name: string, context: CommandContext): Promise<readonly SinkRow[]> {
     const rows = await poll(context, () => this.#query(true, name, context))
     if (rows !== null) return rows
     throw hookError(`${name}: ${this.#path} was still locked after ${formatMs(context.timeoutMs)}`)
@@ -104,7 +104,7 @@ class SqliteQuery {
   async #query(
     readOnly: boolean,
     name: string,
-    context: HookContext,
+    context: CommandContext,
   ): Promise<readonly SinkRow[] | null> {
     const path = this.#path
     if (!existsSync(path)) throw new NotCreatedYetError(`${name}: the file ${path} does not exist`)
@@ -157,7 +157,7 @@ class ServerQuery {
     this.#sql = sql
   }
 
-  async read(name: string, context: HookContext): Promise<readonly SinkRow[]> {
+  async read(name: string, context: CommandContext): Promise<readonly SinkRow[]> {
     const wasConnected = this.#session !== null
     context.signal.addEventListener('abort', this.#disconnect)
     try {
@@ -201,7 +201,7 @@ function typed(cell: Cell, column: ResultColumn | undefined): unknown {
   return NUMBER_TYPE.test(column?.type ?? '') && JSON_NUMBER.test(cell) ? rawJson(cell) : cell
 }
 
-function queryError(name: string, error: unknown): unknown {
+export function queryError(name: string, error: unknown): unknown {
   if (hasDriverCode(error, 'APPLICATION')) return hookError(messageOf(error))
   const message = `${name} failed: ${messageOf(error)}`
   const isMissing =

@@ -1,6 +1,6 @@
 import { expected } from '../../simulator/plan/schema.ts'
 import { messageOf } from '../../../src/base/errors.ts'
-import { within } from '../../../src/real/until.ts'
+import { within, type WaitLimits } from '../../../src/real/until.ts'
 import { quote } from '../record-id.ts'
 import { formatMs } from '../format-ms.ts'
 import type { HookCommand, Workload, WorkloadItem } from './external-types.ts'
@@ -46,20 +46,21 @@ export function openWorkload(
 }
 
 type Call = (item: WorkloadItem, closed: AbortSignal) => unknown
+type CallLimits = WaitLimits & { readonly signal: AbortSignal }
 
 /** Makes one call for each ID. */
-class CallWorkload implements OpenWorkload {
+export class CallWorkload implements OpenWorkload {
   lastProblem: string | null = null
   readonly #name: string
   readonly #call: Call
-  readonly #context: HookContext
+  readonly #context: CallLimits
   readonly #events: WorkloadEvents
   readonly #closed = new AbortController()
   readonly #signal: AbortSignal
   readonly #pending = new Set<Promise<void>>()
   #turn = 0
 
-  constructor(name: string, call: Call, context: HookContext, events: WorkloadEvents) {
+  constructor(name: string, call: Call, context: CallLimits, events: WorkloadEvents) {
     this.#name = name
     this.#call = call
     this.#context = context
@@ -85,8 +86,8 @@ class CallWorkload implements OpenWorkload {
   }
 
   async finish(): Promise<void> {
-    const { timeoutMs } = this.#context
-    const limits = { timeoutMs, signal: this.#signal }
+    const { timeoutMs, clock } = this.#context
+    const limits = { timeoutMs, clock, signal: this.#signal }
     if ((await within(limits, Promise.all(this.#pending))) !== undefined) return
     throw hookError(
       `${this.#name} did not finish within ${formatMs(timeoutMs)}; calls in progress: ${this.#pending.size}`,

@@ -29,7 +29,7 @@ export interface ProductionFaultOptions {
 }
 
 /** Outlasts the default retries of kafkajs and sarama, and two default auto-commit intervals. */
-const OUTAGE = '11s'
+export const OUTAGE = '11s'
 
 /** The kinds that each generator of schedule 3 was asked for. */
 const selections = new WeakMap<object, ReadonlySet<string>>()

@@ -18,6 +18,8 @@ export interface Outcome {
   respondedMs?: number
   /** Whether the application was sent that response. */
   isDelivered: boolean
+  /** In a simulation, the line that sent the request, such as `billing.ts:41`. */
+  site?: string
 }
 
 /** A Fetch response with the input records from offset `from` to offset `to`, inclusive. */
@@ -81,6 +83,15 @@ export interface ActionEntry {
   readonly fault: number | null
   /** Whether it undoes that fault. */
   readonly isUndo?: boolean
+}
+
+/** In a simulation: a statement, a file write or an HTTP call. */
+export interface EffectEntry {
+  readonly kind: 'effect'
+  readonly atMs: number
+  readonly description: string
+  /** Its text and its parameters, which may contain the ID of a record. */
+  readonly data: string
 }
 
 /** The period between a signal and the end of a process. */
@@ -204,6 +215,7 @@ export type Evidence =
   | LastRequestEntry
   | LogEntry
   | ActionEntry
+  | EffectEntry
   | ProcessEntry
   | Reading
   | TimeoutEntry

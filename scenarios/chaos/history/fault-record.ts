@@ -19,6 +19,8 @@ export interface Fired {
   readonly broker: number | null
   /** Null if the runner cannot see the affected records, as with a custom fault. */
   readonly witness: Witness | null
+  /** Replaces the description of the fault, if only its firing shows what it affected. */
+  readonly description?: string
 }
 
 export type FaultOutcome =
@@ -56,7 +58,7 @@ export function reportOf({ number, fault, outcome }: FaultRecord): FaultReport {
   const { firedMs, undoneMs, endedMs, broker, witness } = outcome
   return {
     number,
-    description,
+    description: outcome.description ?? description,
     firedMs,
     endedMs,
     broker,

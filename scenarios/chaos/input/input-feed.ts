@@ -1,4 +1,3 @@
-import type { Cluster } from '../../../fixture/index.ts'
 import { producerRecords } from '../../../fixture/internal.ts'
 import { describePosition } from '../verdict/delivery.ts'
 import { InputLog } from './input-log.ts'
@@ -7,9 +6,9 @@ import { MAX_RECORDS } from '../limits.ts'
 import type { Item } from '../record-id.ts'
 import type { RunClock } from '../run-clock.ts'
 import type { Input } from '../scenario.ts'
-import { HeldRecords } from '../watch/held-records.ts'
 import type { ExtraRecord } from '../history/history.ts'
 import type { Source } from './source.ts'
+import type { InputCluster } from './input-cluster.ts'
 
 export const DEFAULT_RATE = 50
 /** Records arrive in small batches, which gives concurrent workers something to reorder. */
@@ -27,7 +26,7 @@ const ABORTED_RECORDS = 120
 const DUPLICATED_RECORDS = 3
 
 export interface FeedOptions {
-  readonly cluster: Cluster
+  readonly cluster: InputCluster
   readonly clock: RunClock
   readonly input: Input
   readonly plan: InputPlan
@@ -113,6 +112,11 @@ export class InputFeed implements Source {
     this.#step += 1
   }
 
+  /** Writes the next inputs, regardless of the steps. */
+  write(count: number): Promise<void> {
+    return this.#enqueue(() => this.#write(count))
+  }
+
   burst(count: number): Promise<void> {
     return this.#enqueue(() => this.#write(this.allow(count)))
   }
@@ -157,11 +161,7 @@ export class InputFeed implements Source {
     const { cluster, input } = this.#options
     return this.#enqueue(async () => {
       const extras = new Set(this.extras.map(({ item }) => describePosition(item)))
-      const records = await new HeldRecords(this.#options.clock.signal).read(
-        cluster,
-        input.topic,
-        timeoutMs,
-      )
+      const records = await cluster.read(input.topic, timeoutMs)
       return records.filter((each) => !extras.has(describePosition(each)))
     })
   }
@@ -169,12 +169,7 @@ export class InputFeed implements Source {
   /** The records of the transactions that other producers have not committed. */
   async readUncommitted(timeoutMs: number): Promise<readonly Item[]> {
     const { cluster, input } = this.#options
-    const all = await new HeldRecords(this.#options.clock.signal).read(
-      cluster,
-      input.topic,
-      timeoutMs,
-      'read_uncommitted',
-    )
+    const all = await cluster.read(input.topic, timeoutMs, 'read_uncommitted')
     const committed = await this.read(timeoutMs)
 
     // A record after the last committed one may be in a transaction that is still open.

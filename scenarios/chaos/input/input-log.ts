@@ -1,7 +1,6 @@
 // Writes to the input topic, and keeps track of which records are inputs. The feed gives one writer
 // access at a time, so that each partition has the inputs in order.
-import type { Cluster } from '../../../fixture/index.ts'
-import { encodingOf, OWN_CLIENT_ID, producerRecords } from '../../../fixture/internal.ts'
+import { OWN_CLIENT_ID, producerRecords } from '../../../fixture/internal.ts'
 import { present } from '../../../src/base/assert.ts'
 import type { Properties } from '../../../src/client/index.ts'
 import type { ExtraRecord } from '../history/history.ts'
@@ -11,9 +10,10 @@ import type { RunClock } from '../run-clock.ts'
 import type { Input } from '../scenario.ts'
 import { InputProducer } from './input-producer.ts'
 import { isUndecodable, type InputRecord, type InputRecords } from './input-records.ts'
+import type { InputCluster } from './input-cluster.ts'
 
 export interface InputLogOptions {
-  readonly cluster: Cluster
+  readonly cluster: InputCluster
   readonly clock: RunClock
   readonly input: Input
 }
@@ -110,7 +110,7 @@ export class InputLog {
 
       const run = records.slice(start, end)
       const schemas = { keySchema, valueSchema: isRaw(start) ? undefined : valueSchema }
-      encoded.push(...((await encodingOf(cluster, this.topic, run, schemas)?.()) ?? run))
+      encoded.push(...(await cluster.encode(this.topic, run, schemas)))
     }
 
     return encoded

@@ -1,21 +1,20 @@
 // Writes input with a producer ID of its own, in the batches and transactions that a fault chooses.
-import type { Cluster } from '../../../fixture/index.ts'
-import { OWN_CLIENT_ID, producerRecords } from '../../../fixture/internal.ts'
-import { realPorts } from '../../../fixture/launch/real-ports.ts'
+import { producerRecords } from '../../../fixture/internal.ts'
 import { TimeoutError } from '../../../src/base/errors.ts'
-import { Producer, type Properties } from '../../../src/client/index.ts'
+import type { Producer, Properties } from '../../../src/client/index.ts'
 import { addPartitionsToTxnApi } from '../../../src/wire/messages/24-add-partitions-to-txn.ts'
 import { endTxnApi } from '../../../src/wire/messages/26-end-txn.ts'
 import type { RecordPosition } from '../report.ts'
 import type { RunClock } from '../run-clock.ts'
 import type { InputRecord } from './input-records.ts'
+import type { InputCluster } from './input-cluster.ts'
 
 /** Later versions add a partition only with its first record (KIP-890). */
 const CLASSIC_PROTOCOL = { limits: { max: 3 } }
 const COORDINATOR_MS = 60_000
 
 export interface ProducerOptions {
-  readonly cluster: Cluster
+  readonly cluster: InputCluster
   readonly clock: RunClock
   readonly topic: string
   readonly partitions: number
@@ -31,11 +30,7 @@ export class InputProducer {
   constructor(options: ProducerOptions, properties: Properties) {
     this.#options = options
     this.#transactionalId = properties['transactional.id'] ?? ''
-    this.#producer = new Producer(
-      // Faults and the request log ignore this client.
-      { ...options.cluster.ownConnection, 'client.id': OWN_CLIENT_ID, ...properties },
-      realPorts(),
-    )
+    this.#producer = options.cluster.createProducer(properties)
   }
 
   /** A transactional producer begins a transaction if it has none. */

@@ -16,8 +16,8 @@ const UNDECODABLE = '\xff{"truncated":'
  * int32, and are below any current timestamp in seconds. The hundredth is a round number, so that a
  * short baseline also meets a filter such as `id % 1000`.
  */
-export function randomFirstId(): number {
-  return randomInt(51, 8000) * IDS_PER_RUN - 99
+export function randomFirstId(below: (limit: number) => number = randomInt): number {
+  return (51 + below(7949)) * IDS_PER_RUN - 99
 }
 
 export interface InputPlan {

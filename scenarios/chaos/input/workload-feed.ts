@@ -1,6 +1,5 @@
 import { KafketteError } from '../../../src/base/errors.ts'
-import type { HookContext } from '../external/hook-command.ts'
-import { openWorkload, type OpenWorkload } from '../external/workload.ts'
+import type { OpenWorkload, WorkloadEvents } from '../external/workload.ts'
 import { BACKLOG, DEFAULT_RATE } from './input-feed.ts'
 import type { Source } from './source.ts'
 import type { InputPlan } from './input-records.ts'
@@ -8,13 +7,13 @@ import { MAX_RECORDS } from '../limits.ts'
 import { externalItem, type Item } from '../record-id.ts'
 import { formatMs } from '../format-ms.ts'
 import type { RunClock } from '../run-clock.ts'
-import type { Workload } from '../scenario.ts'
 
 const MARKERS = 10
 
 export interface WorkloadFeedOptions {
   readonly clock: RunClock
   readonly plan: InputPlan
+  readonly timeoutMs: number
   readonly ports: () => readonly number[]
   /** Called if the service gives an ID of its own to an input. */
   readonly onAssigned: (id: string, assignedId: string) => void
@@ -38,13 +37,13 @@ export class WorkloadFeed implements Source {
   /** The steady feed pauses at this number of accepted IDs. */
   #wanted = Infinity
 
-  constructor(workload: Workload, context: HookContext, options: WorkloadFeedOptions) {
+  constructor(open: (events: WorkloadEvents) => OpenWorkload, options: WorkloadFeedOptions) {
     const { clock, plan, ports, onAssigned } = options
     this.#clock = clock
     this.#plan = plan
     this.#isBehind = options.isBehind
-    this.#timeoutMs = context.timeoutMs
-    this.#workload = openWorkload(workload, context, {
+    this.#timeoutMs = options.timeoutMs
+    this.#workload = open({
       ports,
       onAccepted: (id, assignedId) => {
         if (assignedId !== id) onAssigned(id, assignedId)

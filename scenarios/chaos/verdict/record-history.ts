@@ -129,7 +129,12 @@ export class EvidenceIndex {
         texts.set(entry, this.#describe(entry, `the aborted copy of record ${quote(id)}`, id))
       }
       for (const entry of requests) {
-        if (!texts.has(entry)) texts.set(entry, this.#describe(entry, `record ${quote(id)}`, id))
+        const site = 'site' in entry ? ` [${entry.site}]` : ''
+        if (!texts.has(entry))
+          texts.set(entry, this.#describe(entry, `record ${quote(id)}`, id) + site)
+      }
+      for (const entry of this.#evidence) {
+        if (entry.kind === 'effect' && hasWord(entry.data, id)) texts.set(entry, entry.description)
       }
     }
     return texts
@@ -164,6 +169,11 @@ export class EvidenceIndex {
         return `EndTxn: ${describeOutcome(entry, entry.isCommit ? 'committed' : 'aborted')}`
     }
   }
+}
+
+function hasWord(text: string, word: string): boolean {
+  const literal = word.replaceAll(/\W/g, '\\$&')
+  return new RegExp(`(?<![\\dA-Za-z])${literal}(?![\\dA-Za-z])`).test(text)
 }
 
 function describeOutcome({ error, isDelivered }: Outcome, success: string): string {

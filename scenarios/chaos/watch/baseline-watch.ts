@@ -36,6 +36,8 @@ export type BaselineWatchOptions = FirstOutputOptions &
     readonly feed: InputFeed | null
     /** Whether the input is a list, whose only markers are copies of its records. */
     readonly isList: boolean
+    /** How long to wait for further outputs. Default 1.2 s. */
+    readonly lingerMs?: number
   }
 
 export class BaselineWatch {
@@ -51,11 +53,11 @@ export class BaselineWatch {
 
   /** Waits until the application has finished the input so far. Returns false after a stall. */
   async settle(): Promise<boolean> {
-    const { clock, history, rules, reader, timeoutMs, log } = this.#options
+    const { clock, history, rules, reader, app, timeoutMs, log } = this.#options
     const timer = new QuietTimer(clock, (text) => log(text, { kind: 'waiting' }))
     let consumedMs = Infinity
 
-    for (; ; await clock.sleep(POLL_MS)) {
+    for (; ; await clock.sleep(Math.max(POLL_MS, app.pacing.pollMs))) {
       await reader.read()
       const observations = this.#observe()
       const reading = present(eventsOf(history, 'reading').at(-1), 'the reading')
@@ -110,9 +112,9 @@ export class BaselineWatch {
     isCommitted: boolean,
     quietMs: number,
   ): Promise<boolean> {
-    const { isList, patienceMs } = this.#options
+    const { isList, patienceMs, lingerMs = LINGER_MS } = this.#options
     const isPlain = observations.every(isUniform)
-    if (quietMs < LINGER_MS) return false
+    if (quietMs < lingerMs) return false
     if (isPlain && isCommitted) return true
     if (observations.some(isAggregate) || (isList && isCommitted))
       return isCommitted && quietMs >= patienceMs

@@ -33,6 +33,8 @@ export interface CompletionOptions {
   readonly timeoutMs: number
   /** How long a committed record may be missing before a restart is tried. */
   readonly patienceMs: number
+  /** The size of a round of markers, instead of the source's default. */
+  readonly markers?: number
   readonly describeStall: (silent: string | null) => Promise<readonly string[]>
   readonly log: (text: string, step: ScenarioStep) => void
 }
@@ -255,7 +257,7 @@ export class Completion {
   }
 
   async #mark(): Promise<void> {
-    if (!this.#isStopped) await this.#options.source.mark()
+    if (!this.#isStopped) await this.#options.source.mark(this.#options.markers)
     this.#markedMs = this.#options.clock.nowMs()
   }
 

@@ -12,7 +12,7 @@ import { HeldRecords } from './held-records.ts'
 
 export interface OutputsOptions {
   readonly scenario: Scenario
-  readonly environment: RunEnvironment
+  readonly environment: Pick<RunEnvironment, 'readOutput'>
   readonly timeoutMs: number
 }
 
@@ -51,13 +51,9 @@ export class Outputs {
       }
       for (const [index, expectation] of comparisonsOf(scenario).entries()) {
         const sink = 'sink' in expectation ? await openSink(expectation.sink, context) : undefined
-        const target = new Target(expectation, { ...optionsOf(index), sinkName: sink?.name })
-        this.targets.push(target)
-        if (sink === undefined || !('sink' in expectation)) continue
-        this.#sinks.set(target, sink)
-        const rows = await this.#readRows(target, sink)
-        this.#earlier.set(target, new Set(rows.map(({ id }) => id)))
-        if (sink.http === null || !('http' in expectation.sink)) continue
+        await this.add(new Target(expectation, { ...optionsOf(index), sinkName: sink?.name }), sink)
+        if (!sink?.http || !('sink' in expectation) || !('http' in expectation.sink)) continue
+
         this.endpoint = sink.http
         await addProxy(SINK_URL, `http://127.0.0.1:${sink.http.port}`, expectation.sink.http)
       }
@@ -65,6 +61,16 @@ export class Outputs {
       // The run may have been aborted in the meantime.
       if (this.#isClosed) await this.close()
     }
+  }
+
+  /** Reads the sink once, to tell its earlier rows from those of the run. */
+  async add(target: Target, sink?: OpenSink): Promise<void> {
+    this.targets.push(target)
+    if (sink === undefined) return
+
+    this.#sinks.set(target, sink)
+    const rows = await this.#readRows(target, sink)
+    this.#earlier.set(target, new Set(rows.map(({ id }) => id)))
   }
 
   async close(): Promise<void> {

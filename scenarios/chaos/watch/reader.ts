@@ -1,4 +1,4 @@
-// Takes the readings of a run on real processes.
+// Takes the readings of a run.
 import type { RunEnvironment } from '../environment.ts'
 import { eventsOf, type Contents } from '../history/history.ts'
 import { groupsOf, type GroupReading, type Reading } from '../history/reading.ts'
@@ -18,7 +18,7 @@ import type { Progress } from './progress.ts'
 import type { RunClock } from '../run-clock.ts'
 
 export interface ReaderOptions {
-  readonly environment: RunEnvironment
+  readonly environment: Pick<RunEnvironment, 'readGroups' | 'readOutput'>
   readonly clock: RunClock
   readonly history: Recorder
   readonly rules: Rules

@@ -93,8 +93,8 @@ export class Traffic {
     cluster.observe({
       api: [...new Set([...EVIDENCE_APIS, ...TOPIC_APIS, ...CLIENT_APIS, ...triggers])],
       clientId,
-      onRequest: (request) => this.#abortOnError(() => this.#onRequest(request)),
-      onResponse: (response) => this.#abortOnError(() => this.#onResponse(response)),
+      onRequest: (request) => this.#abortOnError(() => this.onRequest(request)),
+      onResponse: (response) => this.#abortOnError(() => this.onResponse(response)),
     })
   }
 
@@ -194,7 +194,8 @@ export class Traffic {
     }
   }
 
-  #onRequest(request: ObservedRequest): ObserverResult {
+  /** `site` is the line of the application that sent the request. */
+  onRequest(request: ObservedRequest, site?: string): ObserverResult {
     if (request.api === 'Fetch' || request.api === 'ShareFetch') {
       this.lastFetchMs = this.#clock.nowMs()
       for (const { id, name } of request.topics) {
@@ -208,16 +209,19 @@ export class Traffic {
     this.evidence.push(...this.#topics.entriesOf(request, this.#clock.nowMs()), ...entries)
     for (const api of this.#apisOf(request)) this.#seen.add(api)
     for (const entry of entries) {
+      if (site !== undefined && entry.kind !== 'fetch') entry.site = site
       if (entry.kind === 'produce' && entry.topic !== '') this.written.add(entry.topic)
       if (entry.kind === 'produce') this.#isTransactional ||= entry.isTransactional
     }
     return this.#hold('before', request)
   }
 
-  #onResponse(response: ObservedResponse): ObserverResult {
+  onResponse(response: ObservedResponse, isLost = false): ObserverResult {
     const entries = this.#entries.get(response.request) ?? []
     noteResults(entries, response.request, response.body, this.#clock.nowMs())
     this.#hasCommitted ||= entries.some((each) => each.kind === 'commit' && each.error === 'NONE')
+    if (isLost) return 'drop'
+
     const deliver = (): undefined => {
       this.#clients.onResponse(response)
       for (const entry of entries) if (entry.kind !== 'fetch') entry.isDelivered = true

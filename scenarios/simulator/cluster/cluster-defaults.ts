@@ -1,7 +1,7 @@
 import { CLIENT_PORT, CONTROLLER_PORT, rackOf, type PlannedNode } from '../plan/cluster-nodes.ts'
 import { CONSUMER_GROUP_SETTINGS } from '../plan/consumer-group-settings.ts'
 import { SHARE_GROUP_SETTINGS } from '../plan/share-group-settings.ts'
-import type { ClusterPlan } from '../plan/plan.ts'
+import type { NodesPlan } from '../plan/plan.ts'
 
 const MAX_OFFSETS_REPLICAS = 3
 
@@ -48,7 +48,7 @@ const DEFAULTS: Readonly<Record<string, string>> = {
 /** The server.properties of one node of a plan's cluster. */
 export function propertiesOf(
   node: PlannedNode,
-  cluster: ClusterPlan,
+  cluster: NodesPlan,
   nodes: readonly PlannedNode[],
 ): Readonly<Record<string, string>> {
   const voters = nodes.filter(({ isController }) => isController)

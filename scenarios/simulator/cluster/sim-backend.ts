@@ -23,8 +23,8 @@ import { activeController, metadataOf } from './cluster-metadata.ts'
 import { SimCluster } from './sim-cluster.ts'
 import { TIME_FAULTS } from './time-faults.ts'
 import { openTransaction, convergenceProblem, healthProblem } from './cluster-health.ts'
+import { ADMIN_MACHINE } from '../plan/cluster-nodes.ts'
 
-export const ADMIN_MACHINE = 'harness'
 /** These faults fire inside the step that hit their probe, to interrupt it as early as possible. */
 const IMMEDIATE: ReadonlySet<string> = new Set(['crash', 'power-cut', 'power-cut-all'])
 const OFFLINE: ReadonlySet<string> = new Set(['partition.offline', 'log-directory.offline'])

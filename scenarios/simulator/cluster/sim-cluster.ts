@@ -1,11 +1,16 @@
-import { createNode, type BrokerNode, type NodeView } from '../../../broker/index.ts'
+import {
+  createNode,
+  type BrokerNode,
+  type NodeView,
+  type RequestInterceptor,
+} from '../../../broker/index.ts'
 import { assert, present } from '../../../src/base/assert.ts'
 import { CorruptionError, DiskError, messageOf } from '../../../src/base/errors.ts'
 import type { Address } from '../../../src/ports/network.ts'
 import { folderOf, type CrashOptions, type SimNode } from '../../../src/sim/sim-node.ts'
 import type { SimWorld } from '../../../src/sim/sim-world.ts'
 import { CLIENT_PORT, nodesOf, type PlannedNode } from '../plan/cluster-nodes.ts'
-import type { ClusterPlan } from '../plan/plan.ts'
+import type { NodesPlan } from '../plan/plan.ts'
 import { propertiesOf } from './cluster-defaults.ts'
 
 declare module '../../../src/ports/events.ts' {
@@ -54,13 +59,15 @@ export class SimCluster {
   readonly views = new Map<number, NodeView>()
   /** The same by name. */
   readonly viewsByName = new Map<string, NodeView>()
-  readonly #plan: ClusterPlan
+  /** Set it before `start`. */
+  interceptorOf: ((node: PlannedNode) => RequestInterceptor | undefined) | null = null
+  readonly #plan: NodesPlan
   #nodes: readonly PlannedNode[]
   readonly #members = new Map<string, Member>()
   readonly #startListeners: StartListener[] = []
   readonly #stopListeners: ((node: PlannedNode) => void)[] = []
 
-  constructor(world: SimWorld, plan: ClusterPlan) {
+  constructor(world: SimWorld, plan: NodesPlan) {
     this.world = world
     this.#plan = plan
     this.#nodes = nodesOf(plan)
@@ -153,6 +160,11 @@ export class SimCluster {
     this.#member(name).node?.compact(done)
   }
 
+  /** Null while it is down. */
+  node(name: string): BrokerNode | null {
+    return this.#member(name).node
+  }
+
   view(name: string): NodeView | null {
     return this.viewsByName.get(name) ?? null
   }
@@ -243,6 +255,7 @@ export class SimCluster {
         {
           clusterId: CLUSTER_ID,
           properties,
+          interceptor: this.interceptorOf?.(planned),
           onReady: () => (member.isReady = true),
           onFatal: (error) => this.#onFatal(member, error),
         },

@@ -1,4 +1,4 @@
-import type { ClusterPlan } from './plan.ts'
+import type { NodesPlan } from './plan.ts'
 
 export interface PlannedNode {
   readonly name: string
@@ -7,12 +7,14 @@ export interface PlannedNode {
   readonly isController: boolean
 }
 
+/** The machine of the harness's own clients. */
+export const ADMIN_MACHINE = 'harness'
 export const CLIENT_PORT = 9092
 export const CONTROLLER_PORT = 9093
 const FIRST_CONTROLLER_ID = 101
 
 /** Returns the nodes in ID order: b1.. and c1.., or n1.. in combined mode. */
-export function nodesOf(cluster: ClusterPlan): readonly PlannedNode[] {
+export function nodesOf(cluster: NodesPlan): readonly PlannedNode[] {
   const { layout, brokers, controllers } = cluster
   if (layout === 'combined') {
     return numbered(brokers, (index) => ({
@@ -43,6 +45,6 @@ function numbered<T>(count: number, make: (index: number) => T): readonly T[] {
 }
 
 /** Returns the `broker.rack` setting if the plan has racks. */
-export function rackOf(nodeId: number, { racks }: ClusterPlan): Readonly<Record<string, string>> {
+export function rackOf(nodeId: number, { racks }: NodesPlan): Readonly<Record<string, string>> {
   return racks === undefined ? {} : { 'broker.rack': `r${((nodeId - 1) % racks) + 1}` }
 }

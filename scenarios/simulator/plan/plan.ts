@@ -77,6 +77,7 @@ export const planSchema = object({
 /** The complete input of a run. In simulation, the same plan and code give the same trace. */
 export type Plan = Infer<typeof planSchema>
 export type ClusterPlan = Infer<typeof cluster>
+export type NodesPlan = Omit<ClusterPlan, 'network' | 'disk'>
 export type NetworkPlan = Infer<typeof network>
 export type DiskPlan = Infer<typeof disk>
 export type TopicPlan = Infer<typeof topic>

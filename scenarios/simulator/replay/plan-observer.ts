@@ -12,11 +12,13 @@ import { withoutPadding } from './unpadded-cells.ts'
 /** The lists of a frame that do not come from the nodes. */
 export type FrameExtras = Partial<Pick<ClusterSample, 'workers' | 'clients' | 'cuts' | 'messages'>>
 
+export type ObservedBackend = Pick<Backend, 'mode' | 'nowMs' | 'fired' | 'isHealed' | 'isUndone'>
+
 type NodeIds = Pick<ReadonlyMap<string, number>, 'get'>
 
 /** Builds the frames and the feed of a plan's run, on any backend. */
 export class PlanObserver {
-  readonly #backend: Backend
+  readonly #backend: ObservedBackend
   readonly #feed: RunFeed
   readonly #observer: ClusterObserver
   readonly #nodeIds: NodeIds
@@ -25,7 +27,7 @@ export class PlanObserver {
   #reported = 0
 
   /** `nodeIds` has the ID for each name of a node. */
-  constructor(backend: Backend, feed: RunFeed, nodeIds: NodeIds) {
+  constructor(backend: ObservedBackend, feed: RunFeed, nodeIds: NodeIds) {
     this.#backend = backend
     this.#feed = feed
     this.#observer = new ClusterObserver(feed, {

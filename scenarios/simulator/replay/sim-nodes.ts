@@ -72,7 +72,10 @@ export function nodeIdIn(cluster: SimCluster, name: string): number | undefined 
 }
 
 /** The Connect workers of a plan's workload, numbered from 1. */
-export function planWorkers({ actors, world }: SimBackend): readonly WorkerState[] {
+export function planWorkers({
+  actors,
+  world,
+}: Pick<SimBackend, 'actors' | 'world'>): readonly WorkerState[] {
   return actors
     .flatMap((actor) => {
       const tasks = actor.tasks?.()

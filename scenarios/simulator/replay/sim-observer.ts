@@ -2,10 +2,13 @@ import type { Frame, WorkerState } from '../../../fixture/observer/model/frame.t
 import type { MessageDetail, MessageState } from '../../../fixture/observer/model/traffic.ts'
 import type { RunFeed } from '../../../fixture/observer/run-feed.ts'
 import type { SimBackend } from '../cluster/sim-backend.ts'
-import { PlanObserver } from './plan-observer.ts'
+import { PlanObserver, type ObservedBackend } from './plan-observer.ts'
 import { nodeIdIn, planWorkers, SimNodes } from './sim-nodes.ts'
 import { SimTraffic } from './sim-traffic.ts'
 import type { Flight } from './message-stream.ts'
+
+export type ObservedSimulation = ObservedBackend &
+  Pick<SimBackend, 'cluster' | 'world' | 'actors' | 'isRemoved'>
 
 /**
  * Builds the frames and the feed of a simulated cluster. It reads the nodes between two scheduler
@@ -21,12 +24,12 @@ export class SimObserver {
   workers: () => readonly WorkerState[]
   /** Lets the stage's owner add what only it knows, such as the labels of its own faults. */
   amend: (frame: Frame) => Frame = (frame) => frame
-  readonly #backend: SimBackend
+  readonly #backend: ObservedSimulation
   readonly #nodes: SimNodes
   readonly #traffic: SimTraffic
   readonly #observer: PlanObserver
 
-  constructor(backend: SimBackend, feed: RunFeed) {
+  constructor(backend: ObservedSimulation, feed: RunFeed) {
     const { cluster, world } = backend
     this.feed = feed
     this.#backend = backend

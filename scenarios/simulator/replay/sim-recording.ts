@@ -4,7 +4,7 @@ import type { Recorder } from '../../../fixture/observer/recorder.ts'
 import type { RunObserver } from '../run/run-plan.ts'
 import type { RunResult } from '../run/run-result.ts'
 import type { SimRun } from '../run/sim-run.ts'
-import { SimObserver } from './sim-observer.ts'
+import { SimObserver, type ObservedSimulation } from './sim-observer.ts'
 
 /** Keeps the recordings of runs. */
 export interface RecordingSink {
@@ -24,23 +24,32 @@ export class SimRecording implements RunObserver {
     this.#viewer = viewer
   }
 
-  onStart({ plan, world, backend }: SimRun): void {
+  onStart({ plan, backend }: SimRun): void {
     const recorder = this.#viewer.begin(`${plan.name} (mode sim, seed ${plan.seed})`)
-    const observer = new SimObserver(backend, recorder.feed)
-    this.#sample = () => recorder.add(observer.frame(), (id) => observer.inspect(id))
-    let hasTruncated = false
-    observer.beforeTruncation = this.#sample
-    world.onEvent(({ kind }) => (hasTruncated ||= kind === 'replica.truncated'))
-    world.afterStep(() => {
-      if (hasTruncated || recorder.isDue(backend.nowMs())) this.#sample()
-      hasTruncated = false
-    })
+    this.#sample = recordSimulation(backend, recorder)
   }
 
   onEnd(result: RunResult): void {
     this.#sample()
     this.#viewer.conclude(outcomeOf(result))
   }
+}
+
+/** Adds frames as the simulation runs. The result adds one more. */
+export function recordSimulation(backend: ObservedSimulation, recorder: Recorder): () => void {
+  const { world } = backend
+  const observer = new SimObserver(backend, recorder.feed)
+  const sample = (): void => recorder.add(observer.frame(), (id) => observer.inspect(id))
+  let hasTruncated = false
+
+  observer.beforeTruncation = sample
+  world.onEvent(({ kind }) => (hasTruncated ||= kind === 'replica.truncated'))
+  world.afterStep(() => {
+    if (hasTruncated || recorder.isDue(backend.nowMs())) sample()
+    hasTruncated = false
+  })
+
+  return sample
 }
 
 function outcomeOf({ verdict, invariant, reason, atMs, traceHash }: RunResult): Outcome {

@@ -13,7 +13,7 @@ import type { SimChannel } from '../../../src/sim/sim-channel.ts'
 import type { SimPipe } from '../../../src/sim/sim-pipe.ts'
 import { correlationIdOf } from '../../../src/wire/request.ts'
 import { newestView } from '../cluster/cluster-metadata.ts'
-import { ADMIN_MACHINE } from '../cluster/sim-backend.ts'
+import { ADMIN_MACHINE } from '../plan/cluster-nodes.ts'
 import type { SimCluster } from '../cluster/sim-cluster.ts'
 import { MessageStream, type Flight } from './message-stream.ts'
 

@@ -1,0 +1,64 @@
+import type { Scenario } from '../../scenarios/chaos/index.ts'
+import { simulate } from '../../scenarios/chaos/simulation/simulate.ts'
+import type { SimulatedScenario } from '../../scenarios/chaos/simulation/simulation-options.ts'
+import { scenarioWords, SEARCH_FLAGS, type ChaosFlags } from './chaos-flags.ts'
+import { rerunCommand, reportRun } from './run-and-report.ts'
+
+/** Runs `kafkette chaos --simulate`, prints its report and sets the exit code. */
+export async function runSimulation(
+  { faults: _, ...scenario }: Scenario,
+  flags: ChaosFlags,
+  command: readonly string[],
+): Promise<void> {
+  const {
+    seed,
+    runs,
+    budget,
+    pairs,
+    sample,
+    jobs,
+    replay,
+    shrink,
+    outage,
+    duplicateInput,
+    transactionalInput,
+  } = flags
+  const options = {
+    seed,
+    runs,
+    budget,
+    pairs,
+    sample,
+    jobs,
+    replay,
+    shrink,
+    outage,
+    duplicateInput,
+    transactionalInput,
+  }
+
+  const rerun = (ofSeed: number, value: string | null): string => {
+    const omitted = value === null ? [] : SEARCH_FLAGS.map((name) => [name, undefined] as const)
+    const words = scenarioWords({
+      ...flags,
+      ...Object.fromEntries(omitted),
+      simulate: undefined,
+      replay: undefined,
+    })
+    return rerunCommand(
+      ['chaos', '--simulate', ...words, '--', ...command],
+      ofSeed,
+      value === null ? [] : ['--replay', value],
+    )
+  }
+
+  await reportRun(flags, { isSimulated: true }, (hooks) =>
+    simulate(scenario as SimulatedScenario, {
+      ...options,
+      ...hooks,
+      kinds: flags.faults,
+      skip: flags.skipFaults,
+      rerun,
+    }),
+  )
+}

@@ -1,0 +1,45 @@
+// An effect is something that the service does to the world outside its process.
+import type { ApiName } from '../../../src/wire/request.ts'
+
+export interface Effect {
+  /** `request` goes to Kafka, and `response` comes from the service's own server. */
+  readonly kind: 'request' | 'statement' | 'file' | 'http' | 'response'
+  /** One line, such as `Produce to "invoices"` or the text of a statement. */
+  readonly summary: string
+  readonly isWrite: boolean
+  readonly api?: ApiName
+  readonly broker?: number
+  /** The variable that names the server, for a statement or a call over the network. */
+  readonly dependency?: string
+}
+
+/** An effect at which faults can be injected. */
+export interface Point extends Effect {
+  /** Its position among the effects of its run, from 1. */
+  readonly number: number
+}
+
+/** Is the same for the effects that one line of code has for different records. */
+export function signatureOf({ kind, dependency = '', summary }: Effect): string {
+  return `${kind} ${dependency} ${summary.replaceAll(/'[^']*'|[\da-f-]*\d[\da-f-]*/g, '?')}`
+}
+
+export function isLocal({ kind, dependency }: Effect): boolean {
+  return kind === 'file' || (kind === 'statement' && dependency === undefined)
+}
+
+/** A predicate in the past tense, such as `ran "DELETE FROM inbox"`. */
+export function describeEffect({ kind, summary, dependency }: Effect): string {
+  switch (kind) {
+    case 'request':
+      return `sent ${summary}`
+    case 'statement':
+      return `ran "${summary}"${dependency === undefined ? '' : ` on ${dependency}`}`
+    case 'file':
+      return `changed a file (${summary})`
+    case 'http':
+      return `sent ${summary} to ${dependency}`
+    case 'response':
+      return `responded with ${summary}`
+  }
+}

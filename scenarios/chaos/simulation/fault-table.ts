@@ -1,0 +1,123 @@
+// The faults of a simulation, and the effects at which a sweep tries each of them.
+import type { ErrorName } from '../../../broker/index.ts'
+import type { ApiName } from '../../../src/wire/request.ts'
+import type { FaultKind } from '../faults/fault-kinds.ts'
+import type { ScheduledFault } from '../scenario.ts'
+import { isLocal, type Effect } from './effect.ts'
+
+type Errors = Readonly<Partial<Record<ApiName, ErrorName>>>
+
+/** Any other request fails with a connection reset. */
+export const RETRIABLE_ERRORS: Errors = {
+  Produce: 'NOT_LEADER_OR_FOLLOWER',
+  Fetch: 'NOT_LEADER_OR_FOLLOWER',
+  ListOffsets: 'NOT_LEADER_OR_FOLLOWER',
+  FindCoordinator: 'COORDINATOR_NOT_AVAILABLE',
+  JoinGroup: 'NOT_COORDINATOR',
+  SyncGroup: 'NOT_COORDINATOR',
+  Heartbeat: 'NOT_COORDINATOR',
+  ConsumerGroupHeartbeat: 'NOT_COORDINATOR',
+  LeaveGroup: 'NOT_COORDINATOR',
+  OffsetFetch: 'NOT_COORDINATOR',
+  OffsetCommit: 'NOT_COORDINATOR',
+  InitProducerId: 'COORDINATOR_LOAD_IN_PROGRESS',
+  AddPartitionsToTxn: 'NOT_COORDINATOR',
+  AddOffsetsToTxn: 'NOT_COORDINATOR',
+  TxnOffsetCommit: 'NOT_COORDINATOR',
+  EndTxn: 'NOT_COORDINATOR',
+}
+
+export const FATAL_ERRORS: Errors = {
+  Produce: 'TOPIC_AUTHORIZATION_FAILED',
+  Fetch: 'TOPIC_AUTHORIZATION_FAILED',
+  OffsetCommit: 'GROUP_AUTHORIZATION_FAILED',
+  TxnOffsetCommit: 'GROUP_AUTHORIZATION_FAILED',
+}
+
+export interface FaultRow {
+  readonly kind: FaultKind
+  readonly appliesTo: (effect: Effect) => boolean
+  /**
+   * A sweep tries it at every such effect, at each write and the first read of each signature, at the
+   * first effect of each signature, or once.
+   */
+  readonly at: 'every' | 'writes' | 'first' | 'once'
+  /** The fault of a real-time schedule that a diagnosis takes it for. */
+  readonly like: ScheduledFault
+}
+
+const isAny = (): boolean => true
+const isWrite = (effect: Effect): boolean => effect.isWrite
+const isRequest = ({ kind }: Effect): boolean => kind === 'request'
+const isRequestWrite = (effect: Effect): boolean => isRequest(effect) && effect.isWrite
+const isForLeader = ({ api }: Effect): boolean => api === 'Produce' || api === 'Fetch'
+const isForCoordinator = ({ api }: Effect): boolean =>
+  api !== undefined && RETRIABLE_ERRORS[api] === 'NOT_COORDINATOR'
+const isForDependency = ({ dependency }: Effect): boolean => dependency !== undefined
+const isRemoteWrite = (effect: Effect): boolean =>
+  effect.isWrite && (isRequest(effect) || isForDependency(effect))
+
+const KILL = { fault: 'kill', target: 'app' } as const
+const ERROR = { fault: 'lost-request' } as const
+const DEPENDENCY = { fault: 'dependency', target: 'A dependency', effect: 'reset-before' } as const
+
+function row(
+  kind: FaultKind,
+  at: FaultRow['at'],
+  appliesTo: FaultRow['appliesTo'],
+  like: ScheduledFault,
+): FaultRow {
+  return { kind, at, appliesTo, like }
+}
+
+/** In the order in which a sweep tries them. A `Rerun` line has these names. */
+export const FAULT_TABLE = {
+  kill: row('app-kill', 'every', isAny, KILL),
+  'kill-in-flight': row('app-kill', 'every', isRemoteWrite, KILL),
+  stop: row('app-stop', 'every', isAny, { fault: 'stop', target: 'app' }),
+  pause: row('app-pause', 'every', isAny, { fault: 'rebalance' }),
+  'lost-response': row(
+    'lost-response',
+    'every',
+    (each) => isRequest(each) || each.kind === 'response',
+    { fault: 'lost-response' },
+  ),
+  error: row('retriable-error', 'every', isRequest, ERROR),
+  'fatal-error': row(
+    'fatal-error',
+    'writes',
+    ({ api }) => api !== undefined && api in FATAL_ERRORS,
+    ERROR,
+  ),
+  'dependency-error': row(
+    'dependency',
+    'every',
+    (each) => isForDependency(each) || isLocal(each),
+    DEPENDENCY,
+  ),
+  'dependency-lost-response': row('dependency', 'every', isForDependency, DEPENDENCY),
+  'http-error': row('http-error', 'every', ({ kind }) => kind === 'http', DEPENDENCY),
+  'leader-loss': row('leader-loss', 'writes', isForLeader, { fault: 'kill', unreplicated: true }),
+  'coordinator-loss': row('coordinator-loss', 'writes', isForCoordinator, { fault: 'kill' }),
+  'broker-restart': row('broker-restart', 'writes', isForLeader, { fault: 'stop' }),
+  'min-isr': row('min-isr', 'first', isRequestWrite, { fault: 'min-isr' }),
+  cut: row('network-partition', 'first', (each) => isForLeader(each) || isRequestWrite(each), {
+    fault: 'cut',
+  }),
+  delay: row('slow-brokers', 'every', isRequestWrite, { fault: 'delay' }),
+  'dependency-delay': row('dependency', 'writes', isForDependency, { fault: 'delay' }),
+  outage: row('outage', 'first', isForLeader, ERROR),
+  'dependency-outage': row('dependency', 'first', isForDependency, DEPENDENCY),
+  rebalance: row('rebalance', 'first', isWrite, { fault: 'rebalance' }),
+  scale: row('scale', 'first', isWrite, { fault: 'scale-out' }),
+  'aborted-input': row('aborted-input', 'once', isWrite, { fault: 'aborted-input' }),
+  'duplicate-input': row('duplicate-input', 'once', isWrite, { fault: 'duplicate-input' }),
+}
+
+export type FaultName = keyof typeof FAULT_TABLE
+
+export const FAULT_NAMES = Object.keys(FAULT_TABLE) as readonly FaultName[]
+
+export const SIMULATED_KINDS: readonly FaultKind[] = [
+  ...new Set(Object.values(FAULT_TABLE).map(({ kind }) => kind)),
+]

@@ -1,0 +1,50 @@
+// Together with the scenario and the seed, a plan determines a simulated run.
+import { ConfigError } from '../../../src/base/errors.ts'
+import { MAX_SAMPLE } from '../limits.ts'
+import { quote } from '../record-id.ts'
+import { FAULT_NAMES, type FaultName } from './fault-table.ts'
+
+const REPLAY = /^(\d{8,10})\+(\d+)\/(none|[a-z-]+@\d{1,7}(?:,[a-z-]+@\d{1,7}){0,9})\/([\da-f]{16})$/
+
+/** It fires at the first effect from this number on to which it applies. */
+export interface PlannedFault {
+  readonly name: FaultName
+  readonly at: number
+}
+
+export interface RunPlan {
+  readonly firstId: number
+  /** The number of inputs that are fed while faults can fire. Markers follow them. */
+  readonly records: number
+  readonly faults: readonly PlannedFault[]
+}
+
+export interface Replay {
+  readonly plan: RunPlan
+  readonly traceHash: string
+}
+
+/** Such as `10199901+2/kill@23/9f2c41d07be35a68`. */
+export function formatReplay({ plan, traceHash }: Replay): string {
+  const faults = plan.faults.map(({ name, at }) => `${name}@${at}`)
+  return `${plan.firstId}+${plan.records}/${faults.join() || 'none'}/${traceHash}`
+}
+
+/** Throws `ConfigError`. */
+export function parseReplay(text: string): Replay {
+  const [, firstId, count, list = 'none', traceHash] = REPLAY.exec(text.trim()) ?? []
+  const records = Number(count)
+  const faults = (list === 'none' ? [] : list.split(',')).map((each) => {
+    const [name, at] = each.split('@')
+    return { name: name as FaultName, at: Number(at) }
+  })
+
+  const isKnown = faults.every(({ name }) => FAULT_NAMES.includes(name))
+  if (traceHash === undefined || !isKnown || records < 1 || records > MAX_SAMPLE) {
+    throw new ConfigError(
+      `cannot replay ${quote(text)}; copy the value from a Rerun line, such as 10199901+2/kill@23/9f2c41d07be35a68`,
+    )
+  }
+
+  return { plan: { firstId: Number(firstId), records, faults }, traceHash }
+}

@@ -1,0 +1,85 @@
+// The brokers' side of the service's requests: it records the evidence, and applies errors.
+import { ERROR_CODES, type RequestExchange } from '../../../../broker/index.ts'
+import type { ObservedRequest, ObservedResponse, RecordedEvent } from '../../../../fixture/index.ts'
+import { describeRequest, isWithinSession } from '../../../../fixture/internal.ts'
+import type { SimCluster } from '../../../simulator/cluster/sim-cluster.ts'
+import type { Traffic } from '../../watch/traffic.ts'
+import type { Incarnation } from './incarnation.ts'
+import type { Fate } from './tapped-connection.ts'
+
+const CORRELATION_ID_AT = 4
+
+type Respond = Parameters<RequestExchange['handle']>[0]
+
+export interface SentRequest {
+  readonly sender: Incarnation
+  readonly fate: Fate
+  readonly site: string | undefined
+}
+
+export class BrokerTap {
+  /** Returns false if the request must not reach the broker. */
+  onTransactionalId: (id: string, sender: Incarnation) => boolean = () => true
+  readonly #traffic: Traffic
+  readonly #sent = new Map<string, SentRequest>()
+
+  /** Must precede the start of the cluster. */
+  constructor(cluster: SimCluster, traffic: Traffic) {
+    this.#traffic = traffic
+
+    cluster.interceptorOf = ({ nodeId, isBroker }) =>
+      isBroker
+        ? { intercept: (exchange, respond) => this.#intercept(nodeId, exchange, respond) }
+        : undefined
+    cluster.world.onEvent((event) => {
+      if (!cluster.has(event.node)) return
+      traffic.onEvent({
+        ...event,
+        node: `broker-${cluster.planned(event.node).nodeId}`,
+      } as RecordedEvent)
+    })
+  }
+
+  expect(clientPort: number, correlationId: number, request: SentRequest): void {
+    this.#sent.set(`${clientPort} ${correlationId}`, request)
+  }
+
+  #intercept(broker: number, exchange: RequestExchange, respond: Respond): void {
+    const { clientPort, request: body, frame } = exchange
+    const key = `${clientPort} ${frame?.readInt32BE(CORRELATION_ID_AT)}`
+    const sent = this.#sent.get(key)
+    if (sent === undefined) return exchange.handle(respond)
+
+    this.#sent.delete(key)
+    if (isWithinSession(exchange))
+      return respond({ errorCode: ERROR_CODES.FETCH_SESSION_ID_NOT_FOUND })
+
+    const { sender, fate, site } = sent
+    const request = { ...describeRequest(exchange, broker), clientPort, body } as ObservedRequest
+    const transactionalId = request.api === 'InitProducerId' ? request.body.transactionalId : null
+    if (transactionalId && !this.onTransactionalId(transactionalId, sender)) return respond('close')
+
+    const onResponse: Respond = (response) => {
+      const isLost = fate.kind === 'lose-response' || !sender.process.isAlive
+      if (response === null || response === 'close')
+        return respond(fate.kind === 'lose-response' ? 'close' : response)
+
+      // These responses are large, and no evidence comes from them.
+      const isOpaque = request.api === 'ApiVersions' || request.api === 'Metadata'
+      const observed = {
+        api: request.api,
+        request,
+        body: isOpaque ? {} : exchange.asDecoded(response),
+      }
+      const held = this.#traffic.onResponse(observed as ObservedResponse, isLost)
+
+      if (held instanceof Promise)
+        void held.then(() => exchange.clock.after(0, 'tap.release', () => respond(response)))
+      else respond(fate.kind === 'lose-response' ? 'close' : response)
+    }
+
+    void this.#traffic.onRequest(request, site)
+    if (fate.kind === 'reject') onResponse(exchange.errorResponse(ERROR_CODES[fate.error]))
+    else exchange.handle(onResponse)
+  }
+}

@@ -1,0 +1,98 @@
+import { relative } from 'node:path'
+import type { SourceLine } from '../../../sandbox/runtime.ts'
+import type { Recorder } from '../../history/recorder.ts'
+import { describeEffect, isLocal, type Point } from '../effect.ts'
+import type { Driver } from './driver.ts'
+import type { Incarnation } from './incarnation.ts'
+import { PROCEED, type Action, type Fate } from './tapped-connection.ts'
+
+/** An effect at the moment before it happens. */
+export interface Occurrence {
+  readonly point: Point
+  readonly sender: Incarnation
+  /** Such as `billing.ts:41`. Only the run that explains a result has it. */
+  readonly site: string | undefined
+  /** Clauses about this effect, and about the previous write of its process. */
+  readonly text: string
+  readonly previous: string | undefined
+}
+
+/** Numbers the effects of a run, and lets the faults decide their fate. */
+export class EffectLog {
+  /** The effects until `close`, without the reads that only repeat an earlier one. */
+  readonly points: Point[] = []
+  /** The number of effects until `close`. */
+  count = 0
+  decide: (occurrence: Occurrence) => Fate = () => PROCEED
+  lastWriteMs = 0
+  readonly #driver: Driver
+  readonly #history: Recorder
+  readonly #directory: string | null
+  readonly #readsSinceWrite = new Set<string>()
+  readonly #lastWrites = new Map<Incarnation, string>()
+  #isOpen = true
+
+  /** Source lines are relative to `directory`. Null leaves them out. */
+  constructor(driver: Driver, history: Recorder, directory: string | null) {
+    this.#driver = driver
+    this.#history = history
+    this.#directory = directory
+  }
+
+  /** No fault fires after this. */
+  close(): void {
+    this.#isOpen = false
+  }
+
+  /** `channel` identifies the connection. */
+  add(sender: Incarnation, action: Action, channel = 0): { fate: Fate; site: string | undefined } {
+    const { effect, data } = action
+    const site = this.#findSite(sender)
+    const text = `${site ?? 'the service'} ${action.text ?? describeEffect(effect)}`
+
+    if (isLocal(effect)) this.#driver.trace('service.effect', `${effect.summary} ${data}`)
+    if (effect.api === 'OffsetFetch') sender.assignedMs = this.#driver.clock.nowMs()
+    if (effect.isWrite) this.lastWriteMs = this.#driver.clock.nowMs()
+
+    const previous = this.#lastWrites.get(sender)
+    const fate = this.#isOpen
+      ? this.decide({ point: this.#number(action, channel), sender, site, text, previous })
+      : PROCEED
+    const takesPlace =
+      sender.process.isAlive && (fate.kind === 'proceed' || fate.kind === 'lose-response')
+
+    if (takesPlace && effect.isWrite) this.#lastWrites.set(sender, text)
+    if (takesPlace && effect.kind !== 'request' && this.#directory !== null) {
+      this.#history.add({
+        kind: 'effect',
+        description: text.replace(/^the /, 'The '),
+        data: `${effect.summary} ${data}`,
+      })
+    }
+
+    return { fate, site }
+  }
+
+  #number({ effect, data }: Action, channel: number): Point {
+    this.count += 1
+    const point = { ...effect, number: this.count }
+    const key = `${channel} ${effect.summary} ${data}`
+
+    if (!this.#readsSinceWrite.has(key)) this.points.push(point)
+    if (effect.isWrite) this.#readsSinceWrite.clear()
+    else this.#readsSinceWrite.add(key)
+
+    return point
+  }
+
+  #findSite({ process }: Incarnation): string | undefined {
+    if (this.#directory === null) return undefined
+
+    const site = process.callSite()
+    return site === null ? undefined : formatSite(site, this.#directory)
+  }
+}
+
+export function formatSite({ file, line }: SourceLine, directory: string): string {
+  return `${relative(directory, file)}:${line}`
+}

@@ -1,0 +1,181 @@
+// The sinks, the servers and the workload of a simulated run.
+import { resolve } from 'node:path'
+import type { Network } from '../../../../src/ports/network.ts'
+import type { FileSystem } from '../../../sandbox/files/file-system.ts'
+import { httpOn } from '../../../sandbox/network/network-modules.ts'
+import { ADMIN_MACHINE } from '../../../simulator/plan/cluster-nodes.ts'
+import { directoryOf } from '../../app/app-process.ts'
+import { splitAddress } from '../../external/dependency-address.ts'
+import { runSetupCommand, type CommandContext } from '../../external/hook-command.ts'
+import { NotCreatedYetError } from '../../external/hook-output.ts'
+import { HttpRecorder } from '../../external/http-recorder.ts'
+import { sendRequest } from '../../external/http-workload.ts'
+import { readCommand, type OpenSink, type SinkRow } from '../../external/sink.ts'
+import { createRowMapper } from '../../external/sql-rows.ts'
+import { CallWorkload, type OpenWorkload, type WorkloadEvents } from '../../external/workload.ts'
+import { SINK_URL } from '../../scenario-fields.ts'
+import type { HookCommand, HttpSink, HttpWorkload, Scenario, SqlSink } from '../../scenario.ts'
+import { OutsideServer } from '../outside/outside-server.ts'
+import { protocolOf } from '../outside/protocols.ts'
+import type { Driver } from './driver.ts'
+import { LOCALHOST, type ServiceNetwork } from './service-network.ts'
+import type { SimulatedApp } from './simulated-app.ts'
+import type { NodePorts } from '../../../../src/ports/ports.ts'
+
+const SINK_PORT = 17_999
+
+export type SimulatedSink = HookCommand | SqlSink | HttpSink
+
+type Read = () => Promise<readonly SinkRow[]>
+
+export interface ExternalOptions {
+  readonly scenario: Scenario
+  readonly driver: Driver
+  readonly network: ServiceNetwork
+  readonly files: FileSystem
+  readonly context: CommandContext
+}
+
+export class ExternalSystems {
+  /** The variables that lead the service to them. */
+  readonly env: Record<string, string> = {}
+  /** Why real timing may have affected the run. */
+  readonly inexact = new Set<string>()
+  readonly #options: ExternalOptions
+  readonly #servers: OutsideServer[] = []
+  readonly #httpModules: ReturnType<typeof httpOn>[] = []
+  #hasApi = false
+
+  constructor(options: ExternalOptions) {
+    this.#options = options
+  }
+
+  /** Without a server, no run changes anything, so the search runs the setup command only once. */
+  async openServers(): Promise<void> {
+    const { scenario, driver, network, context } = this.#options
+    const dependencies = Object.entries(scenario.dependencies ?? {})
+    if (dependencies.length > 0 && typeof scenario.setup === 'object')
+      await driver.hold(runSetupCommand(scenario.setup, context))
+
+    for (const [name, address] of dependencies) {
+      const { host, port } = splitAddress(address)
+      const protocol = protocolOf(address)
+      const server = new OutsideServer({
+        name,
+        host,
+        port,
+        protocol,
+        hold: (work) => void driver.hold(work),
+        trace: (digest) => driver.trace('server.exchange', digest),
+        onInexact: (reason) => void this.inexact.add(reason),
+        onError: (error) => driver.clock.abort(error),
+      })
+
+      this.#servers.push(server)
+      this.#hasApi ||= (protocol ?? 'http') === 'http'
+      this.env[name] = address
+      network.addDependency(name, { host, port }, protocol, ({ clock }, handler) =>
+        server.connect(clock, handler),
+      )
+    }
+  }
+
+  async openSink(sink: SimulatedSink): Promise<OpenSink> {
+    const { driver, files, context } = this.#options
+    if ('http' in sink) return this.#openHttpSink(sink.http || SINK_PORT)
+    if ('sql' in sink)
+      return this.#poll(
+        'the SQL sink',
+        await driver.hold(this.#createSqlRead('the SQL sink', sink)),
+      )
+
+    const directory = resolve(directoryOf(sink.cwd) ?? '.')
+    return this.#poll('the sink command', () => {
+      const cwd = files.version === 0 ? directory : files.mirror(directory)
+      return readCommand({ ...sink, cwd }, 'the sink command', context)
+    })
+  }
+
+  /** A request goes to an instance that listens on its port, as it would behind a load balancer. */
+  openWorkload(workload: HttpWorkload, app: SimulatedApp, events: WorkloadEvents): OpenWorkload {
+    const { driver, context } = this.#options
+    const { ports } = driver
+    let turn = 0
+
+    const network: Network = {
+      ...ports.network,
+      connect: ({ port }, handler) => {
+        const targets = app.serving.filter(({ listening }) => listening.has(port))
+        turn += 1
+        const host = targets[turn % targets.length]?.instance.machine.name ?? ADMIN_MACHINE
+        return ports.network.connect({ host, port }, handler)
+      },
+    }
+
+    const simulated = { http: this.#httpOn({ ...ports, network }), clock: ports.clock }
+    return new CallWorkload(
+      'the HTTP workload',
+      (item, closed) => sendRequest(workload, item, closed, simulated),
+      { ...context, clock: ports.clock },
+      events,
+    )
+  }
+
+  async close(): Promise<void> {
+    for (const http of this.#httpModules) http.dispose()
+    await Promise.all(this.#servers.map((server) => server.close()))
+  }
+
+  #httpOn(ports: NodePorts): ReturnType<typeof httpOn> {
+    const http = httpOn(ports)
+    this.#httpModules.push(http)
+    return http
+  }
+
+  async #openHttpSink(port: number): Promise<OpenSink> {
+    const { driver, network } = this.#options
+    const recorder = await HttpRecorder.start(this.#httpOn(driver.ports))
+    const address = { host: ADMIN_MACHINE, port: recorder.port }
+
+    this.env[SINK_URL] = `http://${LOCALHOST}:${port}`
+    network.addDependency(SINK_URL, { host: LOCALHOST, port }, 'http', (ports, handler) =>
+      ports.network.connect(address, handler),
+    )
+    return recorder
+  }
+
+  async #createSqlRead(name: string, sink: SqlSink): Promise<Read> {
+    const { files, context } = this.#options
+    const { createSqlReader, parseDatabase, queryError } =
+      await import('../../external/sql-sink.ts')
+    const database = parseDatabase(sink.database)
+    if (database.kind !== 'sqlite') return createSqlReader(sink).bind(null, name, context)
+
+    const path = resolve(database.path)
+    return () => {
+      try {
+        const result = files.query(path, sink.sql)
+        if (result === null)
+          return Promise.reject(new NotCreatedYetError(`${name}: the file ${path} does not exist`))
+        return Promise.resolve(result.rows.map(createRowMapper(name, result.columns)))
+      } catch (error) {
+        return Promise.reject(queryError(name, error))
+      }
+    }
+  }
+
+  /** Files and databases change only through the service, but an API may store a request later. */
+  #poll(name: string, readRows: Read): OpenSink {
+    const { driver, files } = this.#options
+    let last: { readonly version: number; readonly rows: ReturnType<Read> } | undefined
+
+    const read: Read = () => {
+      const version = this.#servers.reduce((sum, { activity }) => sum + activity, files.version)
+      if (last?.version !== version || this.#hasApi)
+        last = { version, rows: driver.hold(readRows()) }
+      return last.rows
+    }
+
+    return { name, http: null, read, close: () => Promise.resolve() }
+  }
+}

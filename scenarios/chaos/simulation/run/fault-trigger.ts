@@ -1,0 +1,97 @@
+import { present } from '../../../../src/base/assert.ts'
+import { FAULT_KINDS } from '../../faults/fault-kinds.ts'
+import { isActive, type Fired } from '../../history/fault-record.ts'
+import type { Recorder } from '../../history/recorder.ts'
+import type { Point } from '../effect.ts'
+import { FAULT_TABLE, type FaultName } from '../fault-table.ts'
+import type { PlannedFault } from '../run-plan.ts'
+import type { Driver } from './driver.ts'
+import type { Occurrence } from './effect-log.ts'
+import { FAULT_ACTIONS, type Injection, type Stage } from './fault-actions.ts'
+import { PROCEED, type Fate } from './tapped-connection.ts'
+
+/** A request has met its fault within this time. */
+const ROUND_TRIP_MS = 20
+
+export interface TriggerOptions {
+  readonly driver: Driver
+  readonly history: Recorder
+  readonly stage: Stage
+  readonly log: (text: string, fault: number, isUndo: boolean) => void
+}
+
+/** Fires the faults of a plan, in their order, at their effects. */
+export class FaultTrigger {
+  /** Where each fault has fired so far. */
+  readonly hits: Point[] = []
+  readonly #faults: readonly PlannedFault[]
+  readonly #options: TriggerOptions
+  readonly #active = new Map<
+    Injection,
+    { readonly name: FaultName; readonly ended: Promise<void> }
+  >()
+
+  constructor(faults: readonly PlannedFault[], options: TriggerOptions) {
+    this.#faults = faults
+    this.#options = options
+  }
+
+  async awaitUndone(): Promise<void> {
+    while (this.#options.history.faults.some(isActive)) {
+      await Promise.all([...this.#active.values()].map(({ ended }) => ended))
+    }
+  }
+
+  decide(occurrence: Occurrence): Fate {
+    const { point } = occurrence
+    const next = this.#faults[this.hits.length]
+    const fired =
+      next !== undefined && this.#isDue(next, point) ? this.#fire(next.name, occurrence) : undefined
+
+    const lasting = [...this.#active.keys()].find(({ spreadsTo }) => spreadsTo?.(point))
+    return fired ?? lasting?.fate ?? PROCEED
+  }
+
+  /** Two broker failures at once could lose records that Kafka does not promise to keep. */
+  #isDue({ name, at }: PlannedFault, point: Point): boolean {
+    if (point.number < at || !FAULT_TABLE[name].appliesTo(point)) return false
+    return !failsBroker(name) || ![...this.#active.values()].some((each) => failsBroker(each.name))
+  }
+
+  #fire(name: FaultName, occurrence: Occurrence): Fate | undefined {
+    const { driver, history, stage } = this.#options
+    const { clock } = driver
+    const number = this.hits.push(occurrence.point)
+    const record = present(history.faults[number - 1], 'the fault')
+
+    const log = (text: string, isUndo = false): void => this.#options.log(text, number, isUndo)
+    const injection = FAULT_ACTIONS[name]({ ...stage, ...occurrence, number, log })
+    const { description, run } = injection
+    const broker = failsBroker(name) ? (occurrence.point.broker ?? null) : null
+    const fired: Fired = {
+      state: 'fired',
+      firedMs: clock.nowMs(),
+      endedMs: null,
+      broker,
+      witness: null,
+      description,
+    }
+
+    history.setOutcome(record, fired)
+    stage.app.onFault()
+    log(description)
+
+    const ended = (run?.() ?? clock.sleep(ROUND_TRIP_MS)).then(() => {
+      this.#active.delete(injection)
+      history.setOutcome(record, { ...fired, endedMs: clock.nowMs() })
+    })
+    this.#active.set(injection, { name, ended })
+    driver.spawn(ended)
+
+    return injection.fate
+  }
+}
+
+function failsBroker(name: FaultName): boolean {
+  return name === 'cut' || FAULT_KINDS[FAULT_TABLE[name].kind]?.class === 'broker'
+}

@@ -1,0 +1,106 @@
+// Adds up the runs of a search, and decides whether they have tested enough for a pass.
+import { APPLICATION_KINDS } from '../../faults/fault-kinds.ts'
+import type { KindReport, SearchReport } from '../../report.ts'
+import { dependencyNames } from '../../scenario-fields.ts'
+import { allowHint } from '../../verdict/coverage.ts'
+import { combine, type Judgement } from '../../verdict/judge.ts'
+import { isLocal, signatureOf } from '../effect.ts'
+import { FAULT_TABLE, type FaultName } from '../fault-table.ts'
+import type { Subject } from '../subject.ts'
+import type { Trial } from './session.ts'
+import { findExclusion, listSingles, namesOf, type Selection, type Single } from './sweep.ts'
+
+export class SearchTally {
+  readonly names: readonly FaultName[]
+  readonly singles: readonly Single[]
+  /** The sum of the runs that passed. */
+  judgement: Judgement
+  runs = 0
+  pairs = 0
+  readonly #subject: Subject
+  readonly #listing: Trial
+  readonly #exclusions: ReadonlyMap<string | null, readonly string[]>
+  readonly #tried = new Set<Single>()
+
+  /** `listing` is the run without faults. */
+  constructor(subject: Subject, selection: Selection, listing: Trial) {
+    this.#subject = subject
+    this.#listing = listing
+    this.#exclusions = Map.groupBy(APPLICATION_KINDS.toSorted(), (kind) =>
+      findExclusion(kind, selection, subject, listing),
+    )
+    this.names = namesOf((kind) => this.#exclusions.get(null)?.includes(kind) === true)
+    this.singles = listSingles(listing.points, this.names)
+    this.judgement = listing.judgement
+  }
+
+  /** `single` is undefined for a pair. A fault counts only if it fired where it was meant to. */
+  add({ judgement, rules, hits }: Trial, single?: Single): void {
+    const [first, second] = hits
+    this.runs += 1
+    if (second !== undefined) this.pairs += 1
+    if (single && first && signatureOf(first) === signatureOf(single.point)) this.#tried.add(single)
+
+    if (judgement.conclusion.verdict === 'pass')
+      this.judgement = combine([this.judgement, judgement], [], rules)
+  }
+
+  get report(): SearchReport {
+    const { effects, points, runPlan } = this.#listing
+
+    return {
+      records: runPlan.records,
+      effects,
+      points: points.length,
+      triedPoints: new Set([...this.#tried].map(({ point }) => point)).size,
+      faults: this.singles.length,
+      triedFaults: this.#tried.size,
+      pairs: this.pairs,
+      isComplete: this.#tried.size === this.singles.length,
+    }
+  }
+
+  get coverage(): readonly KindReport[] {
+    const byKind = Map.groupBy(this.singles, ({ name }) => FAULT_TABLE[name].kind)
+
+    return [...byKind]
+      .map(([kind, all]) => {
+        const fired = all.filter((single) => this.#tried.has(single)).length
+        return { kind, fired, missed: fired > 0 ? null : 'the sweep ended first' }
+      })
+      .sort((a, b) => a.kind.localeCompare(b.kind))
+  }
+
+  get untested(): readonly string[] {
+    const kinds = [...this.#exclusions].flatMap(([reason, all]) =>
+      reason === null ? [] : `${all.join(', ')}, because ${reason}`,
+    )
+    const hasLocalPause = this.singles.some(({ name, point }) => name === 'pause' && isLocal(point))
+
+    return hasLocalPause
+      ? [
+          ...kinds,
+          'a pause between two synchronous calls, because a paused process finishes its callback',
+        ]
+      : kinds
+  }
+
+  /** Returns null if the sweep supports a pass. */
+  findShortfall(): string | null {
+    const { scenario } = this.#subject
+    const { length } = this.singles
+    if (length === 0) return 'none of the selected faults applies to an effect of the service'
+
+    if (this.#tried.size < length) {
+      return this.runs < length
+        ? `the time budget cut the sweep short after ${this.#tried.size} of ${length} single faults; raise --budget`
+        : `${length - this.#tried.size} of ${length} single faults missed their point, because the service did not repeat its effects. If a server keeps state between runs, reset it with --setup`
+    }
+
+    const unused = dependencyNames(scenario).find(
+      (name) => !this.#listing.points.some(({ dependency }) => dependency === name),
+    )
+    if (unused === undefined || scenario.allowUntested?.includes('dependency') === true) return null
+    return `the service sent no request to the dependency ${unused}. ${allowHint('dependency')}`
+  }
+}

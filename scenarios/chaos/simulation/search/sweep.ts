@@ -1,0 +1,139 @@
+// Chooses the schedules of a search from the effects of a run without faults.
+import { ConfigError } from '../../../../src/base/errors.ts'
+import type { Random } from '../../../../src/ports/random.ts'
+import { APPLICATION_KINDS, FAULT_KINDS } from '../../faults/fault-kinds.ts'
+import { kindsNamed, pick } from '../../faults/random-faults.ts'
+import { commandOf } from '../../scenario-fields.ts'
+import { signatureOf, type Point } from '../effect.ts'
+import { FAULT_NAMES, FAULT_TABLE, SIMULATED_KINDS, type FaultName } from '../fault-table.ts'
+import type { PlannedFault, RunPlan } from '../run-plan.ts'
+import type { SimulationOptions } from '../simulation-options.ts'
+import type { Subject } from '../subject.ts'
+import type { Trial } from './session.ts'
+
+/** After this many draws in a row that repeat a pair, nearly all pairs have been tried. */
+const MAX_REPEATS = 1000
+
+export interface Selection {
+  readonly kinds: ReadonlySet<string>
+  /** Whether the user has said that the input can have aborted records. */
+  readonly hasAborts: boolean
+}
+
+export interface Single {
+  readonly name: FaultName
+  readonly point: Point
+}
+
+/** A single fault, and the points that followed it in its run. */
+export interface Opening {
+  readonly fault: PlannedFault
+  readonly later: readonly Point[]
+}
+
+/** Throws `ConfigError` for a kind that a simulation does not have. */
+export function selectKinds({
+  kinds: named,
+  skip = [],
+  duplicateInput,
+  transactionalInput,
+}: SimulationOptions): Selection {
+  const resolve = (name: string): readonly string[] => kindsNamed(name, APPLICATION_KINDS)
+  const lacking = named?.find(
+    (name) => !SIMULATED_KINDS.some((kind) => resolve(name).includes(kind)),
+  )
+  if (lacking !== undefined) {
+    throw new ConfigError(
+      `the fault "${lacking}" requires a run in real time; a simulation has ${SIMULATED_KINDS.join(', ')}`,
+    )
+  }
+
+  const kinds = new Set(
+    named?.flatMap(resolve) ?? SIMULATED_KINDS.filter((kind) => kind !== 'duplicate-input'),
+  )
+  if (duplicateInput === true) kinds.add('duplicate-input')
+  for (const kind of skip.flatMap(resolve)) kinds.delete(kind)
+
+  if (transactionalInput === true && !kinds.has('aborted-input')) {
+    throw new ConfigError('"transactionalInput" requires the kind of fault "aborted-input"')
+  }
+  return { kinds, hasAborts: transactionalInput === true || named !== undefined }
+}
+
+/** Says why a kind of fault is not injected; null if it is. */
+export function findExclusion(
+  kind: string,
+  { kinds, hasAborts }: Selection,
+  { scenario }: Subject,
+  listing: Trial,
+): string | null {
+  if (!SIMULATED_KINDS.some((each) => each === kind)) return 'that requires a run in real time'
+  if (!kinds.has(kind)) return 'that was not selected'
+
+  const needsInput = FAULT_KINDS[kind]?.class === 'input' || kind === 'rebalance'
+  const hasPoint = Object.values(FAULT_TABLE).some(
+    (row) => row.kind === kind && listing.points.some(row.appliesTo),
+  )
+  if (!hasPoint || (needsInput && scenario.input === undefined))
+    return 'the service has no effect for that'
+  if (kind === 'scale' && commandOf(scenario)?.instances === 1) return 'the service must run alone'
+
+  const expectsAborts = hasAborts || listing.readsCommitted || listing.observed.isTransactional
+  return kind === 'aborted-input' && !expectsAborts
+    ? 'the consumer uses read_uncommitted; if a producer of its input uses transactions, pass --transactional-input'
+    : null
+}
+
+/**
+ * Most bugs show at the first write of some line of code, so the sweep tries every fault there before it
+ * goes on to the reads and the later records.
+ */
+export function listSingles(
+  points: readonly Point[],
+  names: readonly FaultName[],
+): readonly Single[] {
+  const firsts = new Set([...Map.groupBy(points, signatureOf).values()].map(([first]) => first))
+  const rankOf = ({ point }: Single): number => {
+    if (firsts.has(point) && (point.isWrite || point.api === 'Fetch')) return 0
+    return point.isWrite ? 1 : firsts.has(point) ? 2 : 3
+  }
+
+  const singles = names.flatMap((name) => {
+    const { at, appliesTo } = FAULT_TABLE[name]
+    const chosen = points
+      .filter(appliesTo)
+      .filter((point) => at === 'every' || firsts.has(point) || (at === 'writes' && point.isWrite))
+    return chosen.slice(0, at === 'once' ? 1 : undefined).map((point) => ({ name, point }))
+  })
+
+  return singles.sort((a, b) => rankOf(a) - rankOf(b))
+}
+
+/** The second fault falls into the recovery from the first. No pair is repeated. */
+export function* drawPairs(
+  base: RunPlan,
+  openings: readonly Opening[],
+  names: readonly FaultName[],
+  random: Random,
+): Iterable<RunPlan> {
+  const usable = openings.filter(({ later }) => later.length > 0)
+  const byName = [...Map.groupBy(usable, ({ fault }) => fault.name).values()]
+  const drawn = new Set<string>()
+
+  for (let repeats = 0; byName.length > 0 && repeats < MAX_REPEATS; repeats += 1) {
+    const { fault, later } = pick(random, pick(random, byName))
+    const name = pick(random, names)
+    const point = pick(random, later)
+
+    const key = `${fault.name} ${fault.at} ${name} ${point.number}`
+    if (drawn.has(key) || !FAULT_TABLE[name].appliesTo(point)) continue
+
+    drawn.add(key)
+    repeats = 0
+    yield { ...base, faults: [fault, { name, at: point.number }] }
+  }
+}
+
+export function namesOf(isInjected: (kind: string) => boolean): readonly FaultName[] {
+  return FAULT_NAMES.filter((name) => isInjected(FAULT_TABLE[name].kind))
+}

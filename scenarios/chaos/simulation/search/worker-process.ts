@@ -1,0 +1,68 @@
+// Runs schedules for a search. The sandbox patches globals, so it needs a process of its own.
+import { writeSync } from 'node:fs'
+import { present } from '../../../../src/base/assert.ts'
+import { serveCalls } from '../../../../src/real/child-calls.ts'
+import { startLoopWatchdog } from '../../../sandbox/diagnostics/loop-watchdog.ts'
+import { runOutside } from '../../../sandbox/process/context.ts'
+import { installSandbox } from '../../../sandbox/host.ts'
+import { Program } from '../../../sandbox/modules/program.ts'
+import type { SourceLine } from '../../../sandbox/runtime.ts'
+import { formatMs } from '../../format-ms.ts'
+import { formatSite } from '../run/effect-log.ts'
+import type { Subject } from '../subject.ts'
+import { Session, type SessionHost } from './session.ts'
+import { FATAL_PREFIX } from './worker-pool.ts'
+
+/** The CPU time that the service may use without returning to the event loop. */
+const LOOP_LIMIT_MS = 20_000
+const INSPECTOR_PORT = 9229
+
+let host: SessionHost | undefined
+let session: Session | undefined
+
+function createHost({ command }: Subject): SessionHost {
+  const program = new Program(command)
+  const onLoop = (site: SourceLine | null): void => {
+    const place = site === null ? 'in a library' : `at ${formatSite(site, command.cwd)}`
+    const text = `the service is in an endless loop ${place}: it used the limit of ${formatMs(LOOP_LIMIT_MS)} of CPU time without returning to the event loop`
+    writeSync(process.stderr.fd, `${FATAL_PREFIX}${text}\n`)
+    process.kill(process.pid, 'SIGKILL')
+  }
+
+  const watchdog = startLoopWatchdog({ limitMs: LOOP_LIMIT_MS, program, onLoop })
+  return {
+    program,
+    onEvent: () => watchdog.beat(),
+    print: (text) => void runOutside(() => process.stdout.write(text)),
+  }
+}
+
+const calls = {
+  learn(subject: Subject): ReturnType<Session['learn']> {
+    host ??= createHost(subject)
+    session = new Session(subject, host)
+    return session.learn()
+  },
+
+  async run(...args: Parameters<Session['run']>): ReturnType<Session['run']> {
+    const trial = await present(session, 'the session').run(...args)
+    if (args[1]?.prints === true) await new Promise((resolve) => process.stdout.write('', resolve))
+    return trial
+  },
+
+  /** It follows the baseline, whose records must not hit breakpoints. A run is too short not to wait. */
+  awaitDebugger(flags: readonly string[]): void {
+    const [, hostname, port = INSPECTOR_PORT] = /=(?:(\S+):)?(\d+)\b/.exec(flags.join(' ')) ?? []
+    process.getBuiltinModule('node:inspector').open(Number(port), hostname, true)
+
+    // oxlint-disable-next-line no-debugger -- Set your breakpoints, and resume to start the replay.
+    if (flags.some((flag) => flag.startsWith('--inspect-brk'))) debugger
+  },
+
+  usage: () => ({ cpu: process.cpuUsage(), memory: process.memoryUsage() }),
+}
+
+export type WorkerCalls = typeof calls
+
+installSandbox()
+serveCalls(calls)

@@ -1,0 +1,123 @@
+import { availableParallelism } from 'node:os'
+import * as v from 'valibot'
+import { ConfigError } from '../../../src/base/errors.ts'
+import {
+  array,
+  assertValid,
+  boolean,
+  expected,
+  integer,
+  nonEmptyString,
+  object,
+  plainObject,
+  string,
+} from '../../simulator/plan/schema.ts'
+import { MAX_JOBS, MAX_RUNS, MAX_SAMPLE, MAX_SEED, wrapSeed } from '../limits.ts'
+import type { RunReport, ScenarioReport } from '../report.ts'
+import { createViewer } from '../run-scenario.ts'
+import { duration, fn } from '../validate-faults.ts'
+import { parseReplay } from './run-plan.ts'
+import { Search } from './search/search.ts'
+import { selectKinds } from './search/sweep.ts'
+import { WorkerPool } from './search/worker-pool.ts'
+import type { SimulatedScenario, SimulationOptions } from './simulation-options.ts'
+import { hasServers, subjectOf, type Subject } from './subject.ts'
+
+/** A replay has its faults and its records in its value. */
+const SEARCH_OPTIONS = [
+  'runs',
+  'budget',
+  'pairs',
+  'sample',
+  'jobs',
+  'kinds',
+  'skip',
+  'duplicateInput',
+  'transactionalInput',
+  'shrink',
+] as const
+
+const { optional } = v
+const optionsSchema = object({
+  seed: optional(integer(0, MAX_SEED)),
+  runs: optional(integer(1, MAX_RUNS)),
+  budget: optional(duration),
+  pairs: optional(integer(0)),
+  sample: optional(integer(1, MAX_SAMPLE)),
+  jobs: optional(integer(1, MAX_JOBS)),
+  kinds: optional(array(string)),
+  skip: optional(array(string)),
+  duplicateInput: optional(boolean),
+  transactionalInput: optional(boolean),
+  outage: optional(duration),
+  shrink: optional(duration),
+  replay: optional(string),
+  html: optional(nonEmptyString),
+  signal: optional(v.custom((value) => typeof value === 'object', expected('an AbortSignal'))),
+  onProgress: optional(fn),
+  onOutput: optional(fn),
+  viewer: optional(v.unknown()),
+  rerun: optional(fn),
+})
+
+/** Resolves with the report whatever its verdict. Throws `ConfigError`. */
+export async function simulate(
+  scenario: SimulatedScenario,
+  options: SimulationOptions = {},
+): Promise<ScenarioReport> {
+  assertValid(plainObject, scenario as unknown, 'scenario')
+  assertValid(optionsSchema, options as unknown, 'options')
+
+  const subject = subjectOf(scenario, options.seed ?? 1, options.outage)
+  const replay = options.replay === undefined ? null : parseReplay(options.replay)
+  const kinds = selectKinds(options)
+  checkCombinations(subject, options)
+
+  const own = options.html === undefined ? undefined : await createViewer(options.html)
+  const onOutput =
+    options.onOutput ??
+    (replay === null ? undefined : (text: string) => void process.stderr.write(text))
+  const isSerial = replay !== null || hasServers(subject.scenario)
+  const jobs = isSerial ? 1 : (options.jobs ?? Math.min(MAX_JOBS, availableParallelism()))
+
+  const pool = new WorkerPool({ jobs, signal: options.signal, onOutput })
+  const runs: RunReport[] = []
+  try {
+    while (runs.length < (options.runs ?? 1) && runs.every(({ verdict }) => verdict === 'pass')) {
+      const seed = wrapSeed(subject.seed + runs.length)
+      const search = new Search({ ...subject, seed }, pool, {
+        ...options,
+        onOutput,
+        viewer: own ?? options.viewer,
+      })
+      runs.push(await search.run(replay ?? kinds))
+    }
+  } finally {
+    await pool.close()
+  }
+
+  await own?.publish()
+  return {
+    format: 1,
+    scenario: scenario.name ?? 'scenario',
+    verdict: runs.at(-1)?.verdict ?? 'error',
+    runs,
+  }
+}
+
+function checkCombinations({ scenario, command }: Subject, options: SimulationOptions): void {
+  const unused = SEARCH_OPTIONS.find((name) => options[name] !== undefined)
+  if (options.replay !== undefined && unused !== undefined) {
+    throw new ConfigError(`a replay repeats one run, so it cannot be combined with "${unused}"`)
+  }
+
+  if (options.replay === undefined && command.inspectFlags.length > 0) {
+    throw new ConfigError(
+      `${command.inspectFlags[0]} requires a replay; add it to the Rerun line of a report`,
+    )
+  }
+
+  if ((options.jobs ?? 1) > 1 && hasServers(scenario)) {
+    throw new ConfigError('runs that share a server must not overlap, so they allow only one job')
+  }
+}

@@ -1,0 +1,151 @@
+// Checks that a scenario can be simulated, and turns it into the plain data that a worker needs.
+import { resolve } from 'node:path'
+import { checkSettings, clusterOptions, settings } from '../../../fixture/internal.ts'
+import { parseDurationMs, type Duration } from '../../../src/base/duration.ts'
+import { ConfigError, messageOf } from '../../../src/base/errors.ts'
+import { parseNodeCommand, type NodeCommand } from '../../sandbox/modules/node-command.ts'
+import { directoryOf } from '../app/app-process.ts'
+import { mainOptions, withDefaults } from '../environment.ts'
+import { OUTAGE } from '../faults/production-faults.ts'
+import { commandOf, expectationsOf, inputOf } from '../scenario-fields.ts'
+import type { Scenario } from '../scenario.ts'
+import { defineScenario } from '../validate.ts'
+import { protocolOf } from './outside/protocols.ts'
+import type { KafkaSettings } from './run/simulated-kafka.ts'
+import type { SimulatedScenario } from './simulation-options.ts'
+
+/** A group may have to wait for a rebalance timeout, and then for a session timeout. */
+const DEFAULT_TIMEOUT = '180s'
+const FIELDS = [
+  'name',
+  'cluster',
+  'topics',
+  'setup',
+  'app',
+  'input',
+  'workload',
+  'dependencies',
+  'baseline',
+  'allowUntested',
+  'ignoreTopics',
+  'expect',
+  'timeout',
+]
+const CLUSTER_OPTIONS = ['brokers', 'properties', 'port', 'advertisedHost']
+const LOCAL_URL = /^http:\/\/([^/@]*@)?(localhost|127\.0\.0\.1|0\.0\.0\.0|\[::1\])([:/?]|$)/i
+
+export interface Subject {
+  readonly scenario: Scenario
+  readonly command: NodeCommand
+  readonly kafka: KafkaSettings
+  readonly seed: number
+  readonly timeoutMs: number
+  readonly outageMs: number
+}
+
+/** Throws `ConfigError`. */
+export function subjectOf(
+  given: SimulatedScenario,
+  seed: number,
+  outage: Duration = OUTAGE,
+): Subject {
+  const scenario = withPaths(
+    defineScenario({ ...given, baseline: given.baseline ?? true, faults: () => [] }),
+  )
+  const app = commandOf(scenario)
+  const unsupported = findUnsupported(given as Scenario)
+  if (app === null || unsupported !== undefined) {
+    throw new ConfigError(
+      `a simulation does not support ${unsupported ?? 'an app that is not a command'}; remove it, or run in real time`,
+    )
+  }
+
+  for (const [name, address] of Object.entries(scenario.dependencies ?? {})) {
+    try {
+      protocolOf(address)
+    } catch (error) {
+      throw new ConfigError(`the dependency ${name}: ${messageOf(error)}`)
+    }
+  }
+
+  const options = withDefaults(mainOptions(scenario))
+  const checked = clusterOptions(options)
+  checkSettings(checked)
+
+  return {
+    scenario: { ...scenario, faults: [] },
+    command: parseNodeCommand(app.command, resolve(directoryOf(app.cwd) ?? '.'), {
+      ...process.env,
+      ...app.env,
+    }),
+    kafka: {
+      brokers: checked.brokers,
+      topics: options.topics ?? {},
+      properties: settings(options.properties ?? {}),
+    },
+    seed,
+    timeoutMs: parseDurationMs(scenario.timeout ?? DEFAULT_TIMEOUT),
+    outageMs: parseDurationMs(outage),
+  }
+}
+
+/** Whether the runs share a real server, and therefore must not overlap. */
+export function hasServers({ dependencies = {} }: Scenario): boolean {
+  return Object.keys(dependencies).length > 0
+}
+
+function findUnsupported(scenario: Scenario): string | undefined {
+  const { cluster = {}, topics = {}, setup, workload } = scenario
+  const input = inputOf(scenario)
+
+  const [field] =
+    Object.entries(scenario).find(
+      ([name, value]) => value !== undefined && !FIELDS.includes(name),
+    ) ?? []
+  if (field !== undefined) return `"${field}"`
+
+  const [option] =
+    Object.entries(cluster).find(
+      ([name, value]) => isEnabled(name, value) && !CLUSTER_OPTIONS.includes(name),
+    ) ?? []
+  if (option !== undefined) return `the cluster option "${option}"`
+
+  const hasCode = expectationsOf(scenario).some(
+    (each) =>
+      'check' in each ||
+      ('sink' in each && (typeof each.sink === 'function' || 'list' in each.sink)),
+  )
+  if (hasCode || [setup, workload, input?.records].some((each) => typeof each === 'function')) {
+    return 'a function in the scenario, because the search runs in other processes'
+  }
+
+  if (workload !== undefined && !('url' in workload && LOCAL_URL.test(workload.url))) {
+    return 'a workload other than HTTP requests to localhost, because nothing else reaches the simulated service'
+  }
+  if (input?.rate !== undefined) return 'an input rate'
+  return Object.values(topics).some((each) => each.records !== undefined)
+    ? 'topics with initial records'
+    : undefined
+}
+
+function isEnabled(name: string, value: unknown): boolean {
+  const values = name === 'security' ? Object.values(value ?? {}) : [value]
+  return values.some((each) => each !== undefined && each !== false)
+}
+
+/** A URL cannot be sent to another process. */
+function withPaths(scenario: Scenario): Scenario {
+  const convert = <Part>(part: Part): Part =>
+    typeof part === 'object' && part !== null && 'cwd' in part
+      ? { ...part, cwd: directoryOf(part.cwd as URL) }
+      : part
+
+  return {
+    ...scenario,
+    app: convert(scenario.app),
+    setup: convert(scenario.setup),
+    expect: expectationsOf(scenario).map((each) =>
+      'sink' in each ? { ...each, sink: convert(each.sink) } : each,
+    ),
+  }
+}
