@@ -1,0 +1,143 @@
+import {
+  describeSql,
+  LOGIN,
+  stripLiterals,
+  type ClientMessage,
+  type OutsideRequest,
+  type RequestReader,
+} from './messages.ts'
+import { CAPABILITY, COMMAND, PayloadReader, readPacket } from './mysql-packets.ts'
+
+const PARAMETER_COUNT_AVAILABLE = 0x08
+const UNSIGNED = 0x80_00
+const FLOAT = 4
+const DOUBLE = 5
+/** By type: TINY, SHORT, LONG, LONGLONG, INT24 and YEAR. */
+const INTEGER_BYTES: Readonly<Record<number, number>> = { 1: 1, 2: 2, 3: 4, 8: 8, 9: 4, 13: 2 }
+/** TIMESTAMP, DATE and DATETIME. */
+const DATE_TYPES = new Set([7, 10, 12])
+
+interface Statement {
+  readonly sql: string
+  /** An execution may omit the types if they have not changed. */
+  types: readonly number[]
+  /** Parameters that were sent ahead of the execution, by index. */
+  readonly longData: Map<number, string>
+}
+
+export class MysqlRequests implements RequestReader {
+  #isFirst = true
+  #hasAttributes = false
+  /** `MysqlResponses` numbers statements from 1, so their IDs are known without the responses. */
+  readonly #statements: Statement[] = []
+
+  read(unread: Buffer): ClientMessage | null {
+    const packet = readPacket(unread)
+    if (packet === null) return null
+
+    const { bytes, payload } = packet
+    if (this.#isFirst) {
+      this.#isFirst = false
+      this.#hasAttributes = (payload.readUInt32LE(0) & CAPABILITY.queryAttributes) !== 0
+      return { bytes, request: LOGIN }
+    }
+    // Only a command has the sequence number 0.
+    return { bytes, request: bytes[3] === 0 ? this.#describe(payload) : null }
+  }
+
+  #describe(payload: Buffer): OutsideRequest | null {
+    const reader = new PayloadReader(payload)
+    switch (payload[0]) {
+      case COMMAND.changeUser:
+        return LOGIN
+      case COMMAND.query:
+        if (this.#hasAttributes) {
+          const count = reader.lengthEncoded()
+          reader.lengthEncoded()
+          this.#readParameters(reader, count, createStatement(''))
+        }
+        return describeSql(reader.rest.toString())
+      case COMMAND.prepare:
+        this.#statements.push(createStatement(reader.rest.toString()))
+        return null
+      case COMMAND.sendLongData:
+        this.#readStatement(reader).longData.set(reader.integer(2), reader.rest.toString())
+        return null
+      case COMMAND.execute:
+        return this.#describeExecution(reader)
+      default:
+        return null
+    }
+  }
+
+  /** In MariaDB, the ID -1 means the last statement. */
+  #readStatement(reader: PayloadReader): Statement {
+    return (
+      this.#statements[reader.integer(4) - 1] ??
+      this.#statements.at(-1) ??
+      createStatement('EXECUTE')
+    )
+  }
+
+  #describeExecution(reader: PayloadReader): OutsideRequest {
+    const statement = this.#readStatement(reader)
+    const flags = reader.integer(1)
+    reader.take(4)
+
+    const placeholders = stripLiterals(statement.sql).replaceAll(/#.*/g, '').split('?').length - 1
+    const hasCount =
+      this.#hasAttributes && (placeholders > 0 || (flags & PARAMETER_COUNT_AVAILABLE) !== 0)
+    try {
+      const count = hasCount ? reader.lengthEncoded() : placeholders
+      return describeSql(statement.sql, this.#readParameters(reader, count, statement))
+    } catch {
+      // The service passed too few parameters, which is for the server to reject.
+      return describeSql(statement.sql)
+    } finally {
+      statement.longData.clear()
+    }
+  }
+
+  #readParameters(reader: PayloadReader, count: number, statement: Statement): string[] {
+    if (count === 0) return []
+
+    const nulls = reader.take(Math.ceil(count / 8))
+    if (reader.integer(1) === 1) {
+      statement.types = Array.from({ length: count }, () => {
+        const type = reader.integer(2)
+        if (this.#hasAttributes) reader.take(reader.lengthEncoded())
+        return type
+      })
+    }
+
+    return statement.types.map((type, index) => {
+      const isNull = (nulls.readUInt8(index >> 3) & (1 << (index & 7))) !== 0
+      return isNull ? 'NULL' : (statement.longData.get(index) ?? readValue(reader, type))
+    })
+  }
+}
+
+function createStatement(sql: string): Statement {
+  return { sql, types: [], longData: new Map() }
+}
+
+function readValue(reader: PayloadReader, typeAndSign: number): string {
+  const type = typeAndSign & 0xff
+  if (type === FLOAT) return String(reader.take(4).readFloatLE())
+  if (type === DOUBLE) return String(reader.take(8).readDoubleLE())
+
+  const size = INTEGER_BYTES[type]
+  if (size !== undefined) {
+    const value = Buffer.concat([reader.take(size)], 8).readBigUInt64LE()
+    return String((typeAndSign & UNSIGNED) === 0 ? BigInt.asIntN(8 * size, value) : value)
+  }
+
+  const value = reader.take(reader.lengthEncoded())
+  if (!DATE_TYPES.has(type)) return value.toString()
+
+  const date = Buffer.concat([value], 7)
+  const [month, day, ...time] = Array.from(date.subarray(2), (part) =>
+    String(part).padStart(2, '0'),
+  )
+  return `${date.readUInt16LE()}-${month}-${day} ${time.join(':')}`
+}
