@@ -36,10 +36,6 @@ function isAsync({ code }: ModuleFile): boolean {
   return code.format === 'module' && code.isAsync
 }
 
-function isDeferred({ code }: ModuleFile): boolean {
-  return code.format === 'commonjs' && code.isDeferred
-}
-
 export class EsModules {
   readonly #loader: Loader
   readonly #linker: Linker
@@ -113,27 +109,38 @@ export class EsModules {
   /** As in Node, an import from a built-in module does not see a later patch of that module. */
   #import(binding: Binding): Getter {
     const getter = this.#getterOf(binding)
-    if (typeof binding.key !== 'string' || binding.file.code.format !== 'builtin') return getter
+    if (binding.key === null || !binding.file.url.startsWith('node:')) return getter
 
     const value = getter()
     return () => value
   }
 
-  #getterOf({ file, key }: Binding): Getter {
+  #getterOf(binding: Binding): Getter {
+    // A module is missing if it is deferred, or only a deferred module imports it.
+    const isLoaded = !binding.file.isDeferred && this.#instances.has(binding.file)
+    if (isLoaded) return this.#linkedGetterOf(binding)
+
+    let getter: Getter | null = null
+    return () => {
+      if (getter === null) {
+        this.#evaluateGraph(this.#link(binding.file))
+        getter = this.#linkedGetterOf(binding)
+      }
+      return getter()
+    }
+  }
+
+  #linkedGetterOf({ file, key }: Binding): Getter {
     const instance = this.#instanceOf(file)
     if (typeof key === 'number') return present(instance.getters[key], 'the getter of an export')
     if (key === null) return () => instance.namespace ?? this.namespaceOf(file)
-    return () => this.#readExport(instance, key)
-  }
+    if (key === 'default' || key === 'module.exports') return () => instance.exports
+    if (key === 'exports.default') return () => (instance.exports as Exports).default
 
-  #readExport(instance: Instance, name: string): unknown {
-    if (instance.named === null && isDeferred(instance.file)) this.#loadExports(instance)
-
-    const { named } = instance
-    const exports = instance.exports as Exports | undefined
-    if (name === 'default' || name === 'module.exports') return exports
-    if (name === 'exports.default') return exports?.default
-    return named?.has(name) === true ? named.get(name) : exports?.[name]
+    return () =>
+      instance.named?.has(key) === true
+        ? instance.named.get(key)
+        : (instance.exports as Exports | undefined)?.[key]
   }
 
   #createNamespace(file: ModuleFile, extra: Exports): Exports {
@@ -191,8 +198,7 @@ export class EsModules {
 
   #run(instance: Instance): unknown {
     this.#loader.host.checkAlive()
-    if (instance.body !== null) return instance.body.next()
-    return isDeferred(instance.file) ? undefined : this.#loadExports(instance)
+    return instance.body === null ? this.#loadExports(instance) : instance.body.next()
   }
 
   #loadExports(instance: Instance): void {

@@ -81,7 +81,8 @@ export class Linker {
       }
     }
 
-    const links = { dependencies: [...new Set(dependencies)], imports }
+    const eager = dependencies.filter((dependency) => !dependency.isDeferred)
+    const links = { dependencies: [...new Set(eager)], imports }
     this.#links.set(file, links)
     return links
   }
@@ -122,6 +123,8 @@ export class Linker {
     path: readonly Binding[],
   ): Binding | null {
     const file = this.#dependency(importer, code, request)
+    if (name === null && !code.actsAsCommonJs) return { file, key: null }
+
     const { format } = file.code
     if (code.actsAsCommonJs && format !== 'module') {
       const hasOwnDefault = name === 'default' && this.#namesOf(file).has('__esModule')

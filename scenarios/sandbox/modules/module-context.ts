@@ -59,6 +59,10 @@ export class ModuleContext {
     return this.#loader.import(this.#file, specifier, options?.with?.type)
   }
 
+  get memo(): Map<string, unknown> {
+    return this.#file.memo
+  }
+
   get meta(): object {
     const file = this.#file
     return (this.#meta ??= {

@@ -35,7 +35,7 @@ export interface EsModuleCode extends Script, ModuleInterface {
 
 export type ModuleCode =
   | EsModuleCode
-  | (Script & { readonly format: 'commonjs'; readonly isDeferred: boolean })
+  | (Script & { readonly format: 'commonjs' })
   | { readonly format: 'json'; readonly source: string }
   | { readonly format: 'builtin'; readonly name: string }
   | { readonly format: 'addon'; readonly exports: Readonly<Record<string, unknown>> }
@@ -46,6 +46,10 @@ export class ModuleFile {
   /** The URL, if the module is not a file. */
   readonly path: string
   readonly directory: string
+  /** Whether a static import loads the module only when one of its bindings is read. */
+  readonly isDeferred: boolean
+  /** Values that a patched module keeps for later processes. */
+  readonly memo = new Map<string, unknown>()
   readonly #files: ModuleFiles
   readonly #required = new Map<string, ModuleFile | Error>()
   readonly #imported = new Map<string, ModuleFile | Error>()
@@ -56,6 +60,7 @@ export class ModuleFile {
     this.url = url
     this.path = url.startsWith('file:') ? fileURLToPath(url) : url
     this.directory = dirname(this.path)
+    this.isDeferred = isDeferred(this.path, this.scope)
   }
 
   get code(): ModuleCode {
@@ -142,7 +147,7 @@ export class ModuleFiles {
 
     try {
       const script = this.#toScript(file, transformCommonJs(path, source), [])
-      return { format: 'commonjs', isDeferred: isDeferred(file.scope), ...script }
+      return { format: 'commonjs', ...script }
     } catch (error) {
       const isConverted = this.typeScript.hasRunner && !isDependency(path)
       if (type === 'commonjs' && !isConverted) throw error

@@ -239,6 +239,9 @@ function parseLauncher(
   const tsconfig =
     valuesOf('--tsconfig').at(-1) ??
     (typeScript === 'tsx' ? env.TSX_TSCONFIG_PATH : env.TS_NODE_PROJECT)
+  if (hasRunner && tsconfig !== undefined && !existsSync(resolve(cwd, tsconfig))) {
+    throw new ConfigError(`The tsconfig file ${resolve(cwd, tsconfig)} does not exist`)
+  }
 
   return {
     entry: resolve(cwd, script),

@@ -20,12 +20,19 @@ class Module {
   children: Module[] = []
   parent: Module | null | undefined
   require: ((specifier: string) => unknown) | null = null
+  readonly #loader: ProcessLoader
 
-  constructor(file: ModuleFile, parent: Module | undefined) {
+  constructor(loader: ProcessLoader, file: ModuleFile, parent: Module | undefined) {
+    this.#loader = loader
     this.id = file.path
     this.path = file.directory
     this.filename = file.path
     this.parent = parent
+  }
+
+  /** Some libraries install their loader hooks through this property. */
+  get ['constructor'](): object {
+    return this.#loader.moduleBuiltin
   }
 
   get paths(): readonly string[] {
@@ -66,7 +73,7 @@ export class ProcessLoader implements Loader {
     const { code } = file
     switch (code.format) {
       case 'builtin':
-        return code.name === 'module' ? this.#getModuleBuiltin() : this.host.builtin(code.name)
+        return code.name === 'module' ? this.moduleBuiltin : this.host.builtin(code.name)
       case 'unsupported':
         return this.host.escape(code.need)
       case 'module':
@@ -101,7 +108,7 @@ export class ProcessLoader implements Loader {
   }
 
   #createModule(file: ModuleFile, parent: Module | undefined): Module {
-    const module = new Module(file, parent)
+    const module = new Module(this, file, parent)
     if (file === this.entry && this.#main === undefined) {
       this.#main = module
       module.id = '.'
@@ -128,13 +135,13 @@ export class ProcessLoader implements Loader {
     return require
   }
 
-  #getModuleBuiltin(): object {
+  get moduleBuiltin(): object {
     return (this.#moduleBuiltin ??= createModuleBuiltin(this.host, {
       _cache: this.#cache,
       _extensions: this.#extensions,
       createRequire: (location: string | URL) => {
         const file = this.#files.get(toFileUrl(String(location)))
-        return this.#createRequire(file, new Module(file, undefined))
+        return this.#createRequire(file, new Module(this, file, undefined))
       },
     }))
   }
