@@ -45,7 +45,7 @@ export function copyAddon(addon: Exports, escape: (name: string) => never): Expo
   for (const name of Object.keys(addon)) {
     const synchronous = addon[`${name}Sync`] as Method | undefined
     if (synchronous !== undefined) copy[name] = async (...args: unknown[]) => synchronous(...args)
-    else if (!/Sync$|^(crc32c?|xxh\d+|(De)?compressor)$/i.test(name)) {
+    else if (!/Sync$|^(crc32c?|xxh\d+)$/i.test(name)) {
       copy[name] = function () {
         escape(name)
       }

@@ -16,6 +16,12 @@ describe('packages that the loader treats specially', () => {
     expect(await runProgram(project.program('node main.mjs'))).toEqual(['e3069283', 'text', 'text'])
   })
 
+  it('escapes at a streaming codec, which uses the thread pool', async () => {
+    const project = new ModuleProject({ 'main.js': `new (require('snappy').Compressor)()` })
+    const program = project.linkPackages().program('node main.js')
+    await expect(runProgram(program)).rejects.toThrow('a native addon (Compressor')
+  })
+
   it('keeps the validation and the deferred exports of @platformatic/kafka', async () => {
     const project = new ModuleProject({
       'main.mjs': `import { Producer, fetchV17, murmur2 } from '@platformatic/kafka'
