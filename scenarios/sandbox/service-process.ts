@@ -70,9 +70,12 @@ export class ServiceProcess implements ProcessContext {
   #isExiting = false
 
   constructor(options: ServiceProcessOptions) {
-    const { ports, program, callSites, pid, env } = options
+    const { program, callSites, pid, env } = options
+    const ports = callSites?.follow(options.ports) ?? options.ports
+    const bind = (fn: () => void): (() => void) => bindContext(callSites?.bind(fn) ?? fn)
+
     this.#options = options
-    this.loop = new EventLoop(this, ports.clock)
+    this.loop = new EventLoop(this, ports.clock, bind)
     this.#sandbox = new SandboxProcess(ports, this.loop)
     this.clock = this.#sandbox.ports.clock
     this.network = this.#sandbox.ports.network
@@ -80,7 +83,7 @@ export class ServiceProcess implements ProcessContext {
     // A restart on the same ports must not repeat the IDs that its predecessor generated.
     this.random = ports.random.fork(`process ${pid} at ${ports.clock.monoMs()}`)
     this.randomness = createRandomness(this.random)
-    this.timers = createServiceTimers(this, (fn) => bindContext(callSites?.bind(fn) ?? fn))
+    this.timers = createServiceTimers(this)
     this.process = createProcessObject(this, program.command, pid, env)
     this.cwd = this.process.cwd.bind(null)
   }

@@ -2,7 +2,7 @@ import process from 'node:process'
 import type { Clock, Timer } from '../../../src/ports/clock.ts'
 import type { Handle } from '../runtime.ts'
 import type { Boundary } from '../sandbox-process.ts'
-import { bindContext, runInside, runOutside, type ProcessContext } from './context.ts'
+import { runInside, runOutside, type ProcessContext } from './context.ts'
 
 /** Code that reads the time more often than this in one event is waiting for it to pass. */
 const BUSY_WAIT_READS = 10_000
@@ -12,6 +12,8 @@ const realNextTick = process.nextTick.bind(process)
 
 /** Runs the callbacks of one process, keeps its time, and ends it when it has nothing left to do. */
 export class EventLoop implements Boundary {
+  /** Ties a callback to the current asynchronous context. */
+  readonly bind: (fn: () => void) => () => void
   readonly #context: ProcessContext
   /** The node's clock, whose callbacks do not pass through `enter`. */
   readonly #nodeClock: Clock
@@ -25,7 +27,8 @@ export class EventLoop implements Boundary {
   #references = 0
   #isIdleCheckSet = false
 
-  constructor(context: ProcessContext, nodeClock: Clock) {
+  constructor(context: ProcessContext, nodeClock: Clock, bind: EventLoop['bind']) {
+    this.bind = bind
     this.#context = context
     this.#nodeClock = nodeClock
     this.#startedMs = nodeClock.monoMs()
@@ -63,7 +66,7 @@ export class EventLoop implements Boundary {
 
   nextTick(fn: () => void): void {
     if (this.#ticks === null) realNextTick(() => this.guard(fn))
-    else this.#ticks.push(bindContext(fn))
+    else this.#ticks.push(this.bind(fn))
   }
 
   after(delayMs: number, tag: string, fn: () => void): Timer {

@@ -3,26 +3,29 @@
 import { currentProcess, runOutside, type ProcessContext } from './context.ts'
 
 const host = globalThis as Record<PropertyKey, unknown>
-const redirected = new Set<string>()
+const redirectingGetters = new WeakSet<object>()
 /** The redirected names that the host does not have. */
 const added = new Set<string>()
 
 /** Makes the bare name resolve to the global of whichever process is running. */
 export function redirectGlobal(name: string): void {
-  if (redirected.has(name)) return
-  redirected.add(name)
+  const descriptor: { get?: object; enumerable?: boolean } | undefined = runOutside(() =>
+    Object.getOwnPropertyDescriptor(host, name),
+  )
+  if (descriptor === undefined) added.add(name)
+  else if (descriptor.get !== undefined && redirectingGetters.has(descriptor.get)) return
 
   let real = runOutside(() => host[name])
-  const descriptor = Object.getOwnPropertyDescriptor(host, name)
-  if (descriptor === undefined) added.add(name)
+  const get = (): unknown => {
+    const globals = currentProcess()?.globals
+    return globals !== undefined && name in globals ? globals[name] : real
+  }
+  redirectingGetters.add(get)
 
   Reflect.defineProperty(host, name, {
     configurable: true,
     enumerable: descriptor?.enumerable ?? false,
-    get: () => {
-      const globals = currentProcess()?.globals
-      return globals !== undefined && name in globals ? globals[name] : real
-    },
+    get,
     set: (value: unknown) => {
       const globals = currentProcess()?.globals
       if (globals === undefined) real = value
@@ -31,12 +34,8 @@ export function redirectGlobal(name: string): void {
   })
 }
 
-/** Removes the names that services have added, so that reading one throws again. */
-export function removeAddedGlobals(): void {
-  for (const name of added) {
-    Reflect.deleteProperty(host, name)
-    redirected.delete(name)
-  }
+/** Called when the host's global object has been restored. */
+export function forgetAddedGlobals(): void {
   added.clear()
 }
 

@@ -75,7 +75,9 @@ export function createProcessObject(
   Object.defineProperty(process, 'exitCode', {
     enumerable: true,
     get: () => exitCode,
-    set: (code: unknown) => (exitCode = parseExitCode(code)),
+    set: (code: unknown) => {
+      exitCode = parseExitCode(code)
+    },
   })
 
   return withLazy(process, {

@@ -4,14 +4,14 @@ import { EventEmitter } from 'node:events'
 import process from 'node:process'
 import { Duplex, Readable, Stream, Transform, Writable } from 'node:stream'
 import { inspect } from 'node:util'
-import { removeAddedGlobals } from './global-object.ts'
+import { forgetAddedGlobals } from './global-object.ts'
 
 let users = 0
 let restorers: (() => void)[] = []
 
 /** Returns the function to call when the process has ended. */
 export function borrowSharedObjects(): () => void {
-  if (users === 0) restorers = [saveGlobalNames(), saveSettings(), ...sharedObjects().map(save)]
+  if (users === 0) restorers = [saveSettings(), ...sharedObjects().map(save), forgetAddedGlobals]
   users += 1
 
   return () => {
@@ -26,7 +26,9 @@ function sharedObjects(): object[] {
     [globalThis.Date, Buffer, EventEmitter, Stream, Readable, Writable, Duplex, Transform],
   ].flat()
   const prototypes = classes.map((each) => each.prototype as object)
-  return [JSON, Math, inspect.defaultOptions, ...classes, ...prototypes]
+
+  // Sloppy code reaches the real global object by assigning to an undeclared name.
+  return [globalThis, JSON, Math, inspect.defaultOptions, ...classes, ...prototypes]
 }
 
 function save(target: object): () => void {
@@ -43,18 +45,6 @@ function save(target: object): () => void {
       const now = Object.getOwnPropertyDescriptor(target, key)
       const isSame = Object.is(now?.value, before.value) && now?.get === before.get
       if (!isSame) Reflect.defineProperty(target, key, before)
-    }
-  }
-}
-
-/** Sloppy code reaches the real global object by assigning to an undeclared name. */
-function saveGlobalNames(): () => void {
-  const names = new Set(Reflect.ownKeys(globalThis))
-
-  return () => {
-    removeAddedGlobals()
-    for (const name of Reflect.ownKeys(globalThis)) {
-      if (!names.has(name)) Reflect.deleteProperty(globalThis, name)
     }
   }
 }

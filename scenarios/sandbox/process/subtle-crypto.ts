@@ -17,6 +17,7 @@ interface Derivation {
 
 export function createSubtle(context: ProcessContext): Members {
   const { subtle } = real
+  const secrets = new WeakMap<Key, Buffer>()
   const later = (result: Uint8Array | ArrayBuffer | boolean): Promise<unknown> => {
     const value = result instanceof Uint8Array ? new Uint8Array(result).buffer : result
     return new Promise((resolve) => context.timers.setImmediate(resolve, value))
@@ -30,7 +31,7 @@ export function createSubtle(context: ProcessContext): Members {
     if (name !== 'HMAC' && name !== 'PBKDF2' && name !== 'HKDF') {
       context.escape(`crypto.subtle.${usage}() with ${name}`)
     }
-    return real.KeyObject.from(key).export()
+    return secrets.get(key) ?? real.KeyObject.from(key).export()
   }
   const hmac = (algorithm: Algorithm, key: Key, data: Bytes, usage: 'sign' | 'verify'): Buffer => {
     const secret = secretOf(algorithm, key, usage)
@@ -39,8 +40,14 @@ export function createSubtle(context: ProcessContext): Members {
   }
 
   return restrictedCopyOf(context, 'crypto.subtle', Object.getPrototypeOf(subtle) as object, [], {
-    // Node imports a key without the thread pool.
-    importKey: subtle.importKey.bind(subtle),
+    // Node imports a key without the thread pool, but may not export it again.
+    importKey: async (...args: Parameters<typeof subtle.importKey>) => {
+      const [format, data] = args
+      const secret = format === 'raw' ? Buffer.from(bytesOf(data)) : null
+      const key = await subtle.importKey(...args)
+      if (secret !== null) secrets.set(key, secret)
+      return key
+    },
     digest: async (algorithm: Algorithm, data: Bytes) =>
       later(real.createHash(nameOf(algorithm)).update(bytesOf(data)).digest()),
     sign: async (algorithm: Algorithm, key: Key, data: Bytes) =>

@@ -13,13 +13,10 @@ interface WaitOptions {
   readonly ref?: boolean
 }
 
-export function createServiceTimers(
-  context: ProcessContext,
-  bind: (fn: () => void) => () => void,
-): TimerFunctions {
+export function createServiceTimers(context: ProcessContext): TimerFunctions {
   const { loop } = context
   const openHandle = loop.openHandle.bind(loop)
-  const timers = createTimers({ clock: loop, overdueDelayMs, openHandle, bind })
+  const timers = createTimers({ clock: loop, overdueDelayMs, openHandle, bind: loop.bind })
 
   for (const name of ['setTimeout', 'setImmediate'] as const) {
     const get = (): unknown => (context.builtin('timers/promises') as Members)[name]
