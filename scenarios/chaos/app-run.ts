@@ -32,7 +32,7 @@ import { Traffic } from './watch/traffic.ts'
 
 const WARM_UP_MS = 500
 /** Longer than the clients' default session timeouts, which a group may have to wait for. */
-const DEFAULT_TIMEOUT = '60s'
+export const DEFAULT_TIMEOUT = '60s'
 const REPLAY_HINT =
   '. The baseline had the same input; if the application remembers it, pass --setup to reset that state, or --no-baseline'
 

@@ -45,7 +45,7 @@ export function formatRun(run: RunReport): string {
   const count = run.coverage === undefined ? `${fired} of ${faults.length}` : fired
   const untested = (run.untested ?? []).map((text) => `  Not tested: ${text}`)
   const summary = [
-    `Seed ${seed}: ${verdict} in ${formatMs(tookMs)}; ${search ? 'simulated' : `${countOf(count, 'fault')} fired`}`,
+    `Seed ${seed}: ${verdict} in ${formatMs(tookMs)}; ${(search ?? replay) ? 'simulated' : `${countOf(count, 'fault')} fired`}`,
     ...(search ? describeSearch(search) : []),
     ...(crashes > 0 ? [`  The application crashed and was restarted ${times(crashes)}`] : []),
     ...(run.observed?.clients ?? []).map((client) => `  Client: ${describeClient(client)}`),

@@ -90,6 +90,7 @@ export interface EffectEntry {
   readonly kind: 'effect'
   readonly atMs: number
   readonly description: string
+  readonly isWrite: boolean
   /** Its text and its parameters, which may contain the ID of a record. */
   readonly data: string
 }

@@ -7,7 +7,7 @@ import type { AppCommand, Scenario } from '../scenario.ts'
 
 /**
  * A scenario without faults and without functions, because the search chooses the faults, and runs in
- * other processes. `baseline` defaults to true, and `timeout` to 180 s of virtual time.
+ * other processes. `baseline` defaults to true, and `timeout` is virtual time.
  */
 export interface SimulatedScenario extends Pick<
   Scenario,

@@ -13,9 +13,8 @@ import { defineScenario } from '../validate.ts'
 import { protocolOf } from './outside/protocols.ts'
 import type { KafkaSettings } from './run/simulated-kafka.ts'
 import type { SimulatedScenario } from './simulation-options.ts'
+import { DEFAULT_TIMEOUT } from '../app-run.ts'
 
-/** A group may have to wait for a rebalance timeout, and then for a session timeout. */
-const DEFAULT_TIMEOUT = '180s'
 const FIELDS = [
   'name',
   'cluster',
@@ -31,7 +30,7 @@ const FIELDS = [
   'expect',
   'timeout',
 ]
-const CLUSTER_OPTIONS = ['brokers', 'properties', 'port', 'advertisedHost']
+const CLUSTER_OPTIONS = ['brokers', 'properties', 'port', 'advertisedHost', 'registry', 'security']
 const LOCAL_URL = /^http:\/\/([^/@]*@)?(localhost|127\.0\.0\.1|0\.0\.0\.0|\[::1\])([:/?]|$)/i
 
 export interface Subject {
@@ -80,6 +79,7 @@ export function subjectOf(
     }),
     kafka: {
       brokers: checked.brokers,
+      security: checked.security,
       topics: options.topics ?? {},
       properties: settings(options.properties ?? {}),
     },
@@ -106,9 +106,11 @@ function findUnsupported(scenario: Scenario): string | undefined {
 
   const [option] =
     Object.entries(cluster).find(
-      ([name, value]) => isEnabled(name, value) && !CLUSTER_OPTIONS.includes(name),
+      ([name, value]) => isEnabled(value) && !CLUSTER_OPTIONS.includes(name),
     ) ?? []
   if (option !== undefined) return `the cluster option "${option}"`
+  if (isEnabled(cluster.security?.tls)) return 'TLS'
+  if (isEnabled(cluster.security?.acls)) return 'ACLs'
 
   const hasCode = expectationsOf(scenario).some(
     (each) =>
@@ -128,9 +130,8 @@ function findUnsupported(scenario: Scenario): string | undefined {
     : undefined
 }
 
-function isEnabled(name: string, value: unknown): boolean {
-  const values = name === 'security' ? Object.values(value ?? {}) : [value]
-  return values.some((each) => each !== undefined && each !== false)
+function isEnabled(value: unknown): boolean {
+  return value !== undefined && value !== false
 }
 
 /** A URL cannot be sent to another process. */

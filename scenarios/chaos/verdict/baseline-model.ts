@@ -126,6 +126,7 @@ function learnOutputs(
       samples.flatMap(({ outputs }) => outputs),
     ),
     expected,
+    hasSeen: (id) => samples.some((sample) => sample.id === id),
     isCompared,
     finals: null,
     hasNoValues: lacksValues(primaryOf(first)) && !lacksValues(inputs),

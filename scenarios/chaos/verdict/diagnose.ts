@@ -3,6 +3,7 @@ import { ErrorCode, isRetriable } from '../../../src/wire/error-codes.ts'
 import {
   isSamePartition,
   type CommitEntry,
+  type EffectEntry,
   type EndTxnEntry,
   type FetchEntry,
   type ProduceEntry,
@@ -20,6 +21,8 @@ export interface RecordHistory {
   readonly commits: readonly CommitEntry[]
   /** The ends of the transactions that contain one of `produces`. */
   readonly transactionEnds: readonly EndTxnEntry[]
+  /** In a simulation, the statements, file writes and HTTP calls that have its ID. */
+  readonly effects?: readonly EffectEntry[]
   /** The offset reset that skipped a lost record. */
   readonly reset?: ResetEntry
 }
@@ -76,7 +79,22 @@ export function diagnoseLoss(history: RecordHistory, context: LossContext): Diag
   if (context.isAccepted) return ['accepted-before-ack']
   if (last === undefined && fetches.length === 0) return diagnoseUnfetched(context)
   if (commits.length === 0) return ['unknown']
-  return diagnoseEarlyCommit(history, context)
+
+  const diagnosis = diagnoseEarlyCommit(history, context)
+  if (!wasMarked(history)) return diagnosis
+  return [
+    'marked-before-processing',
+    ...diagnosis.filter((cause) => cause !== 'marked-before-processing'),
+  ]
+}
+
+/** Whether the application stored the record's ID, and sent nothing when it got the record again. */
+function wasMarked({ fetches, produces, effects = [] }: RecordHistory): boolean {
+  const againMs = fetches.at(-1)?.atMs ?? 0
+  return (
+    effects.some(({ isWrite, atMs }) => isWrite && atMs < againMs) &&
+    produces.every(({ atMs }) => atMs < againMs)
+  )
 }
 
 /** The worker sends and commits for a task, so the task's bugs are in what it tells the worker. */
@@ -173,6 +191,7 @@ function diagnoseEarlyCommit(
 
   // If the application normally sends before it commits, this send may have been queued in its client.
   if (sendsFirst) return ['unawaited-send', 'commit-before-processing']
+  if (others.some(wasSentDuringCommit)) return ['commit-before-processing', 'unawaited-send']
   return others.length > 0 || last === undefined
     ? ['commit-before-processing']
     : ['unawaited-send', 'commit-before-processing']
@@ -270,6 +289,10 @@ export function isFatal(error: string): boolean {
 
 function wasSentBeforeCommit({ produces: [send], commits: [commit] }: RecordHistory): boolean {
   return send !== undefined && commit !== undefined && send.atMs < commit.atMs
+}
+
+function wasSentDuringCommit({ produces: [send], commits: [commit] }: RecordHistory): boolean {
+  return send !== undefined && send.atMs < (commit?.respondedMs ?? 0)
 }
 
 function wasCommittedEarly({ produces, commits: [commit] }: RecordHistory): boolean {

@@ -264,6 +264,7 @@ class Explanation {
     const mayBeFiltered =
       violation.cause !== 'offset-reset' &&
       !this.#index.wasSent(record.id) &&
+      target.model?.hasSeen?.(record.id) !== true &&
       (target.model === null || lost.length === 1)
     if (violation.remedy === null || !mayBeFiltered || this.#run.isConnect === true)
       return violation

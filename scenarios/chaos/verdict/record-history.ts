@@ -84,7 +84,11 @@ export class EvidenceIndex {
     // Earlier deliveries had no effect, and would only make unrelated faults look suspicious.
     // A sink does not show when it stored a record, so any delivery may have had an effect.
     const sinkEffectMs = outputs.length > 0 && produces.length === 0 ? 0 : undefined
-    const firstEffectMs = sinkEffectMs ?? (produces[0] ?? commits[final])?.atMs ?? Infinity
+    const effects = evidence
+      .filter((entry) => entry.kind === 'effect')
+      .filter(({ data }) => hasWord(data, id))
+    const firstRequestMs = (produces[0] ?? commits[final])?.atMs ?? Infinity
+    const firstEffectMs = sinkEffectMs ?? Math.min(firstRequestMs, effects[0]?.atMs ?? Infinity)
     const fetches = fetchesOf(evidence, input)
     const first = Math.max(
       0,
@@ -104,6 +108,7 @@ export class EvidenceIndex {
       produces,
       commits: shown.filter(({ atMs }, index) => atMs >= sinceMs || index === final),
       transactionEnds,
+      effects,
       reset:
         missing === undefined ? undefined : this.#findReset(input, fetches.at(-1), commits[final]),
     }
@@ -133,9 +138,7 @@ export class EvidenceIndex {
         if (!texts.has(entry))
           texts.set(entry, this.#describe(entry, `record ${quote(id)}`, id) + site)
       }
-      for (const entry of this.#evidence) {
-        if (entry.kind === 'effect' && hasWord(entry.data, id)) texts.set(entry, entry.description)
-      }
+      for (const entry of history.effects ?? []) texts.set(entry, entry.description)
     }
     return texts
   }

@@ -20,6 +20,8 @@ export interface OutputModel {
   readonly sideTopics: readonly string[]
   /** Undefined for an input that the baseline does not cover. */
   readonly expected: (id: string) => readonly Output[] | undefined
+  /** Whether this very input was in the baseline, as it can be in a simulation. */
+  readonly hasSeen?: (id: string) => boolean
   readonly isCompared: (field: string) => boolean
   /** For an aggregate, the last value of each key; otherwise null. */
   readonly finals: ReadonlyMap<string, Final> | null

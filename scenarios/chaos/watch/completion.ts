@@ -35,6 +35,8 @@ export interface CompletionOptions {
   readonly patienceMs: number
   /** The size of a round of markers, instead of the source's default. */
   readonly markers?: number
+  /** Names an instance whose consumer has sent no request since then. */
+  readonly findSilent?: (sinceMs: number) => string | undefined
   readonly describeStall: (silent: string | null) => Promise<readonly string[]>
   readonly log: (text: string, step: ScenarioStep) => void
 }
@@ -99,8 +101,9 @@ export class Completion {
   }
 
   /** Records a stall. If committed records are missing, a restart may show that they are lost. */
-  async giveUp(quietMs: number, silent: string | null = null): Promise<false> {
-    const { history, rules, describeStall } = this.#options
+  async giveUp(quietMs: number, named: string | null = null): Promise<false> {
+    const { history, rules, clock, describeStall, findSilent } = this.#options
+    const silent = named ?? findSilent?.(clock.nowMs() - quietMs / 2) ?? null
     const { gaps, hasViolation } = await this.#read()
     const isFirst = !history.events.some(({ kind }) => kind === 'timeout')
     if (hasViolation || !isFirst) return false

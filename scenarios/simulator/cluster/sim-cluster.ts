@@ -2,7 +2,7 @@ import {
   createNode,
   type BrokerNode,
   type NodeView,
-  type RequestInterceptor,
+  type NodeOptions,
 } from '../../../broker/index.ts'
 import { assert, present } from '../../../src/base/assert.ts'
 import { CorruptionError, DiskError, messageOf } from '../../../src/base/errors.ts'
@@ -59,8 +59,8 @@ export class SimCluster {
   readonly views = new Map<number, NodeView>()
   /** The same by name. */
   readonly viewsByName = new Map<string, NodeView>()
-  /** Set it before `start`. */
-  interceptorOf: ((node: PlannedNode) => RequestInterceptor | undefined) | null = null
+  /** Changes the options of each incarnation. Set it before `start`. */
+  amend: (options: NodeOptions, node: PlannedNode) => NodeOptions = (options) => options
   readonly #plan: NodesPlan
   #nodes: readonly PlannedNode[]
   readonly #members = new Map<string, Member>()
@@ -251,16 +251,13 @@ export class SimCluster {
     member.isReady = false
     let node: BrokerNode
     try {
-      node = createNode(
-        {
-          clusterId: CLUSTER_ID,
-          properties,
-          interceptor: this.interceptorOf?.(planned),
-          onReady: () => (member.isReady = true),
-          onFatal: (error) => this.#onFatal(member, error),
-        },
-        machine.ports,
-      )
+      const options: NodeOptions = {
+        clusterId: CLUSTER_ID,
+        properties,
+        onReady: () => (member.isReady = true),
+        onFatal: (error) => this.#onFatal(member, error),
+      }
+      node = createNode(this.amend(options, planned), machine.ports)
     } catch (error) {
       // A fault triggered by a probe may have killed the node during startup.
       if (!machine.isUp) return

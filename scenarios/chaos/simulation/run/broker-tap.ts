@@ -8,6 +8,9 @@ import type { Incarnation } from './incarnation.ts'
 import type { Fate } from './tapped-connection.ts'
 
 const CORRELATION_ID_AT = 4
+/** A client that retries without a backoff would fill an outage with thousands of requests. */
+const PROMPT_REJECTIONS = 12
+const LATE_REJECTION_MS = 500
 
 type Respond = Parameters<RequestExchange['handle']>[0]
 
@@ -22,15 +25,11 @@ export class BrokerTap {
   onTransactionalId: (id: string, sender: Incarnation) => boolean = () => true
   readonly #traffic: Traffic
   readonly #sent = new Map<string, SentRequest>()
+  #rejections = 0
 
-  /** Must precede the start of the cluster. */
   constructor(cluster: SimCluster, traffic: Traffic) {
     this.#traffic = traffic
 
-    cluster.interceptorOf = ({ nodeId, isBroker }) =>
-      isBroker
-        ? { intercept: (exchange, respond) => this.#intercept(nodeId, exchange, respond) }
-        : undefined
     cluster.world.onEvent((event) => {
       if (!cluster.has(event.node)) return
       traffic.onEvent({
@@ -44,7 +43,7 @@ export class BrokerTap {
     this.#sent.set(`${clientPort} ${correlationId}`, request)
   }
 
-  #intercept(broker: number, exchange: RequestExchange, respond: Respond): void {
+  intercept(broker: number, exchange: RequestExchange, respond: Respond): void {
     const { clientPort, request: body, frame } = exchange
     const key = `${clientPort} ${frame?.readInt32BE(CORRELATION_ID_AT)}`
     const sent = this.#sent.get(key)
@@ -79,7 +78,12 @@ export class BrokerTap {
     }
 
     void this.#traffic.onRequest(request, site)
-    if (fate.kind === 'reject') onResponse(exchange.errorResponse(ERROR_CODES[fate.error]))
-    else exchange.handle(onResponse)
+    if (fate.kind !== 'reject') return exchange.handle(onResponse)
+
+    this.#rejections += 1
+    const delayMs = this.#rejections > PROMPT_REJECTIONS ? LATE_REJECTION_MS : 0
+    exchange.clock.after(delayMs, 'fault.reject', () =>
+      onResponse(exchange.errorResponse(ERROR_CODES[fate.error])),
+    )
   }
 }

@@ -51,7 +51,7 @@ export class EffectLog {
     const text = `${site ?? 'the service'} ${action.text ?? describeEffect(effect)}`
 
     if (isLocal(effect)) this.#driver.trace('service.effect', `${effect.summary} ${data}`)
-    if (effect.api === 'OffsetFetch') sender.assignedMs = this.#driver.clock.nowMs()
+    if (effect.api !== undefined) sender.sentMs.set(effect.api, this.#driver.clock.nowMs())
     if (effect.isWrite) this.lastWriteMs = this.#driver.clock.nowMs()
 
     const previous = this.#lastWrites.get(sender)
@@ -62,9 +62,10 @@ export class EffectLog {
       sender.process.isAlive && (fate.kind === 'proceed' || fate.kind === 'lose-response')
 
     if (takesPlace && effect.isWrite) this.#lastWrites.set(sender, text)
-    if (takesPlace && effect.kind !== 'request' && this.#directory !== null) {
+    if (takesPlace && effect.kind !== 'request') {
       this.#history.add({
         kind: 'effect',
+        isWrite: effect.isWrite,
         description: text.replace(/^the /, 'The '),
         data: `${effect.summary} ${data}`,
       })

@@ -21,6 +21,7 @@ import type { Driver } from './driver.ts'
 import { LOCALHOST, type ServiceNetwork } from './service-network.ts'
 import type { SimulatedApp } from './simulated-app.ts'
 import type { NodePorts } from '../../../../src/ports/ports.ts'
+import type { RealRegistry } from './real-registry.ts'
 
 const SINK_PORT = 17_999
 
@@ -33,6 +34,7 @@ export interface ExternalOptions {
   readonly driver: Driver
   readonly network: ServiceNetwork
   readonly files: FileSystem
+  readonly registry: RealRegistry | null
   readonly context: CommandContext
 }
 
@@ -52,32 +54,18 @@ export class ExternalSystems {
 
   /** Without a server, no run changes anything, so the search runs the setup command only once. */
   async openServers(): Promise<void> {
-    const { scenario, driver, network, context } = this.#options
+    const { scenario, driver, registry, context } = this.#options
     const dependencies = Object.entries(scenario.dependencies ?? {})
     if (dependencies.length > 0 && typeof scenario.setup === 'object')
       await driver.hold(runSetupCommand(scenario.setup, context))
 
-    for (const [name, address] of dependencies) {
-      const { host, port } = splitAddress(address)
-      const protocol = protocolOf(address)
-      const server = new OutsideServer({
-        name,
-        host,
-        port,
-        protocol,
-        hold: (work) => void driver.hold(work),
-        trace: (digest) => driver.trace('server.exchange', digest),
-        onInexact: (reason) => void this.inexact.add(reason),
-        onError: (error) => driver.clock.abort(error),
-      })
-
-      this.#servers.push(server)
-      this.#hasApi ||= (protocol ?? 'http') === 'http'
-      this.env[name] = address
-      network.addDependency(name, { host, port }, protocol, ({ clock }, handler) =>
-        server.connect(clock, handler),
+    for (const [name, address] of dependencies) this.#addServer(name, address, address)
+    if (registry !== null)
+      this.#addServer(
+        'SCHEMA_REGISTRY_URL',
+        `http://${LOCALHOST}:${registry.simulatedPort}`,
+        registry.url,
       )
-    }
   }
 
   async openSink(sink: SimulatedSink): Promise<OpenSink> {
@@ -124,6 +112,29 @@ export class ExternalSystems {
   async close(): Promise<void> {
     for (const http of this.#httpModules) http.dispose()
     await Promise.all(this.#servers.map((server) => server.close()))
+  }
+
+  #addServer(name: string, simulatedAddress: string, realAddress: string): void {
+    const { driver, network } = this.#options
+    const { host, port } = splitAddress(realAddress)
+    const protocol = protocolOf(realAddress)
+    const server = new OutsideServer({
+      name,
+      host,
+      port,
+      protocol,
+      hold: (work) => void driver.hold(work),
+      trace: (digest) => driver.trace('server.exchange', digest),
+      onInexact: (reason) => void this.inexact.add(reason),
+      onError: (error) => driver.clock.abort(error),
+    })
+
+    this.#servers.push(server)
+    this.#hasApi ||= (protocol ?? 'http') === 'http'
+    this.env[name] = simulatedAddress
+    network.addDependency(name, splitAddress(simulatedAddress), protocol, ({ clock }, handler) =>
+      server.connect(clock, handler),
+    )
   }
 
   #httpOn(ports: NodePorts): ReturnType<typeof httpOn> {

@@ -175,8 +175,9 @@ async function removeInstance(firing: Firing, extra: Incarnation): Promise<void>
 async function awaitWork(firing: Firing, processes: readonly Incarnation[]): Promise<void> {
   const { clock } = firing
   const sinceMs = clock.nowMs()
-  const hasWorked = ({ assignedMs, listening }: Incarnation): boolean =>
-    firing.hasInput ? assignedMs >= sinceMs : listening.size > 0
+  // A consumer asks for its offsets after each new assignment.
+  const hasWorked = (each: Incarnation): boolean =>
+    firing.hasInput ? each.hasSentSince(sinceMs, 'OffsetFetch') : each.listening.size > 0
   const isOver = (): boolean =>
     processes.every((each) => !each.isRunning) || processes.some(hasWorked)
 

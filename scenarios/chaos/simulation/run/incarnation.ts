@@ -7,6 +7,7 @@ import { ServiceProcess } from '../../../sandbox/service-process.ts'
 import type { Driver } from './driver.ts'
 import { formatSite, type EffectLog } from './effect-log.ts'
 import type { ServiceNetwork } from './service-network.ts'
+import type { ApiName } from '../../../../src/wire/request.ts'
 
 const OUTPUT_CHARS = 2000
 
@@ -48,8 +49,8 @@ export class Incarnation {
   readonly listening = new Set<number>()
   /** Whether the runner has sent it a signal. */
   isEnding = false
-  /** When it last asked for its group's offsets, as it does for each new assignment. */
-  assignedMs = -1
+  /** When it last sent a request of each API. */
+  readonly sentMs = new Map<ApiName, number>()
   #output = ''
 
   constructor(surroundings: Surroundings, { instance, pid, env, onExit }: Launch) {
@@ -66,7 +67,6 @@ export class Incarnation {
       hostname: name,
       ports: {
         ...ports,
-        random: ports.random.fork(`process ${pid}`),
         network: network.mount(this, ports),
       },
       canReach: (address) => network.canReach(this, address),
@@ -89,6 +89,10 @@ export class Incarnation {
 
   get isRunning(): boolean {
     return this.process.isAlive && !this.isEnding
+  }
+
+  hasSentSince(sinceMs: number, ...apis: readonly ApiName[]): boolean {
+    return apis.some((api) => (this.sentMs.get(api) ?? -Infinity) >= sinceMs)
   }
 
   /** The end of its output. */

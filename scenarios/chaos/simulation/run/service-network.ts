@@ -9,7 +9,6 @@ import type {
 import type { NodePorts } from '../../../../src/ports/ports.ts'
 import type { Runtime } from '../../../sandbox/runtime.ts'
 import { activeController } from '../../../simulator/cluster/cluster-metadata.ts'
-import type { SimCluster } from '../../../simulator/cluster/sim-cluster.ts'
 import type { Scenario } from '../../scenario.ts'
 import { createSplitter, type Protocol } from '../outside/protocols.ts'
 import type { BrokerTap } from './broker-tap.ts'
@@ -24,6 +23,7 @@ import {
   type Splitter,
   type TapOptions,
 } from './tapped-connection.ts'
+import type { SimulatedKafka } from './simulated-kafka.ts'
 
 export const LOCALHOST = '127.0.0.1'
 const LOCAL_NAMES = new Set(['', 'localhost', '0.0.0.0', '::1', '[::1]', '::'])
@@ -50,13 +50,13 @@ export class ServiceNetwork {
 
   /** With `port`, the brokers also have the addresses that they would have in real time. */
   addBrokers(
-    cluster: SimCluster,
+    { cluster, addresses }: SimulatedKafka,
     { port, advertisedHost = LOCALHOST }: Scenario['cluster'] = {},
   ): void {
     const nameOf = (id: string): string =>
       activeController(cluster)?.image.topicsById.get(id)?.name ?? id
 
-    for (const [index, address] of cluster.bootstrap.entries()) {
+    for (const [index, address] of addresses.entries()) {
       const route: Route = {
         connect: ({ network }, handler) => network.connect(address, handler),
         createSplitter: () => createKafkaSplitter(index + 1, nameOf),

@@ -26,6 +26,7 @@ const DOWN_MS = 50
 /** The successor of a process has this long to abort its transaction, before the runner does. */
 const OPEN_TRANSACTION_MS = 1000
 const MAX_POLL_MS = 2500
+const CONSUMER_APIS = ['Fetch', 'JoinGroup', 'Heartbeat', 'ConsumerGroupHeartbeat'] as const
 
 export interface SimulatedAppOptions extends Surroundings {
   readonly scenario: Scenario
@@ -161,6 +162,13 @@ export class SimulatedApp implements Application {
 
     this.#transactionOwners.set(id, claimant)
     return true
+  }
+
+  findSilent(sinceMs: number): string | undefined {
+    if (this.#options.scenario.input === undefined) return undefined
+
+    const silent = this.serving.find((each) => !each.hasSentSince(sinceMs, ...CONSUMER_APIS))
+    return silent && this.nameOf(silent)
   }
 
   /** For messages, at the start of a sentence. */

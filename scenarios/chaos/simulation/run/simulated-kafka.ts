@@ -1,5 +1,12 @@
-import { configsOf, OWN_CLIENT_ID, producerRecords } from '../../../../fixture/internal.ts'
-import type { TopicsOption } from '../../../../fixture/index.ts'
+import {
+  addScramUsers,
+  bootstrapVariables,
+  type CheckedSecurity,
+  configsOf,
+  OWN_CLIENT_ID,
+  producerRecords,
+} from '../../../../fixture/internal.ts'
+import type { ProduceOptions, TopicOptions, TopicsOption } from '../../../../fixture/index.ts'
 import { present } from '../../../../src/base/assert.ts'
 import { ConfigError, TimeoutError } from '../../../../src/base/errors.ts'
 import { Admin, Producer, type Properties } from '../../../../src/client/index.ts'
@@ -12,18 +19,24 @@ import type { Item } from '../../record-id.ts'
 import type { RecordPosition } from '../../report.ts'
 import { ClusterReader } from './cluster-reader.ts'
 import type { Driver } from './driver.ts'
+import type { Address } from '../../../../src/ports/network.ts'
+import type { BrokerTap } from './broker-tap.ts'
+import type { RealRegistry } from './real-registry.ts'
+import { SASL_PORT, saslVariables, withSaslListener } from './sasl-listener.ts'
 
 const CONTROLLER = 'c1'
 const RECOVERY_MS = 300_000
+/** A rebalance that goes on at this time of a run counts as a lack of progress. */
+const REBALANCES_END_MS = 360_000
 
 /** The runner fences a failed broker itself, so an idle cluster needs almost no events. */
 const PROPERTIES: Properties = {
-  'broker.heartbeat.interval.ms': '20000',
+  'broker.heartbeat.interval.ms': '2000',
   'broker.session.timeout.ms': '120000',
   'controller.quorum.fetch.timeout.ms': '120000',
   'controller.quorum.request.timeout.ms': '120000',
   'metadata.max.idle.interval.ms': '50000',
-  'replica.fetch.wait.max.ms': '20000',
+  'replica.fetch.wait.max.ms': '3000',
   'replica.lag.time.max.ms': '60000',
   'replica.socket.timeout.ms': '30000',
   'replica.high.watermark.checkpoint.interval.ms': '60000',
@@ -33,6 +46,7 @@ const PROPERTIES: Properties = {
   'transaction.abort.timed.out.transaction.cleanup.interval.ms': '10000',
   'group.consumer.session.timeout.ms': '45000',
   'group.initial.rebalance.delay.ms': '20',
+  'group.consumer.heartbeat.interval.ms': '1000',
   'offsets.topic.num.partitions': '1',
   'transaction.state.log.num.partitions': '1',
 }
@@ -41,19 +55,22 @@ export interface KafkaSettings {
   readonly brokers: number
   readonly properties: Properties
   readonly topics: TopicsOption
+  readonly security: CheckedSecurity | null
 }
 
 /** The brokers of one run, with a controller that no fault affects. */
 export class SimulatedKafka implements InputCluster {
   readonly cluster: SimCluster
   readonly reader: ClusterReader
-  readonly bootstrapServers: string
+  /** The listeners for the service. */
+  readonly addresses: readonly Address[]
+  readonly #registry: RealRegistry | null
   readonly #driver: Driver
   readonly #settings: KafkaSettings
   #admin: Admin | undefined
   #producer: Producer | undefined
 
-  constructor(driver: Driver, settings: KafkaSettings) {
+  constructor(driver: Driver, settings: KafkaSettings, registry: RealRegistry | null) {
     const properties = { ...PROPERTIES, ...settings.properties }
     this.#driver = driver
     this.#settings = settings
@@ -64,7 +81,19 @@ export class SimulatedKafka implements InputCluster {
       properties,
     })
     this.reader = new ClusterReader(this.cluster)
-    this.bootstrapServers = this.cluster.bootstrap.map(({ host, port }) => `${host}:${port}`).join()
+    this.#registry = registry
+    this.addresses = this.cluster.bootstrap.map((each) =>
+      settings.security === null ? each : { ...each, port: SASL_PORT },
+    )
+  }
+
+  /** The variables that lead the service to the brokers. */
+  get env(): Readonly<Record<string, string>> {
+    const { security } = this.#settings
+    return {
+      ...bootstrapVariables(formatServers(this.addresses)),
+      ...(security && saslVariables(security)),
+    }
   }
 
   get admin(): Admin {
@@ -72,13 +101,26 @@ export class SimulatedKafka implements InputCluster {
   }
 
   /** Runs the world, so it must precede everything else. Throws `ConfigError` for an invalid topic. */
-  start(): void {
+  start(tap: BrokerTap): void {
     const { cluster } = this
+    const { security, brokers } = this.#settings
+    cluster.amend = (options, { name, nodeId, isBroker }) => ({
+      ...options,
+      ...(isBroker && { interceptor: { intercept: tap.intercept.bind(tap, nodeId) } }),
+      ...(isBroker &&
+        security && { properties: withSaslListener(options.properties, name, security) }),
+    })
+
     cluster.start()
     this.#runUntil(() => cluster.nodes.every(({ name }) => cluster.isReady(name)))
 
     const broker = present(cluster.node('b1'), 'the first broker')
-    const topics = Object.entries(this.#settings.topics)
+    const offsets: TopicOptions = {
+      partitions: broker.config.int('offsets.topic.num.partitions'),
+      replicationFactor: Math.min(brokers, broker.config.int('offsets.topic.replication.factor')),
+      configs: { 'cleanup.policy': 'compact' },
+    }
+    const topics = Object.entries({ __consumer_offsets: offsets, ...this.#settings.topics })
     let pending = topics.length
 
     for (const [name, options] of topics) {
@@ -95,6 +137,22 @@ export class SimulatedKafka implements InputCluster {
       })
     }
     this.#runUntil(() => pending === 0 && healthProblem(cluster) === null)
+  }
+
+  async addUsers(): Promise<void> {
+    const { security } = this.#settings
+    if (security !== null)
+      await addScramUsers(this.admin, security.users, (count) =>
+        this.#driver.ports.random.bytes(count),
+      )
+  }
+
+  /** A group may be waiting for the session timeout of a member that a lost response has left behind. */
+  async awaitRebalances(): Promise<void> {
+    const isOver = (): boolean =>
+      [...this.reader.groups()].every(({ group }) => !group.state.endsWith('Rebalance'))
+    if (!isOver())
+      await this.#driver.clock.until(REBALANCES_END_MS - this.#driver.clock.nowMs(), isOver, 100)
   }
 
   async awaitHealth(): Promise<void> {
@@ -139,15 +197,24 @@ export class SimulatedKafka implements InputCluster {
 
   /** Only the runner aborts input here, and it knows those records, so one isolation level is enough. */
   read(topic: string): Promise<readonly Item[]> {
-    return Promise.resolve(this.reader.read(topic))
+    const items = this.reader.read(topic)
+    return this.#registry === null
+      ? Promise.resolve(items)
+      : this.#driver.hold(this.#registry.decode(topic, items))
   }
 
   createProducer(properties: Properties): Producer {
     return new Producer({ ...this.#connection, ...properties }, this.#driver.ports)
   }
 
-  encode(_: string, records: readonly InputRecord[]): Promise<readonly InputRecord[]> {
-    return Promise.resolve(records)
+  encode(
+    topic: string,
+    records: readonly InputRecord[],
+    schemas: ProduceOptions,
+  ): Promise<readonly InputRecord[]> {
+    return this.#registry === null
+      ? Promise.resolve(records)
+      : this.#driver.hold(this.#registry.encode(topic, records, schemas))
   }
 
   produce(topic: string, records: readonly InputRecord[]): Promise<readonly RecordPosition[]> {
@@ -156,7 +223,10 @@ export class SimulatedKafka implements InputCluster {
   }
 
   get #connection(): Properties {
-    return { 'bootstrap.servers': this.bootstrapServers, 'client.id': OWN_CLIENT_ID }
+    return {
+      'bootstrap.servers': formatServers(this.cluster.bootstrap),
+      'client.id': OWN_CLIENT_ID,
+    }
   }
 
   #runUntil(isMet: () => boolean): void {
@@ -168,4 +238,8 @@ export class SimulatedKafka implements InputCluster {
       `the simulated cluster did not become healthy: ${healthProblem(this.cluster)?.reason}`,
     )
   }
+}
+
+function formatServers(addresses: readonly Address[]): string {
+  return addresses.map(({ host, port }) => `${host}:${port}`).join()
 }

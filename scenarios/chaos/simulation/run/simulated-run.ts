@@ -1,5 +1,4 @@
 // One schedule in a new simulated world. It gathers the same history as a run in real time.
-import { bootstrapVariables } from '../../../../fixture/internal.ts'
 import { KafketteError, messageOf } from '../../../../src/base/errors.ts'
 import type { CallSites } from '../../../sandbox/diagnostics/call-sites.ts'
 import { FileSystem } from '../../../sandbox/files/file-system.ts'
@@ -44,6 +43,7 @@ import { FaultTrigger } from './fault-trigger.ts'
 import { ServiceNetwork } from './service-network.ts'
 import { SimulatedApp } from './simulated-app.ts'
 import { SimulatedKafka } from './simulated-kafka.ts'
+import type { RealRegistry } from './real-registry.ts'
 
 const POLL_MS = 100
 /** Virtual time is cheap, so a baseline waits this long for the outputs of a periodic job. */
@@ -53,7 +53,10 @@ const WORKLOAD_MARKERS = 2
 export interface SimulatedRunOptions {
   readonly subject: Subject
   readonly program: Program
+  readonly registry: RealRegistry | null
   readonly plan: RunPlan
+  /** How many markers it takes for one partition to use every route. */
+  readonly cycle: number
   readonly baseline: Baseline | 'learning' | null
   /** The first IDs of the runs whose records a server may still have. */
   readonly earlierIds: readonly number[]
@@ -83,6 +86,7 @@ export class SimulatedRun {
   readonly #history: Recorder
   readonly #kafka: SimulatedKafka
   readonly #traffic: Traffic
+  readonly #brokers: BrokerTap
   readonly #files = new FileSystem()
   readonly #effects: EffectLog
   readonly #external: ExternalSystems
@@ -96,7 +100,7 @@ export class SimulatedRun {
   #learned: Learned | undefined
 
   constructor(options: SimulatedRunOptions) {
-    const { subject, program, plan, baseline, callSites, onOutput } = options
+    const { subject, program, plan, baseline, callSites, registry, onOutput } = options
     const { scenario, seed, timeoutMs } = subject
     this.#options = options
 
@@ -106,7 +110,7 @@ export class SimulatedRun {
       clock,
       numberFaults(plan.faults.map(({ name }) => FAULT_TABLE[name].like)),
     )
-    const kafka = new SimulatedKafka(driver, subject.kafka)
+    const kafka = new SimulatedKafka(driver, subject.kafka, registry)
     this.#driver = driver
     this.#history = history
     this.#kafka = kafka
@@ -115,7 +119,8 @@ export class SimulatedRun {
     const brokers = new BrokerTap(kafka.cluster, this.#traffic)
     const effects = new EffectLog(driver, history, callSites && program.command.cwd)
     const network = new ServiceNetwork(effects, brokers)
-    network.addBrokers(kafka.cluster, scenario.cluster)
+    network.addBrokers(kafka, scenario.cluster)
+    this.#brokers = brokers
     this.#effects = effects
 
     const shared = { scenario, driver, network, files: this.#files }
@@ -124,7 +129,7 @@ export class SimulatedRun {
       timeoutMs,
       signal: clock.signal,
     }
-    this.#external = new ExternalSystems({ ...shared, context })
+    this.#external = new ExternalSystems({ ...shared, registry, context })
     this.#app = new SimulatedApp({
       ...shared,
       program,
@@ -153,7 +158,7 @@ export class SimulatedRun {
   async run(onEnd?: () => void): Promise<SimulatedResult> {
     const { clock } = this.#driver
     try {
-      this.#kafka.start()
+      this.#kafka.start(this.#brokers)
       await this.#driver.run(this.#test())
     } catch (error) {
       this.#history.add({
@@ -215,13 +220,13 @@ export class SimulatedRun {
 
   async #test(): Promise<void> {
     const { subject, plan, baseline } = this.#options
-    const history = this.#history
     const input = inputOf(subject.scenario)
 
+    await this.#kafka.addUsers()
     await this.#external.openServers()
     await this.#openOutputs(input)
     await this.#app.start({
-      ...bootstrapVariables(this.#kafka.bootstrapServers),
+      ...this.#kafka.env,
       ...this.#external.env,
       KAFKETTE_FIRST_ID: `${plan.firstId}`,
     })
@@ -234,12 +239,25 @@ export class SimulatedRun {
 
     await this.#awaitSample(flow)
     if (baseline === null && plan.faults.length === 0) await awaitFirstOutput(flow, '')
-    history.enter('injecting')
+    this.#history.enter('injecting')
+    await this.#conclude(flow)
+  }
 
-    const markers = flow.feed?.partitions ?? WORKLOAD_MARKERS
-    const completion = new Completion({ ...flow, markers })
+  async #conclude(flow: BaselineWatchOptions): Promise<void> {
+    const { clock, history, feed, timeoutMs } = flow
+    const markers = this.#options.cycle * (feed?.partitions ?? WORKLOAD_MARKERS)
+    const findSilent = (sinceMs: number): string | undefined => this.#app.findSilent(sinceMs)
+    const completion = new Completion({ ...flow, markers, findSilent })
+    const drainingMs = clock.nowMs()
+
     history.enter('draining')
     if (!(await completion.drain(true))) return
+
+    // The other instances would hide one whose consumer has stopped.
+    const areAllConsuming = (): boolean =>
+      this.#app.serving.length < 2 || findSilent(drainingMs) === undefined
+    if (!(await clock.until(timeoutMs, areAllConsuming, POLL_MS)))
+      return void (await completion.giveUp(timeoutMs))
 
     history.enter('checking')
     history.enter('confirming')
@@ -304,6 +322,7 @@ export class SimulatedRun {
       throw new KafketteError('APPLICATION', withOutput(this.#app, text))
     }
 
+    if (!hasFetched) await this.#kafka.awaitRebalances()
     await clock.until(ASSIGNMENT_MS, () => {
       const fetches = eventsOf(this.#history, 'last-request').filter(
         (each) => each.api === 'Fetch' && each.topic === topic,
@@ -410,6 +429,7 @@ export class SimulatedRun {
 
     for (;;) {
       await clock.sleep(Math.max(POLL_MS, this.#app.pacing.pollMs))
+      await this.#kafka.awaitRebalances()
       await this.#trigger.awaitUndone()
       await reader.read()
 

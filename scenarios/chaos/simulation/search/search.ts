@@ -144,11 +144,10 @@ export class Search {
     }
   }
 
-  /** Returns the first violation or error. An inconclusive run counts only if the sweep finds neither. */
+  /** Returns the first run that does not pass. */
   async #explore(base: RunPlan, tally: SearchTally): Promise<Trial | undefined> {
     const { budget, pairs: maxPairs = Infinity } = this.#options
     const openings: Opening[] = []
-    const doubts = new Map<number, Trial>()
 
     const singles = tally.singles.map(({ name, point }) => ({
       ...base,
@@ -166,11 +165,9 @@ export class Search {
         }
       }
 
-      if (trial.judgement.conclusion.verdict === 'inconclusive') doubts.set(index, trial)
-      return !hasPassed(trial) && !doubts.has(index)
+      return !hasPassed(trial)
     })
-    if (finding !== undefined || doubts.size > 0)
-      return finding ?? doubts.get(Math.min(...doubts.keys()))
+    if (finding !== undefined) return finding
 
     const random = SimRandom.ofSeed(this.#subject.seed).fork('pairs')
     const pairs = drawPairs(base, openings, tally.names, random)

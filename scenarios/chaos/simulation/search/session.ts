@@ -17,6 +17,7 @@ import {
   type SimulatedRunOptions,
 } from '../run/simulated-run.ts'
 import { hasServers, type Subject } from '../subject.ts'
+import type { RealRegistry } from '../run/real-registry.ts'
 
 /** If the IDs do not determine the outputs, every run has to feed all of these. */
 const REPLAY_RECORDS = 60
@@ -53,6 +54,7 @@ export interface Trial extends Omit<SimulatedResult, 'inputs'> {
 
 export interface SessionHost {
   readonly program: Program
+  readonly registry: RealRegistry | null
   readonly onEvent: () => void
   readonly print: (text: string) => void
 }
@@ -64,6 +66,7 @@ export class Session {
   readonly #needsNewIds: boolean
   readonly #firstId: number
   #baseline: Baseline | null = null
+  #cycle = 1
   #runs = 0
 
   constructor(subject: Subject, host: SessionHost) {
@@ -107,7 +110,9 @@ export class Session {
     if (!('models' in learned)) return learned
 
     this.#baseline = learned
-    return this.#lessonOf(last)
+    const lesson = this.#lessonOf(last)
+    if (lesson.hasFreeIds) this.#cycle = Math.min(lesson.fullSample, MAX_DEFAULT_SAMPLE)
+    return lesson
   }
 
   async run(wanted: RunPlan, { explains, prints, records }: TrialOptions = {}): Promise<Trial> {
@@ -154,6 +159,7 @@ export class Session {
       subject: this.#subject,
       baseline: this.#baseline,
       earlierIds,
+      cycle: this.#cycle,
       callSites: null,
       ...options,
     })

@@ -93,7 +93,9 @@ export function listSingles(
   names: readonly FaultName[],
 ): readonly Single[] {
   const firsts = new Set([...Map.groupBy(points, signatureOf).values()].map(([first]) => first))
-  const rankOf = ({ point }: Single): number => {
+  const rankOf = ({ name, point }: Single): number => {
+    // A leader that is also the coordinator loses the commit together with the output.
+    if (name === 'leader-loss' && point.isWrite) return 0
     if (firsts.has(point) && (point.isWrite || point.api === 'Fetch')) return 0
     return point.isWrite ? 1 : firsts.has(point) ? 2 : 3
   }

@@ -12,6 +12,7 @@ import { formatSite } from '../run/effect-log.ts'
 import type { Subject } from '../subject.ts'
 import { Session, type SessionHost } from './session.ts'
 import { FATAL_PREFIX } from './worker-pool.ts'
+import { RealRegistry } from '../run/real-registry.ts'
 
 /** The CPU time that the service may use without returning to the event loop. */
 const LOOP_LIMIT_MS = 20_000
@@ -20,7 +21,7 @@ const INSPECTOR_PORT = 9229
 let host: SessionHost | undefined
 let session: Session | undefined
 
-function createHost({ command }: Subject): SessionHost {
+async function createHost({ command, scenario }: Subject): Promise<SessionHost> {
   const program = new Program(command)
   const onLoop = (site: SourceLine | null): void => {
     const place = site === null ? 'in a library' : `at ${formatSite(site, command.cwd)}`
@@ -32,14 +33,15 @@ function createHost({ command }: Subject): SessionHost {
   const watchdog = startLoopWatchdog({ limitMs: LOOP_LIMIT_MS, program, onLoop })
   return {
     program,
+    registry: await RealRegistry.start(scenario),
     onEvent: () => watchdog.beat(),
     print: (text) => void runOutside(() => process.stdout.write(text)),
   }
 }
 
 const calls = {
-  learn(subject: Subject): ReturnType<Session['learn']> {
-    host ??= createHost(subject)
+  async learn(subject: Subject): ReturnType<Session['learn']> {
+    host ??= await createHost(subject)
     session = new Session(subject, host)
     return session.learn()
   },
