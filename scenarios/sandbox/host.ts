@@ -1,5 +1,6 @@
 // Patches the functions that Node's own modules and generated code reach without the module loader.
 // Each patch acts only while a simulated process is running.
+import { registerHooks } from 'node:module'
 import process from 'node:process'
 import zlib from 'node:zlib'
 import { currentProcess, runOutside, type ProcessContext } from './process/context.ts'
@@ -37,8 +38,25 @@ export function installSandbox(): void {
   patchTime()
   patchZlib()
   patchWebAssembly()
+  guardImports()
   intercept(Math, 'random', ({ randomness }) => randomness.random())
   intercept(process, 'cwd', (context) => context.cwd())
+
+  // Finalizers run at random times, and those of `fetch` would keep an ended process in memory.
+  intercept(FinalizationRegistry.prototype, 'register', () => {})
+}
+
+/** The loader cannot rewrite an `import()` in generated code, which therefore reaches Node's loader. */
+function guardImports(): void {
+  registerHooks({
+    resolve(specifier, request, next) {
+      const context = currentProcess()
+      if (context !== undefined && new Set(request.conditions).has('import')) {
+        context.escape(`import("${specifier}") in code that is generated at run time`)
+      }
+      return next(specifier, request)
+    },
+  })
 }
 
 function intercept(target: object, name: string, replacement: Replacement): void {

@@ -6,13 +6,14 @@ import type { NodePorts } from '../../src/ports/ports.ts'
 import type { Random } from '../../src/ports/random.ts'
 import { siteOfStack, type CallSites } from './diagnostics/call-sites.ts'
 import type { FileSystem } from './files/file-system.ts'
+import { withLazy } from './module-copy.ts'
+import type { LoadedModules } from './modules/module-context.ts'
 import type { Program } from './modules/program.ts'
 import { createNetworkModules } from './network/network-modules.ts'
 import { createBuiltin, globalFactories } from './process/builtins.ts'
 import { bindContext, type ProcessContext } from './process/context.ts'
 import { EventLoop } from './process/event-loop.ts'
 import { createGlobalObject, redirectGlobal } from './process/global-object.ts'
-import { withLazy } from './process/module-copy.ts'
 import { createProcessObject, emitSignal } from './process/process-object.ts'
 import { borrowSharedObjects, setTimeZone } from './process/shared-objects.ts'
 import { createServiceTimers } from './process/timer-modules.ts'
@@ -199,8 +200,17 @@ export class ServiceProcess implements ProcessContext {
   }
 
   onUnhandledRejection(reason: unknown, promise: Promise<unknown>): void {
-    if (this.process.emit('unhandledRejection', reason, promise)) return
-    this.onUncaught(reason instanceof Error ? reason : rejectionError(reason), 'unhandledRejection')
+    const mode = this.#options.program.command.unhandledRejections
+    const error = reason instanceof Error ? reason : rejectionError(reason)
+    if (mode === 'strict') this.onUncaught(error, 'unhandledRejection')
+    if (!this.isAlive) return
+
+    const isHandled = this.process.emit('unhandledRejection', reason, promise)
+    if (mode === 'none' || (isHandled && mode !== 'warn')) return
+    if (mode === 'throw') return this.onUncaught(error, 'unhandledRejection')
+
+    this.process.emitWarning(inspect(reason), 'UnhandledPromiseRejectionWarning')
+    if (mode === 'warn-with-error-code') this.process.exitCode = UNCAUGHT_EXCEPTION
   }
 
   #runEntry(): void {
@@ -209,6 +219,7 @@ export class ServiceProcess implements ProcessContext {
       builtin: (name) => this.builtin(name),
       escape: (need) => this.escape(need),
       checkAlive: () => this.checkAlive(),
+      attach: (modules) => this.#attach(modules),
     })
     if (running === undefined) return
 
@@ -222,13 +233,26 @@ export class ServiceProcess implements ProcessContext {
     )
   }
 
+  #attach(modules: LoadedModules): void {
+    this.#factories = { ...this.#factories, module: () => modules.moduleBuiltin }
+
+    // A preloaded module can read this property before the entry exists.
+    Object.defineProperty(this.process, 'mainModule', {
+      configurable: true,
+      get: () => modules.mainModule,
+      set: (value: unknown) => {
+        Object.defineProperty(this.process, 'mainModule', { value, writable: true })
+      },
+    })
+  }
+
   /** Returns the globals that modules receive as parameters. */
   #prepare(): Record<string, unknown> {
     const { files, env } = this.#options
     const network = createNetworkModules(this)
     this.#factories = { ...network.modules, ...files.modulesFor(this) }
 
-    Object.assign(this.globals, this.timers)
+    Object.assign(this.globals, this.timers, { process: this.process })
     withLazy(this.globals, { ...globalFactories(this), ...network.globals })
     for (const name of Object.keys(this.globals)) {
       if (name in globalThis) redirectGlobal(name)

@@ -1,6 +1,7 @@
 // Interrupts the main thread when it computes for too long without finishing an event.
 import { Worker } from 'node:worker_threads'
 import type { Program } from '../modules/program.ts'
+import { runOutside } from '../process/context.ts'
 import type { SourceLine } from '../runtime.ts'
 import { siteOfStack } from './call-sites.ts'
 
@@ -66,7 +67,7 @@ export function startLoopWatchdog(options: LoopWatchdogOptions): { beat(): void 
     if (site === null && samples < MAX_SAMPLES) return
 
     hasReported = true
-    options.onLoop(site)
+    runOutside(() => options.onLoop(site))
   }
   Object.defineProperty(globalThis, Symbol.for(INTERRUPT), { value: interrupt })
 

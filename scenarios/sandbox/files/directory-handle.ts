@@ -1,6 +1,6 @@
 // The result of `fs.opendir`.
 import type { Runtime } from '../runtime.ts'
-import { codedError } from './fs-errors.ts'
+import { codedError } from '../coded-errors.ts'
 import { runAsPromise, runLater, type Callback } from './operation-runner.ts'
 
 export class Dir {

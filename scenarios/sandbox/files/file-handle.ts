@@ -3,7 +3,7 @@ import { EventEmitter } from 'node:events'
 import { createInterface, type Interface } from 'node:readline'
 import { Readable, type Writable } from 'node:stream'
 import { present } from '../../../src/base/assert.ts'
-import { codedError } from './fs-errors.ts'
+import { codedError } from '../coded-errors.ts'
 
 export type PromiseForms = Record<string, (...args: unknown[]) => Promise<unknown>>
 

@@ -2,7 +2,8 @@
 import { constants } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { types } from 'node:util'
-import { codedError, invalidType, invalidValue } from './fs-errors.ts'
+import { abortError, codedError } from '../coded-errors.ts'
+import { invalidType, invalidValue } from './fs-errors.ts'
 
 const { O_APPEND, O_CREAT, O_EXCL, O_RDWR, O_TRUNC, O_WRONLY } = constants
 
@@ -100,7 +101,5 @@ export function encodeName(name: string, options: unknown): string | Buffer {
 }
 
 export function throwIfAborted({ signal }: Options): void {
-  if (signal?.aborted !== true) return
-  const error = new Error('The operation was aborted', { cause: signal.reason })
-  throw Object.assign(error, { name: 'AbortError', code: 'ABORT_ERR' })
+  if (signal?.aborted === true) throw abortError(signal.reason)
 }

@@ -1,5 +1,6 @@
 // Errors in the form that `node:fs` gives them.
-import { getSystemErrorMap, inspect } from 'node:util'
+import { inspect } from 'node:util'
+import { codedError, SYSTEM_ERRORS } from '../coded-errors.ts'
 
 /** The system call that an error names, with the paths as the service wrote them. */
 export interface Call {
@@ -8,22 +9,13 @@ export interface Call {
   readonly dest?: string
 }
 
-let systemErrors: Map<string, { errno: number; text: string }> | undefined
-
 export function systemError(code: string, call: Call): Error {
-  systemErrors ??= new Map(
-    Array.from(getSystemErrorMap(), ([errno, [name, text]]) => [name, { errno, text }]),
-  )
-  const known = systemErrors.get(code)
+  const known = SYSTEM_ERRORS.get(code)
 
   const path = call.path === undefined ? '' : ` '${call.path}'`
   const dest = call.dest === undefined ? '' : ` -> '${call.dest}'`
   const error = new Error(`${code}: ${known?.text}, ${call.syscall}${path}${dest}`)
   return Object.assign(error, { errno: known?.errno, code }, call)
-}
-
-export function codedError(code: string, message: string, type: ErrorConstructor = Error): Error {
-  return Object.assign(new type(message), { code })
 }
 
 export function invalidType(name: string, expected: string, value: unknown): Error {

@@ -3,6 +3,7 @@ import realFs from 'node:fs'
 import { promisify } from 'node:util'
 import { present } from '../../../src/base/assert.ts'
 import type { Runtime } from '../runtime.ts'
+import { escapeMissing } from '../module-copy.ts'
 import { Descriptors } from './descriptors.ts'
 import { Dir } from './directory-handle.ts'
 import { FileHandle, type PromiseForms, type StreamFactories } from './file-handle.ts'
@@ -19,7 +20,6 @@ import {
 } from './operations.ts'
 import type { Overlay } from './overlay.ts'
 import { TreeOperations } from './tree-operations.ts'
-import { escapeMissing } from './unsupported.ts'
 
 export type FsModule = Record<string, unknown>
 

@@ -4,7 +4,7 @@ import type { DatabaseSync, DatabaseSyncOptions, StatementSync } from 'node:sqli
 import { fileURLToPath } from 'node:url'
 import { inspect } from 'node:util'
 import type { Runtime } from '../runtime.ts'
-import { codedError } from './fs-errors.ts'
+import { codedError } from '../coded-errors.ts'
 import { permits, type FileInode } from './inode.ts'
 import type { Overlay } from './overlay.ts'
 import { adoptDatabase, loadSqlite } from './sqlite-files.ts'

@@ -1,13 +1,14 @@
 // Builds `node:sqlite` for one process.
 import type { DatabaseSyncOptions, StatementSync } from 'node:sqlite'
 import type { Runtime } from '../runtime.ts'
+import { codedError } from '../coded-errors.ts'
+import { escapeMissing } from '../module-copy.ts'
 import { toPath } from './fs-arguments.ts'
-import { codedError, invalidType } from './fs-errors.ts'
+import { invalidType } from './fs-errors.ts'
 import type { Overlay } from './overlay.ts'
 import { SqliteConnection } from './sqlite-connection.ts'
 import { loadSqlite } from './sqlite-files.ts'
 import { summarize } from './sqlite-text.ts'
-import { escapeMissing } from './unsupported.ts'
 
 type Method = (...args: unknown[]) => unknown
 

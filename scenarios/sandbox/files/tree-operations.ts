@@ -1,9 +1,10 @@
 // Copies and recursive operations. Each consists of system calls, so a crash can interrupt it.
 import { constants, type CopyOptions } from 'node:fs'
 import { dirname, join, resolve, sep } from 'node:path'
+import { codedError } from '../coded-errors.ts'
 import type { Descriptors } from './descriptors.ts'
 import { encodeName, toFlags, type Options } from './fs-arguments.ts'
-import { codedError, isSystemError, systemError } from './fs-errors.ts'
+import { isSystemError, systemError } from './fs-errors.ts'
 import { toDirent } from './inode.ts'
 import type { Namespace } from './namespace.ts'
 

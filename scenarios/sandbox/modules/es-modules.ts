@@ -1,7 +1,8 @@
 // Links and evaluates the imported modules of one process, in the order that ECMAScript specifies.
 import { present } from '../../../src/base/assert.ts'
+import { codedError } from '../coded-errors.ts'
 import type { Binding, Linker, Links } from './linker.ts'
-import { attempt, nodeError } from './load-errors.ts'
+import { attempt } from './load-errors.ts'
 import { ModuleContext } from './module-context.ts'
 import type { Getter, Loader } from './module-context.ts'
 import type { ModuleFile } from './module-files.ts'
@@ -58,13 +59,13 @@ export class EsModules {
   require(file: ModuleFile): unknown {
     if (this.#linker.graphOf(file).some(isAsync)) {
       const message = `require() cannot load ${file.path}, whose module graph uses top-level await`
-      throw nodeError('ERR_REQUIRE_ASYNC_MODULE', message)
+      throw codedError('ERR_REQUIRE_ASYNC_MODULE', message)
     }
 
     const instance = this.#link(file)
     if (instance.state === 'evaluating') {
       const message = `Cannot require() ES Module ${file.path} in a cycle`
-      throw nodeError('ERR_REQUIRE_CYCLE_MODULE', message)
+      throw codedError('ERR_REQUIRE_CYCLE_MODULE', message)
     }
     this.#evaluateGraph(instance)
 

@@ -5,7 +5,8 @@ import type * as Lexer from 'cjs-module-lexer'
 import { present } from '../../../src/base/assert.ts'
 import { lazyPackage } from '../../../src/base/lazy-package.ts'
 import { runOutside } from '../process/context.ts'
-import { attempt, nodeError, syntaxError } from './load-errors.ts'
+import { codedError } from '../coded-errors.ts'
+import { attempt, syntaxError } from './load-errors.ts'
 import type { EsModuleCode, ModuleFile } from './module-files.ts'
 import type { ImportEntry, ModuleRequest } from './module-transform.ts'
 import { isTypeScript } from './typescript-project.ts'
@@ -43,11 +44,11 @@ export class Linker {
     const isJson = file.path.endsWith('.json')
     if (isJson && type !== 'json' && !this.#hasRunner) {
       const message = `Module "${file.url}" needs an import attribute of "type: json"`
-      throw nodeError('ERR_IMPORT_ATTRIBUTE_MISSING', message, TypeError)
+      throw codedError('ERR_IMPORT_ATTRIBUTE_MISSING', message, TypeError)
     }
     if (!isJson && type !== undefined) {
       const message = `Module "${file.url}" is not of type "${type}"`
-      throw nodeError('ERR_IMPORT_ATTRIBUTE_TYPE_INCOMPATIBLE', message, TypeError)
+      throw codedError('ERR_IMPORT_ATTRIBUTE_TYPE_INCOMPATIBLE', message, TypeError)
     }
     return file
   }

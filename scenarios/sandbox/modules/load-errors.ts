@@ -1,8 +1,3 @@
-/** An error with one of Node's codes, which libraries test to detect an optional dependency. */
-export function nodeError(code: string, message: string, type: ErrorConstructor = Error): Error {
-  return Object.assign(new type(message), { code })
-}
-
 /** As in Node, the stack starts with the file and line. */
 export function syntaxError(message: string, file: string, line: number): SyntaxError {
   const error = new SyntaxError(message)

@@ -1,5 +1,5 @@
-import { compileFunction } from 'node:vm'
 import { CONTEXT } from './body-rewriter.ts'
+import { compile } from './compile.ts'
 import type { ModuleFile, Script } from './module-files.ts'
 
 export interface ModuleHost {
@@ -10,6 +10,14 @@ export interface ModuleHost {
   escape(need: string): never
   /** Throws if the process has ended. */
   checkAlive(): void
+  /** Called before any module runs. */
+  attach?(modules: LoadedModules): void
+}
+
+/** The parts of a loader that `process` exposes. */
+export interface LoadedModules {
+  readonly moduleBuiltin: object
+  readonly mainModule: object | undefined
 }
 
 /** The modules of one process. */
@@ -81,7 +89,7 @@ export class ModuleContext {
     const variables = { ...globals, [CONTEXT]: this }
     return function (...parts) {
       const code = `return function (${parts.slice(0, -1).join()}) {${parts.at(-1)}\n}`
-      return compileFunction(code, Object.keys(variables))(...Object.values(variables)) as unknown
+      return compile(code, Object.keys(variables))(...Object.values(variables))
     }
   }
 }

@@ -3,11 +3,11 @@
 import { isBuiltin } from 'node:module'
 import { dirname, extname } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { compileFunction } from 'node:vm'
 import { runOutside } from '../process/context.ts'
+import { codedError } from '../coded-errors.ts'
 import { CONTEXT } from './body-rewriter.ts'
+import { compile } from './compile.ts'
 import { isDeferred, loadPureAddon, patchSource } from './known-packages.ts'
-import { nodeError } from './load-errors.ts'
 import { transformCommonJs, transformEsModule } from './module-transform.ts'
 import type { ModuleInterface, Transformed } from './module-transform.ts'
 import type { NodeCommand } from './node-command.ts'
@@ -115,7 +115,7 @@ export class ModuleFiles {
     const { url, path } = file
     if (url.startsWith('node:')) {
       if (isBuiltin(url)) return { format: 'builtin', name: url.slice('node:'.length) }
-      throw nodeError('ERR_UNKNOWN_BUILTIN_MODULE', `No such built-in module: ${url}`)
+      throw codedError('ERR_UNKNOWN_BUILTIN_MODULE', `No such built-in module: ${url}`)
     }
     if (!url.startsWith('file:')) {
       return { format: 'unsupported', need: `a module from a ${new URL(url).protocol} URL` }
@@ -175,7 +175,7 @@ export class ModuleFiles {
     filename = file.path,
   ): Script {
     const globals = [...new Set(edits.source.match(this.#globalPattern))]
-    const bind = compileFunction(code, [CONTEXT, ...globals, ...variables], { filename })
+    const bind = compile(code, [CONTEXT, ...globals, ...variables], filename)
 
     if (!isDependency(file.path)) {
       const locator = new SourceLocator(file.path, edits, file.scope?.directory ?? file.directory)

@@ -23,6 +23,8 @@ export interface NodeCommand {
   readonly requires: readonly string[]
   readonly imports: readonly string[]
   readonly conditions: readonly string[]
+  readonly unhandledRejections: (typeof REJECTION_MODES)[number]
+  readonly hidesWarnings: boolean
   readonly typeScript: TypeScriptMode
   readonly tsconfig: string | null
 }
@@ -71,6 +73,8 @@ const LAUNCHER_FLAG: Readonly<Record<Launcher, RegExp | null>> = {
 const TSX_HOOK = /^tsx(\/(esm|cjs))?$/
 const TS_NODE_HOOK = /^ts-node\/(register|esm)(\/(transpile-only|files))?$/
 const PATHS_HOOK = 'tsconfig-paths/register'
+
+const REJECTION_MODES = ['throw', 'strict', 'warn', 'warn-with-error-code', 'none'] as const
 
 const MAX_SCRIPT_DEPTH = 8
 
@@ -205,6 +209,14 @@ function selectTypeScriptMode(launcher: Launcher, flags: readonly Flag[]): TypeS
   return flags.some(({ name }) => name === '--experimental-transform-types') ? 'transform' : 'strip'
 }
 
+function parseRejectionMode(value = 'throw'): NodeCommand['unhandledRejections'] {
+  const mode = REJECTION_MODES.find((each) => each === value)
+  if (mode !== undefined) return mode
+  throw new ConfigError(
+    `--unhandled-rejections must be one of ${REJECTION_MODES.join(', ')}, but is "${value}"`,
+  )
+}
+
 function parseLauncher(
   launcher: Launcher,
   words: readonly string[],
@@ -254,6 +266,8 @@ function parseLauncher(
     requires: valuesOf('--require').filter(isPreload),
     imports: valuesOf('--import').filter(isPreload),
     conditions: valuesOf('--conditions'),
+    unhandledRejections: parseRejectionMode(valuesOf('--unhandled-rejections').at(-1)),
+    hidesWarnings: env.NODE_NO_WARNINGS === '1' || valuesOf('--no-warnings').length > 0,
     typeScript,
     tsconfig: tsconfig === undefined ? null : resolve(cwd, tsconfig),
   }

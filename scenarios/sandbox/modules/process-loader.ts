@@ -2,10 +2,10 @@
 import { createRequire } from 'node:module'
 import { isAbsolute } from 'node:path'
 import { pathToFileURL } from 'node:url'
+import { codedError } from '../coded-errors.ts'
 import { EsModules } from './es-modules.ts'
 import { copyAddon } from './known-packages.ts'
 import type { Linker } from './linker.ts'
-import { nodeError } from './load-errors.ts'
 import { createExtensions, createModuleBuiltin } from './module-builtin.ts'
 import { ModuleContext } from './module-context.ts'
 import type { Loader, ModuleHost } from './module-context.ts'
@@ -44,11 +44,11 @@ export class ProcessLoader implements Loader {
   readonly host: ModuleHost
   readonly entry: ModuleFile
   readonly esModules: EsModules
+  mainModule: Module | undefined
   readonly #files: ModuleFiles
   readonly #linker: Linker
   readonly #cache = Object.create(null) as Record<string, Module | undefined>
   readonly #extensions: object
-  #main: Module | undefined
   #moduleBuiltin: object | null = null
 
   constructor(host: ModuleHost, files: ModuleFiles, linker: Linker, entry: ModuleFile) {
@@ -109,8 +109,8 @@ export class ProcessLoader implements Loader {
 
   #createModule(file: ModuleFile, parent: Module | undefined): Module {
     const module = new Module(this, file, parent)
-    if (file === this.entry && this.#main === undefined) {
-      this.#main = module
+    if (file === this.entry && this.mainModule === undefined) {
+      this.mainModule = module
       module.id = '.'
       module.parent = null
     }
@@ -129,7 +129,7 @@ export class ProcessLoader implements Loader {
 
     resolve.paths = (specifier: string) => createRequire(file.path).resolve.paths(specifier)
     require.resolve = resolve
-    require.main = this.#main
+    require.main = this.mainModule
     require.extensions = this.#extensions
     require.cache = this.#cache
     return require
@@ -152,7 +152,7 @@ function toFileUrl(location: string): string {
   if (isAbsolute(location)) return pathToFileURL(location).href
 
   const message = `createRequire expects a file URL or an absolute path, but received "${location}"`
-  throw nodeError('ERR_INVALID_ARG_VALUE', message, TypeError)
+  throw codedError('ERR_INVALID_ARG_VALUE', message, TypeError)
 }
 
 function parseJson(path: string, source: string): unknown {

@@ -35,6 +35,7 @@ export class Program {
       this.#linker,
       root.resolve(entry, 'require'),
     )
+    host.attach?.(loader)
 
     for (const specifier of requires) loader.require(root.resolve(specifier, 'require'))
     if (imports.length > 0 || loader.entry.code.format === 'module') {

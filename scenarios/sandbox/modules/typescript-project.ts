@@ -4,7 +4,8 @@ import { dirname } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { getLineInfo } from 'acorn'
 import { createPathsMatcher, getTsconfig, parseTsconfig } from 'get-tsconfig'
-import { nodeError, syntaxError } from './load-errors.ts'
+import { codedError } from '../coded-errors.ts'
+import { syntaxError } from './load-errors.ts'
 import type { NodeCommand } from './node-command.ts'
 import { isDependency } from './package-scope.ts'
 
@@ -106,7 +107,7 @@ export class TypeScriptProject {
   #compileWithNode(file: string, source: string): string {
     if (!this.hasRunner && isDependency(file)) {
       const message = `Node does not strip types under node_modules: ${file}`
-      throw nodeError('ERR_UNSUPPORTED_NODE_MODULES_TYPE_STRIPPING', message)
+      throw codedError('ERR_UNSUPPORTED_NODE_MODULES_TYPE_STRIPPING', message)
     }
 
     const sourceUrl = pathToFileURL(file).href

@@ -1,12 +1,12 @@
 import dns, { type LookupAddress, type LookupOptions } from 'node:dns'
 import { isIP } from 'node:net'
 import { promisify } from 'node:util'
-import { defaultAccessors, deriveModule } from './module-exports.ts'
+import { codedError } from '../coded-errors.ts'
+import { restrictedCopyOf, type Members } from '../module-copy.ts'
+import { defaultAccessors } from './module-exports.ts'
 import type { NetworkStack } from './network-stack.ts'
-import { codedError } from './node-errors.ts'
 
 type Callback = (error: Error | null, ...results: unknown[]) => void
-type Exports = Record<string, unknown>
 
 /** Simulates `lookup`. The other functions query a name server, so they escape. */
 export function createDns(stack: NetworkStack): { promises: object } {
@@ -34,15 +34,18 @@ export function createDns(stack: NetworkStack): { promises: object } {
   }
 
   const resultOrder = defaultAccessors('ResultOrder', 'verbatim')
-  const derive = (name: string, own: Exports): Exports => {
+  const derive = (name: string, real: object, own: Members): Members => {
     const simulated = { ...own, ...resultOrder }
-    const exports = deriveModule<Exports>(stack.runtime, name, { need: 'a name server', simulated })
+    const exports = restrictedCopyOf(stack.runtime, name, real, {
+      need: 'a name server',
+      simulated,
+    })
     return Object.assign(exports, { Resolver: createResolverClass(exports) })
   }
 
   Object.assign(lookup, { [promisify.custom]: lookupAsync })
-  const promises = derive('dns/promises', { lookup: lookupAsync })
-  return { ...derive('dns', { lookup }), promises }
+  const promises = derive('dns/promises', dns.promises, { lookup: lookupAsync })
+  return { ...derive('dns', dns, { lookup }), promises }
 }
 
 function findAddress(stack: NetworkStack, host: string, { family }: LookupOptions): LookupAddress {
@@ -60,7 +63,7 @@ function findAddress(stack: NetworkStack, host: string, { family }: LookupOption
 }
 
 /** Constructing a resolver sends no query. Its methods escape like the module's functions. */
-function createResolverClass(exports: Exports): object {
+function createResolverClass(exports: Members): object {
   class Resolver {
     /** No query is ever pending. */
     cancel(): void {}

@@ -1,8 +1,8 @@
 import { once } from 'node:events'
 import type http from 'node:http'
 import type { Random } from '../../../src/ports/random.ts'
+import { codedError } from '../coded-errors.ts'
 import type { NetworkStack } from './network-stack.ts'
-import { codedError } from './node-errors.ts'
 
 // The defaults of undici, which implements `fetch` in Node.
 const CONNECT_TIMEOUT_MS = 10_000

@@ -1,6 +1,6 @@
 import http, { type ServerOptions } from 'node:http'
 import type { Clock, Timer } from '../../../src/ports/clock.ts'
-import { codedError } from './node-errors.ts'
+import { codedError } from '../coded-errors.ts'
 import { simulateServer, type ServerContext } from './server.ts'
 import type { Socket } from './socket.ts'
 

@@ -1,7 +1,8 @@
 import http from 'node:http'
 import type { Clock } from '../../../src/ports/clock.ts'
+import { restrictedCopyOf, escaping } from '../module-copy.ts'
 import { Server as BaseServer } from './http-server.ts'
-import { bindClass, deriveModule, escaping, extendBuiltin } from './module-exports.ts'
+import { bindClass, extendBuiltin } from './module-exports.ts'
 import type { NetModule } from './net.ts'
 import type { NetworkStack } from './network-stack.ts'
 
@@ -34,7 +35,7 @@ export function createHttp(stack: NetworkStack, net: NetModule): typeof http {
   const request = (...args: unknown[]): http.ClientRequest =>
     Reflect.construct(ClientRequest, args) as http.ClientRequest
 
-  const exports: typeof http = deriveModule(runtime, 'http', {
+  const exports: typeof http = restrictedCopyOf(runtime, 'http', http, {
     need: 'an HTTP feature that is not simulated',
     pure: [
       'IncomingMessage',

@@ -1,38 +1,7 @@
-// Builds the exports of a simulated module for one process.
-import { getBuiltinModule } from 'node:process'
-import type { Runtime } from '../runtime.ts'
+// The classes and settings that a network module exports to one process.
+import type { Escapes } from '../module-copy.ts'
 
-type Escapes = Pick<Runtime, 'escape'>
 type Constructor<T = object> = new (...args: never[]) => T
-
-interface ModuleSpec {
-  /** Describes the functions that escape. */
-  readonly need: string
-  /** Node's functions that neither perform I/O nor change the worker's state. */
-  readonly pure?: readonly string[]
-  readonly simulated?: Record<string, unknown>
-}
-
-/** Keeps Node's constants. Every function that `spec` does not list escapes, including future ones. */
-export function deriveModule<T>(runtime: Escapes, name: string, spec: ModuleSpec): T {
-  const real = getBuiltinModule(name) as Record<string, unknown>
-  const exports = { ...spec.simulated }
-
-  for (const key of Object.keys(real)) {
-    if (key in exports) continue
-    const value = real[key]
-    const isSafe = typeof value !== 'function' || spec.pure?.includes(key) === true
-    exports[key] = isSafe ? value : escaping(runtime, `${spec.need} (${name}.${key})`)
-  }
-  return exports as T
-}
-
-/** The result is not an arrow function, so that it works with `new`, `extends` and `instanceof`. */
-export function escaping(runtime: Escapes, need: string): () => never {
-  return function () {
-    return runtime.escape(need)
-  }
-}
 
 /**
  * A subclass of `base` that passes `context` as the first argument. It has its own prototype, so a

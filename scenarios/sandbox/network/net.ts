@@ -1,5 +1,6 @@
 import net from 'node:net'
-import { bindClass, defaultAccessors, deriveModule } from './module-exports.ts'
+import { restrictedCopyOf } from '../module-copy.ts'
+import { bindClass, defaultAccessors } from './module-exports.ts'
 import type { NetworkStack } from './network-stack.ts'
 import { Server as BaseServer } from './server.ts'
 import { parseAddressArguments, Socket as BaseSocket, type SocketOptions } from './socket.ts'
@@ -28,7 +29,7 @@ export function createNet(stack: NetworkStack): NetModule {
     return socket.connect(options, callback)
   }
 
-  return deriveModule(runtime, 'net', {
+  return restrictedCopyOf(runtime, 'net', net, {
     need: 'a real socket',
     pure: ['isIP', 'isIPv4', 'isIPv6', 'BlockList', 'SocketAddress'],
     simulated: {

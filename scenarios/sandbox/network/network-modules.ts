@@ -1,10 +1,11 @@
 import type * as http from 'node:http'
+import { getBuiltinModule } from 'node:process'
 import type { NodePorts } from '../../../src/ports/ports.ts'
 import type { Factories, Runtime } from '../runtime.ts'
+import { restrictedCopyOf, escaping } from '../module-copy.ts'
 import { createDns } from './dns.ts'
 import { createFetch } from './fetch.ts'
 import { createHttp } from './http.ts'
-import { deriveModule, escaping } from './module-exports.ts'
 import { createNet } from './net.ts'
 import { NetworkStack, type ProcessGlobals } from './network-stack.ts'
 import { createHttp2, createHttps, createTls } from './unsupported-protocols.ts'
@@ -26,7 +27,10 @@ export function createNetworkModules(runtime: Runtime & ProcessGlobals): {
       https: () => createHttps(runtime),
       http2: () => createHttp2(runtime),
       tls: () => createTls(runtime),
-      dgram: () => deriveModule(runtime, 'dgram', { need: 'a UDP socket' }),
+      dgram: () =>
+        restrictedCopyOf(runtime, 'dgram', getBuiltinModule('node:dgram'), {
+          need: 'a UDP socket',
+        }),
     },
     globals: {
       // As in Node, a service that patches `http` does not affect `fetch`.

@@ -1,19 +1,8 @@
 // Errors with the codes and properties that Node's network modules give them.
 import type { AddressInfo } from 'node:net'
-import { getSystemErrorMap, inspect } from 'node:util'
+import { inspect } from 'node:util'
 import { socketCodeOf } from '../../../src/base/errors.ts'
-
-const SYSTEM_ERRORS = new Map(
-  [...getSystemErrorMap()].map(([errno, [code, text]]) => [code, { errno, text }]),
-)
-
-export function codedError(
-  code: string,
-  message: string,
-  type: new (message: string) => Error = Error,
-): Error {
-  return Object.assign(new type(message), { code })
-}
+import { codedError, SYSTEM_ERRORS } from '../coded-errors.ts'
 
 export function systemError(syscall: string, code: string, target?: AddressInfo): Error {
   const known = SYSTEM_ERRORS.get(code)

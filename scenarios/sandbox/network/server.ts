@@ -4,8 +4,9 @@ import net, { type AddressInfo, type ListenOptions, type ServerOpts } from 'node
 import process from 'node:process'
 import type { Connection, ConnectionHandler, Listener } from '../../../src/ports/network.ts'
 import type { Handle } from '../runtime.ts'
+import { codedError } from '../coded-errors.ts'
 import { addressInfo, LOOPBACK, type NetworkStack } from './network-stack.ts'
-import { codedError, parsePort, systemCodeOf, systemError } from './node-errors.ts'
+import { parsePort, systemCodeOf, systemError } from './node-errors.ts'
 import { ACCEPT, parseAddressArguments, type Socket, type SocketOptions } from './socket.ts'
 
 const FIRST_DYNAMIC_PORT = 49_152

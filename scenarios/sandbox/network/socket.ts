@@ -1,14 +1,15 @@
 import { AsyncResource } from 'node:async_hooks'
-import { isIP, type AddressInfo, type TcpNetConnectOpts } from 'node:net'
+import { isIP, type AddressInfo, type OnReadOpts, type TcpNetConnectOpts } from 'node:net'
 import { Duplex } from 'node:stream'
 import { present } from '../../../src/base/assert.ts'
 import type { Timer } from '../../../src/ports/clock.ts'
 import type { Connection, ConnectionHandler } from '../../../src/ports/network.ts'
 import type { Handle } from '../runtime.ts'
+import { abortError, codedError } from '../coded-errors.ts'
 import { addressInfo, LOOPBACK, type HttpParser, type NetworkStack } from './network-stack.ts'
-import { checkTimeout, codedError, parsePort, systemCodeOf, systemError } from './node-errors.ts'
+import { checkTimeout, parsePort, systemCodeOf, systemError } from './node-errors.ts'
 
-const UNSUPPORTED_OPTIONS = ['fd', 'handle', 'onread', 'blockList'] as const
+const UNSUPPORTED_OPTIONS = ['fd', 'handle', 'blockList'] as const
 
 /** A symbol cannot collide with the properties that libraries add to a socket. */
 export const ACCEPT = Symbol('accept')
@@ -63,6 +64,7 @@ export class Socket extends Duplex {
     for (const name of UNSUPPORTED_OPTIONS) {
       if ((options?.[name] ?? null) !== null) stack.runtime.escape(`the socket option "${name}"`)
     }
+    if (options?.onread) readIntoBuffer(this, options.onread)
     if (signal) this.#destroyOnAbort(signal)
   }
 
@@ -267,10 +269,7 @@ export class Socket extends Duplex {
   }
 
   #destroyOnAbort(signal: AbortSignal): void {
-    const abort = (): void => {
-      const error = codedError('ABORT_ERR', 'The operation was aborted')
-      this.destroy(Object.assign(error, { name: 'AbortError', cause: signal.reason as unknown }))
-    }
+    const abort = (): void => void this.destroy(abortError(signal.reason))
     if (signal.aborted) return this.#stack.defer('socket.abort', abort)
 
     signal.addEventListener('abort', abort)
@@ -438,6 +437,32 @@ export function parseAddressArguments<Options>(args: readonly unknown[]): {
   const port = first === callback ? undefined : first
   const host = typeof second === 'string' ? second : undefined
   return { options: { port, host } as Options, callback }
+}
+
+/** With the option `onread`, a callback replaces the `data` event. */
+function readIntoBuffer(socket: Duplex, onread: OnReadOpts): void {
+  const emit = socket.emit.bind(socket)
+  const nextBuffer = (): Uint8Array =>
+    typeof onread.buffer === 'function' ? onread.buffer() : onread.buffer
+  let target: Uint8Array | undefined
+
+  socket.emit = (event: string | symbol, ...args: unknown[]): boolean => {
+    if (event !== 'data') return emit(event, ...args)
+
+    let unread = args[0] as Buffer
+    while (unread.length > 0 && !socket.isPaused() && !socket.destroyed) {
+      target ??= nextBuffer()
+      const count = unread.copy(target)
+      unread = unread.subarray(count)
+
+      const result: unknown = onread.callback.call(socket, count, target)
+      if (result === false) socket.pause()
+      target = nextBuffer()
+    }
+    if (unread.length > 0 && !socket.destroyed) socket.unshift(unread)
+    return true
+  }
+  socket.resume()
 }
 
 function copyBytes({ chunk, encoding }: Chunk): Buffer {

@@ -1,7 +1,8 @@
 // Libraries import and configure these modules without using them, so only I/O escapes.
 import { getBuiltinModule } from 'node:process'
 import { PassThrough } from 'node:stream'
-import { deriveModule, escaping, extendBuiltin } from './module-exports.ts'
+import { restrictedCopyOf, escaping } from '../module-copy.ts'
+import { extendBuiltin } from './module-exports.ts'
 import type { NetworkRuntime } from './network-stack.ts'
 
 export function createTls(runtime: NetworkRuntime): object {
@@ -14,7 +15,7 @@ export function createTls(runtime: NetworkRuntime): object {
     return new Proxy({}, { get: (_, key) => (key === '_handle' ? handle : escape()) })
   }
 
-  return deriveModule(runtime, 'tls', {
+  return restrictedCopyOf(runtime, 'tls', getBuiltinModule('node:tls'), {
     need: 'TLS',
     pure: [
       'checkServerIdentity',
@@ -32,14 +33,14 @@ export function createHttps(runtime: NetworkRuntime): object {
     createConnection: escaping(runtime, 'TLS (a connection of an https.Agent)'),
   })
 
-  return deriveModule(runtime, 'https', {
+  return restrictedCopyOf(runtime, 'https', getBuiltinModule('node:https'), {
     need: 'TLS',
     simulated: { Agent, globalAgent: new Agent({ keepAlive: true }) },
   })
 }
 
 export function createHttp2(runtime: NetworkRuntime): object {
-  return deriveModule(runtime, 'http2', {
+  return restrictedCopyOf(runtime, 'http2', getBuiltinModule('node:http2'), {
     need: 'HTTP/2',
     pure: [
       'Http2ServerRequest',

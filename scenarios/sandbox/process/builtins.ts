@@ -5,11 +5,11 @@ import { EventEmitter } from 'node:events'
 import process from 'node:process'
 import util from 'node:util'
 import type { Factories } from '../runtime.ts'
+import { copyOf, escaping, restrictedCopyOf, withLazy, type Members } from '../module-copy.ts'
 import { runOutside, type ProcessContext } from './context.ts'
 import { createCrypto } from './crypto.ts'
 import { createDiagnosticsChannel } from './diagnostics-channel.ts'
 import { createOs, createV8 } from './machine.ts'
-import { copyOf, escaping, restrictedCopyOf, withLazy, type Members } from './module-copy.ts'
 import { createPerfHooks } from './perf-hooks.ts'
 import { createTimerPromises } from './timer-modules.ts'
 
@@ -68,16 +68,6 @@ class StrongRef {
   }
 }
 
-class IdleFinalizationRegistry extends FinalizationRegistry<unknown> {
-  constructor() {
-    super(() => {})
-  }
-
-  override register(target: WeakKey, _: unknown, token?: WeakKey): void {
-    super.register(target, undefined, token)
-  }
-}
-
 export function createBuiltin(context: ProcessContext, name: string): unknown {
   const create = SIMULATED[name]
   if (create !== undefined) return create(context)
@@ -101,7 +91,6 @@ export function globalFactories(context: ProcessContext): Factories {
     // reflect-metadata keeps its registry on this object.
     Reflect: () => Object.defineProperties({}, REFLECT),
     WeakRef: () => StrongRef,
-    FinalizationRegistry: () => IdleFinalizationRegistry,
   }
 }
 
@@ -113,9 +102,9 @@ function restrict(
   context: ProcessContext,
   name: string,
   pure?: string[],
-  overrides?: Members,
+  simulated?: Members,
 ): Members {
-  return restrictedCopyOf(context, name, load(name), pure, overrides)
+  return restrictedCopyOf(context, name, load(name), { pure, simulated })
 }
 
 function createChildProcess(context: ProcessContext): Members {

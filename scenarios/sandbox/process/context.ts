@@ -1,14 +1,23 @@
 // Tracks which simulated process the running code belongs to, through promises and next ticks.
 import { AsyncLocalStorage, AsyncResource } from 'node:async_hooks'
+import type { Clock } from '../../../src/ports/clock.ts'
 import type { Randomness } from '../randomness.ts'
 import type { Runtime } from '../runtime.ts'
 import type { TimerFunctions } from '../timers.ts'
-import type { EventLoop } from './event-loop.ts'
+
+/** The callbacks and the time of one process. `EventLoop` describes each member. */
+export interface ProcessLoop extends Pick<Clock, 'after' | 'cancel' | 'monoMs' | 'wallMs'> {
+  readonly bind: (fn: () => void) => () => void
+  guard(fn: () => void): void
+  nextTick(fn: () => void): void
+  uptimeMs(): number
+  block(durationMs: number): void
+}
 
 /** A simulated process, as its own built-in modules and the patched host see it. */
 export interface ProcessContext extends Runtime {
   readonly hostname: string
-  readonly loop: EventLoop
+  readonly loop: ProcessLoop
   readonly timers: TimerFunctions
   readonly randomness: Randomness
   readonly process: NodeJS.Process

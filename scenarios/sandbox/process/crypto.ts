@@ -2,8 +2,8 @@
 // own generator end the run.
 import real from 'node:crypto'
 import { checkCallback } from '../timers.ts'
+import { restrictedCopyOf, type Members } from '../module-copy.ts'
 import type { ProcessContext } from './context.ts'
-import { restrictedCopyOf, type Members } from './module-copy.ts'
 import { bytesOf, createSubtle } from './subtle-crypto.ts'
 
 const PURE = [
@@ -48,33 +48,36 @@ export function createCrypto(context: ProcessContext): Members {
     return formatUuid(id, 7)
   }
 
-  return restrictedCopyOf(context, 'crypto', real, PURE, {
-    ...('randomUUIDv7' in real && { randomUUIDv7 }),
-    randomUUID,
-    randomBytes,
-    pseudoRandomBytes: randomBytes,
-    prng: randomBytes,
-    rng: randomBytes,
-    randomFillSync,
-    randomFill: withCallback(randomFillSync),
-    randomInt: withOptionalCallback((first: number, second?: number) => {
-      const min = second === undefined ? 0 : first
-      const max = second ?? first
-      real.randomInt(min, max) // Validates the arguments.
-      return min + Number(bytes(8).readBigUInt64BE() % BigInt(max - min))
-    }),
-    getRandomValues,
-    subtle,
-    webcrypto: { subtle, getRandomValues, randomUUID },
-    pbkdf2: withCallback(real.pbkdf2Sync),
-    scrypt: withCallback(real.scryptSync),
-    hkdf: withCallback(real.hkdfSync),
-    verify: withOptionalCallback(real.verify),
-    sign: withOptionalCallback((algorithm: string, data: Buffer, key: real.KeyLike) =>
-      real.sign(algorithm, data, checkSigningKey(context, key)),
-    ),
-    createSign: (algorithm: string) => createSign(context, algorithm),
-    publicEncrypt: publicEncrypt.bind(null, context),
+  return restrictedCopyOf(context, 'crypto', real, {
+    pure: PURE,
+    simulated: {
+      ...('randomUUIDv7' in real && { randomUUIDv7 }),
+      randomUUID,
+      randomBytes,
+      pseudoRandomBytes: randomBytes,
+      prng: randomBytes,
+      rng: randomBytes,
+      randomFillSync,
+      randomFill: withCallback(randomFillSync),
+      randomInt: withOptionalCallback((first: number, second?: number) => {
+        const min = second === undefined ? 0 : first
+        const max = second ?? first
+        real.randomInt(min, max) // Validates the arguments.
+        return min + Number(bytes(8).readBigUInt64BE() % BigInt(max - min))
+      }),
+      getRandomValues,
+      subtle,
+      webcrypto: { subtle, getRandomValues, randomUUID },
+      pbkdf2: withCallback(real.pbkdf2Sync),
+      scrypt: withCallback(real.scryptSync),
+      hkdf: withCallback(real.hkdfSync),
+      verify: withOptionalCallback(real.verify),
+      sign: withOptionalCallback((algorithm: string, data: Buffer, key: real.KeyLike) =>
+        real.sign(algorithm, data, checkSigningKey(context, key)),
+      ),
+      createSign: (algorithm: string) => createSign(context, algorithm),
+      publicEncrypt: publicEncrypt.bind(null, context),
+    },
   })
 }
 

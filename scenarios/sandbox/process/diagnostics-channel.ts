@@ -3,8 +3,8 @@
 import type { AsyncLocalStorage } from 'node:async_hooks'
 import real from 'node:diagnostics_channel'
 import { getOrInsert } from '../../../src/base/get-or-insert.ts'
+import { restrictedCopyOf, type Members } from '../module-copy.ts'
 import type { ProcessContext } from './context.ts'
-import { restrictedCopyOf, type Members } from './module-copy.ts'
 
 type Name = string | symbol
 type Subscriber = (message: unknown, name: Name) => void
@@ -19,13 +19,16 @@ export function createDiagnosticsChannel(context: ProcessContext): Members {
   const traceChannels = (name: string): object =>
     Object.fromEntries(TRACE_EVENTS.map((event) => [event, channel(`tracing:${name}:${event}`)]))
 
-  return restrictedCopyOf(context, 'diagnostics_channel', real, ['Channel'], {
-    channel,
-    hasSubscribers: (name: Name) => channel(name).hasSubscribers,
-    subscribe: (name: Name, subscriber: Subscriber) => channel(name).subscribe(subscriber),
-    unsubscribe: (name: Name, subscriber: Subscriber) => channel(name).unsubscribe(subscriber),
-    tracingChannel: (source: string | object) =>
-      real.tracingChannel((typeof source === 'string' ? traceChannels(source) : source) as never),
+  return restrictedCopyOf(context, 'diagnostics_channel', real, {
+    pure: ['Channel'],
+    simulated: {
+      channel,
+      hasSubscribers: (name: Name) => channel(name).hasSubscribers,
+      subscribe: (name: Name, subscriber: Subscriber) => channel(name).subscribe(subscriber),
+      unsubscribe: (name: Name, subscriber: Subscriber) => channel(name).unsubscribe(subscriber),
+      tracingChannel: (source: string | object) =>
+        real.tracingChannel((typeof source === 'string' ? traceChannels(source) : source) as never),
+    },
   })
 }
 

@@ -2,7 +2,7 @@ import process from 'node:process'
 import type { Clock, Timer } from '../../../src/ports/clock.ts'
 import type { Handle } from '../runtime.ts'
 import type { Boundary } from '../sandbox-process.ts'
-import { runInside, runOutside, type ProcessContext } from './context.ts'
+import { runInside, runOutside, type ProcessContext, type ProcessLoop } from './context.ts'
 
 /** Code that reads the time more often than this in one event is waiting for it to pass. */
 const BUSY_WAIT_READS = 10_000
@@ -11,7 +11,7 @@ const BUSY_WAIT_STEP_MS = 0.125
 const realNextTick = process.nextTick.bind(process)
 
 /** Runs the callbacks of one process, keeps its time, and ends it when it has nothing left to do. */
-export class EventLoop implements Boundary {
+export class EventLoop implements Boundary, ProcessLoop {
   /** Ties a callback to the current asynchronous context. */
   readonly bind: (fn: () => void) => () => void
   readonly #context: ProcessContext

@@ -65,7 +65,7 @@ export function createGlobalObject(context: ProcessContext): object {
   })
 }
 
-/** The sandbox's own code needs the real values of these, so modules get them as parameters. */
+/** Node's own modules need the real global object, so a service gets its own as a parameter. */
 function isParameter(name: string): boolean {
-  return name === 'process' || name === 'global' || name === 'globalThis'
+  return name === 'global' || name === 'globalThis'
 }

@@ -1,7 +1,7 @@
 // `node:perf_hooks` on virtual time, in which code takes no time and no garbage is collected.
 import real from 'node:perf_hooks'
+import { escaping, restrictedCopyOf, type Members } from '../module-copy.ts'
 import type { ProcessContext } from './context.ts'
-import { escaping, restrictedCopyOf, type Members } from './module-copy.ts'
 
 interface Entry {
   readonly name: string
@@ -28,27 +28,30 @@ export function createPerfHooks(context: ProcessContext): Members {
   const now = (): number => loop.uptimeMs()
   const eventLoopUtilization = (): object => ({ idle: now(), active: 0, utilization: 0 })
 
-  return restrictedCopyOf(context, 'perf_hooks', real, ['createHistogram'], {
-    performance: {
-      ...createTimeline(now, observers),
-      now,
-      timeOrigin: loop.wallMs() - now(),
+  return restrictedCopyOf(context, 'perf_hooks', real, {
+    pure: ['createHistogram'],
+    simulated: {
+      performance: {
+        ...createTimeline(now, observers),
+        now,
+        timeOrigin: loop.wallMs() - now(),
+        eventLoopUtilization,
+        timerify: escaping(context, 'performance.timerify()'),
+        // undici reports each fetch here. Observing those entries ends the run.
+        markResourceTiming: () => {},
+      },
+      PerformanceObserver: createObserverClass(context, observers),
       eventLoopUtilization,
-      timerify: escaping(context, 'performance.timerify()'),
-      // undici reports each fetch here. Observing those entries ends the run.
-      markResourceTiming: () => {},
-    },
-    PerformanceObserver: createObserverClass(context, observers),
-    eventLoopUtilization,
-    monitorEventLoopDelay: ({ resolution = 10 } = {}) => {
-      const histogram = real.createHistogram({ figures: 1 })
-      const reset = histogram.reset.bind(histogram)
-      const sample = (): boolean => {
-        reset()
-        histogram.record(resolution * 1e6)
-        return true
-      }
-      return Object.assign(histogram, { enable: sample, reset: sample, disable: () => true })
+      monitorEventLoopDelay: ({ resolution = 10 } = {}) => {
+        const histogram = real.createHistogram({ figures: 1 })
+        const reset = histogram.reset.bind(histogram)
+        const sample = (): boolean => {
+          reset()
+          histogram.record(resolution * 1e6)
+          return true
+        }
+        return Object.assign(histogram, { enable: sample, reset: sample, disable: () => true })
+      },
     },
   })
 }

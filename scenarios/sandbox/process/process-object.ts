@@ -10,9 +10,9 @@ import { StringDecoder } from 'node:string_decoder'
 import { inspect, parseEnv } from 'node:util'
 import type { NodeCommand } from '../modules/node-command.ts'
 import { createHrtime } from '../time.ts'
+import { escaping, withLazy, type Members } from '../module-copy.ts'
 import type { ProcessContext } from './context.ts'
 import { resourceMembers } from './machine.ts'
-import { escaping, withLazy, type Members } from './module-copy.ts'
 import { setTimeZone } from './shared-objects.ts'
 
 const SAME_AS_HOST = [
@@ -58,7 +58,7 @@ export function createProcessObject(
       env: createEnv(context, env),
       hrtime: createHrtime(() => loop.monoMs()),
       uptime: () => loop.uptimeMs() / 1000,
-      emitWarning: emitWarning.bind(null, context),
+      emitWarning: emitWarning.bind(null, context, command.hidesWarnings),
       sourceMapsEnabled: false,
       setSourceMapsEnabled: (isEnabled: boolean) => void (process.sourceMapsEnabled = isEnabled),
       hasUncaughtExceptionCaptureCallback: () => false,
@@ -190,6 +190,7 @@ function createOutput(context: ProcessContext, fd: number): Writable {
 
 function emitWarning(
   context: ProcessContext,
+  isQuiet: boolean,
   warning: string | Error,
   type?: string | { type?: string; code?: string },
   code?: unknown,
@@ -201,7 +202,6 @@ function emitWarning(
     typeof warning === 'string'
       ? Object.assign(new Error(warning), { name, code: options.code })
       : warning
-  const isQuiet = process.env.NODE_NO_WARNINGS === '1' || process.execArgv.includes('--no-warnings')
 
   loop.nextTick(() => {
     const label = typeof error.code === 'string' ? `[${error.code}] ` : ''

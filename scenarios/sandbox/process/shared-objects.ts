@@ -1,6 +1,7 @@
 // Processes share the host's classes and prototypes. Patches to them are undone when the last
 // process ends, so that they reach neither a restart nor the next schedule.
 import { EventEmitter } from 'node:events'
+import http from 'node:http'
 import process from 'node:process'
 import { Duplex, Readable, Stream, Transform, Writable } from 'node:stream'
 import { inspect } from 'node:util'
@@ -8,10 +9,22 @@ import { forgetAddedGlobals } from './global-object.ts'
 
 let users = 0
 let restorers: (() => void)[] = []
+let classRestorers: (() => void)[] | undefined
 
 /** Returns the function to call when the process has ended. */
 export function borrowSharedObjects(): () => void {
-  if (users === 0) restorers = [saveSettings(), ...sharedObjects().map(save), forgetAddedGlobals]
+  if (users === 0) {
+    // Between processes, the runner and its libraries change only `Error` and the global object.
+    // A service reaches the real global object by assigning to an undeclared name.
+    classRestorers ??= stableObjects().map(save)
+    restorers = [
+      saveSettings(),
+      save(globalThis),
+      save(Error),
+      ...classRestorers,
+      forgetAddedGlobals,
+    ]
+  }
   users += 1
 
   return () => {
@@ -20,15 +33,15 @@ export function borrowSharedObjects(): () => void {
   }
 }
 
-function sharedObjects(): object[] {
+function stableObjects(): object[] {
   const classes = [
-    [Object, Function, Array, String, Number, BigInt, Symbol, Promise, Error, RegExp, Map, Set],
+    [Object, Function, Array, String, Number, BigInt, Symbol, Promise, RegExp, Map, Set],
     [globalThis.Date, Buffer, EventEmitter, Stream, Readable, Writable, Duplex, Transform],
+    [http.IncomingMessage, http.OutgoingMessage],
   ].flat()
   const prototypes = classes.map((each) => each.prototype as object)
 
-  // Sloppy code reaches the real global object by assigning to an undeclared name.
-  return [globalThis, JSON, Math, inspect.defaultOptions, ...classes, ...prototypes]
+  return [Error.prototype, JSON, Math, inspect.defaultOptions, ...classes, ...prototypes]
 }
 
 function save(target: object): () => void {

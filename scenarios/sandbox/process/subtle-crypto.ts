@@ -1,7 +1,7 @@
 // The part of Web Crypto that hashing and SCRAM need, on Node's synchronous functions.
 import real, { type webcrypto } from 'node:crypto'
+import { restrictedCopyOf, type Members } from '../module-copy.ts'
 import type { ProcessContext } from './context.ts'
-import { restrictedCopyOf, type Members } from './module-copy.ts'
 
 type Bytes = ArrayBufferView | ArrayBuffer
 type Algorithm = string | { readonly name: string }
@@ -39,30 +39,32 @@ export function createSubtle(context: ProcessContext): Members {
     return real.createHmac(hash.name, secret).update(bytesOf(data)).digest()
   }
 
-  return restrictedCopyOf(context, 'crypto.subtle', Object.getPrototypeOf(subtle) as object, [], {
-    // Node imports a key without the thread pool, but may not export it again.
-    importKey: async (...args: Parameters<typeof subtle.importKey>) => {
-      const [format, data] = args
-      const secret = format === 'raw' ? Buffer.from(bytesOf(data)) : null
-      const key = await subtle.importKey(...args)
-      if (secret !== null) secrets.set(key, secret)
-      return key
-    },
-    digest: async (algorithm: Algorithm, data: Bytes) =>
-      later(real.createHash(nameOf(algorithm)).update(bytesOf(data)).digest()),
-    sign: async (algorithm: Algorithm, key: Key, data: Bytes) =>
-      later(hmac(algorithm, key, data, 'sign')),
-    verify: async (algorithm: Algorithm, key: Key, signature: Bytes, data: Bytes) =>
-      later(hmac(algorithm, key, data, 'verify').equals(bytesOf(signature))),
-    deriveBits: async (algorithm: Derivation, key: Key, bits: number) => {
-      const secret = secretOf(algorithm, key, 'deriveBits')
-      const hash = nameOf(algorithm.hash)
-      const salt = bytesOf(algorithm.salt)
-      return later(
-        nameOf(algorithm) === 'PBKDF2'
-          ? real.pbkdf2Sync(secret, salt, algorithm.iterations, bits / 8, hash)
-          : real.hkdfSync(hash, secret, salt, bytesOf(algorithm.info), bits / 8),
-      )
+  return restrictedCopyOf(context, 'crypto.subtle', Object.getPrototypeOf(subtle) as object, {
+    simulated: {
+      // Node imports a key without the thread pool, but may not export it again.
+      importKey: async (...args: Parameters<typeof subtle.importKey>) => {
+        const [format, data] = args
+        const secret = format === 'raw' ? Buffer.from(bytesOf(data)) : null
+        const key = await subtle.importKey(...args)
+        if (secret !== null) secrets.set(key, secret)
+        return key
+      },
+      digest: async (algorithm: Algorithm, data: Bytes) =>
+        later(real.createHash(nameOf(algorithm)).update(bytesOf(data)).digest()),
+      sign: async (algorithm: Algorithm, key: Key, data: Bytes) =>
+        later(hmac(algorithm, key, data, 'sign')),
+      verify: async (algorithm: Algorithm, key: Key, signature: Bytes, data: Bytes) =>
+        later(hmac(algorithm, key, data, 'verify').equals(bytesOf(signature))),
+      deriveBits: async (algorithm: Derivation, key: Key, bits: number) => {
+        const secret = secretOf(algorithm, key, 'deriveBits')
+        const hash = nameOf(algorithm.hash)
+        const salt = bytesOf(algorithm.salt)
+        return later(
+          nameOf(algorithm) === 'PBKDF2'
+            ? real.pbkdf2Sync(secret, salt, algorithm.iterations, bits / 8, hash)
+            : real.hkdfSync(hash, secret, salt, bytesOf(algorithm.info), bits / 8),
+        )
+      },
     },
   })
 }

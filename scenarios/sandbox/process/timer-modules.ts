@@ -1,8 +1,9 @@
 // The timers of a service, and `node:timers/promises`.
 import { promisify } from 'node:util'
 import { createTimers, type Timeout, type TimerFunctions } from '../timers.ts'
+import { abortError } from '../coded-errors.ts'
+import type { Members } from '../module-copy.ts'
 import type { ProcessContext } from './context.ts'
-import type { Members } from './module-copy.ts'
 
 const DAY_MS = 86_400_000
 const BACKOFF_FACTOR = 50
@@ -15,7 +16,7 @@ interface WaitOptions {
 
 export function createServiceTimers(context: ProcessContext): TimerFunctions {
   const { loop } = context
-  const openHandle = loop.openHandle.bind(loop)
+  const openHandle = context.openHandle.bind(context)
   const timers = createTimers({ clock: loop, overdueDelayMs, openHandle, bind: loop.bind })
 
   for (const name of ['setTimeout', 'setImmediate'] as const) {
@@ -92,9 +93,4 @@ function wait(
     if (!ref) timer.unref()
     signal?.addEventListener('abort', onAbort, { once: true })
   })
-}
-
-function abortError(cause: unknown): Error {
-  const error = new Error('The operation was aborted', { cause })
-  return Object.assign(error, { name: 'AbortError', code: 'ABORT_ERR' })
 }

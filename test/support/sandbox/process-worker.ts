@@ -1,6 +1,7 @@
 // Runs scripts as simulated processes and prints the outcomes as JSON. It is a program of its own
 // because `installSandbox` changes the process for good.
 import { text } from 'node:stream/consumers'
+import { setImmediate } from 'node:timers/promises'
 import { FileSystem } from '../../../scenarios/sandbox/files/file-system.ts'
 import { installSandbox } from '../../../scenarios/sandbox/host.ts'
 import { parseNodeCommand } from '../../../scenarios/sandbox/modules/node-command.ts'
@@ -10,6 +11,7 @@ import { SimWorld } from '../../../src/sim/sim-world.ts'
 
 export interface Job {
   readonly file: string
+  readonly flags?: readonly string[]
   readonly instances?: number
   /** What the runner does when the service prints. */
   readonly onOutput?: 'kill' | 'terminate' | 'throw' | 'reject'
@@ -20,6 +22,8 @@ export interface Outcome {
   exit?: ProcessExit
   escape?: { need: string; line: number | undefined }
 }
+
+const started: WeakRef<ServiceProcess>[] = []
 
 async function run(job: Job, program: Program): Promise<Outcome[]> {
   const world = new SimWorld({ seed: 1 })
@@ -47,6 +51,7 @@ async function run(job: Job, program: Program): Promise<Outcome[]> {
         if (job.onOutput === 'reject') void Promise.reject(new Error('a bug in the runner'))
       },
     })
+    started.push(new WeakRef(service))
     service.start()
     return service
   })
@@ -60,7 +65,13 @@ async function run(job: Job, program: Program): Promise<Outcome[]> {
 installSandbox()
 const results: Outcome[][][] = []
 for (const job of JSON.parse(await text(process.stdin)) as Job[]) {
-  const program = new Program(parseNodeCommand(['node', job.file], process.cwd(), {}))
+  const program = new Program(
+    parseNodeCommand(['node', ...(job.flags ?? []), job.file], process.cwd(), {}),
+  )
   results.push([await run(job, program), await run(job, program)])
 }
-console.log(JSON.stringify(results))
+
+await setImmediate()
+globalThis.gc?.()
+const retained = started.filter((service) => service.deref() !== undefined).length
+console.log(JSON.stringify({ results, retained }))

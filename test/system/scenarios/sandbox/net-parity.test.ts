@@ -95,6 +95,25 @@ const SCENARIOS: Record<string, Scenario> = {
     server.close()
     return [length, context]
   },
+  async 'reading into a buffer, with a pause'({ net }) {
+    const server = net.createServer((socket) => socket.end('abcdefgh'))
+    const reads: string[] = []
+    const target = Buffer.alloc(3)
+    const callback = (count: number) => {
+      if (reads.push(target.toString('utf8', 0, count)) > 1) return true
+      queueMicrotask(() => {
+        reads.push('resume')
+        socket.resume()
+      })
+      return false
+    }
+
+    const port = await listen(server)
+    const socket = net.connect({ host: HOST, port, onread: { buffer: target, callback } })
+    const events = await eventsOf(socket)
+    server.close()
+    return [reads, events]
+  },
   async 'the lookup event'({ net }) {
     const server = net.createServer((socket) => socket.end())
     const socket = net.connect({ host: 'localhost', family: 4, port: await listen(server) })

@@ -11,6 +11,12 @@ const PRELUDE = `const log = (...values) => console.log('>', JSON.stringify(valu
 const { privateKey } = generateKeyPairSync('rsa', { modulusLength: 1024 })
 const KEY = JSON.stringify(privateKey.export({ type: 'pkcs8', format: 'pem' }))
 
+const FETCH = `import http from 'http'; import { gzipSync } from 'zlib'
+  const server = http.createServer((_, response) =>
+    response.setHeader('content-encoding', 'gzip').end(gzipSync('abc'))).listen(0, '127.0.0.1', async () => {
+    globalThis.response = await fetch('http://127.0.0.1:' + server.address().port, { signal: AbortSignal.timeout(40000) })
+    log(await response.text()); server.close() })`
+
 /** A script that starts with `import` or `await` is an ES module. */
 const LIKE_NODE: Record<string, string> = {
   'orders ticks, promises and timers': `setTimeout(() => {
@@ -58,6 +64,16 @@ const LIKE_NODE: Record<string, string> = {
     source.on('end', () => process.stdin.on('end', log).resume())`,
   'gets built-in modules': `log(process.getBuiltinModule('node:os') === require('os'),
     process.getBuiltinModule('none'))`,
+  'exposes its loader': `log(process.mainModule === module,
+    process.getBuiltinModule('module').createRequire(__filename)('fs') === require('fs'))`,
+  'gives generated code the same process': `log(new Function('return process')() === process,
+    (0, eval)('globalThis.process') === process, require('vm').runInThisContext('process') === process)`,
+  'takes directories from its environment': `const os = require('os')
+    Object.assign(process.env, { TMPDIR: '/a/', TEMP: '/a', HOME: '/home/b', USERPROFILE: '/home/b' })
+    log(os.tmpdir(), os.homedir())`,
+  'starts without earlier patches to HTTP messages': `const { IncomingMessage, OutgoingMessage } = require('http')
+    for (const { prototype } of [IncomingMessage, OutgoingMessage]) { log(prototype.extra); prototype.extra = 1 }`,
+  'fetches a compressed response': FETCH,
   compresses: `import zlib from 'zlib'; import { promisify } from 'util'
     import { text } from 'stream/consumers'
     const data = 'abc'.repeat(100000)
@@ -106,7 +122,6 @@ const ESCAPES: Record<string, string> = {
   'a worker thread': `new (require('worker_threads').Worker)('', { eval: true })`,
   'a native addon (a.node)': `process.dlopen({}, 'a.node')`,
   'crypto.generateKeyPairSync()': `require('crypto').generateKeyPairSync('ed25519')`,
-  'module.createRequire()': `process.getBuiltinModule('module').createRequire(__filename)`,
   'vm.runInNewContext()': `require('vm').runInNewContext('1')`,
 }
 
@@ -121,8 +136,8 @@ function writeScript(source: string): string {
   return file
 }
 
-function runNode(file: string, input = '') {
-  return spawnSync(process.execPath, [file], { input, encoding: 'utf8', timeout: 50_000 })
+function runNode(file: string, input = '', flags: string[] = []) {
+  return spawnSync(process.execPath, [...flags, file], { input, encoding: 'utf8', timeout: 50_000 })
 }
 
 /** All jobs run in one worker. Reading the outcomes checks that a second run had the same ones. */
@@ -144,7 +159,7 @@ function logsOf(output: string): string[] {
 beforeAll(() => {
   const { status, stdout, stderr } = runNode(WORKER, JSON.stringify(jobs))
   if (status !== 0) throw new Error(stderr)
-  results = JSON.parse(stdout) as Outcome[][][]
+  results = (JSON.parse(stdout) as { results: Outcome[][][] }).results
 })
 afterAll(() => rmSync(directory, { recursive: true }))
 
@@ -164,6 +179,40 @@ describe('a simulated process', () => {
       expect(job.outcomes()).toEqual([{ logs: [], escape: { need, line: 2 } }])
     })
   }
+
+  for (const call of [
+    'new Function("return " + code)()',
+    '(0, eval)(code)',
+    'Promise.resolve(code).then(eval)',
+  ]) {
+    const job = addJob(`const code = 'import("node:os")'; ${call}.then(log, log)`)
+    it(`ends at an import in ${call}`, () => {
+      const need = 'import("node:os") in code that is generated at run time'
+      expect(job.outcomes()).toMatchObject([{ logs: [], escape: { need } }])
+    })
+  }
+
+  for (const mode of ['throw', 'strict', 'warn', 'warn-with-error-code', 'none']) {
+    const flags = [`--unhandled-rejections=${mode}`]
+    const job = addJob(
+      `process.once('unhandledRejection', (reason) => log(reason))
+      Promise.reject(1); Promise.reject(2); setTimeout(log, 1, 'alive')`,
+      { flags },
+    )
+    it(`applies --unhandled-rejections=${mode}`, () => {
+      const { stdout, status } = runNode(job.file, '', flags)
+      expect(job.outcomes()).toMatchObject([{ logs: logsOf(stdout), exit: { code: status } }])
+    })
+  }
+
+  it('is freed after it has used fetch', () => {
+    const file = writeScript(FETCH)
+    const input = JSON.stringify(Array.from({ length: 10 }, () => ({ file })))
+    const { stdout } = runNode(WORKER, input, ['--expose-gc'])
+
+    // Node's caches can reference the first and the latest of the 20 processes.
+    expect((JSON.parse(stdout) as { retained: number }).retained).toBeLessThan(5)
+  })
 
   const twins = addJob(
     `const { pid } = process; const key = Symbol.for('registry'); const util = require('util')

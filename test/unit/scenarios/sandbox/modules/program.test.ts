@@ -23,7 +23,10 @@ const TRACER = {
 describe('Program', () => {
   it.each([
     ['node main.ts', 'type A = 1'],
-    ['node --experimental-transform-types main.ts', 'enum A { B, C, D, E }'],
+    [
+      'node --experimental-transform-types main.ts',
+      'class A { constructor(public b, public c) {} }',
+    ],
   ])('locates only the lines of the user for %s', async (command, declaration) => {
     const source = `import {\r\ntrace\r\n} from 'tracer'\r\n${declaration}\r\ntrace()`
     const project = new ModuleProject({ ...TRACER, 'main.ts': source })
@@ -54,7 +57,7 @@ describe('Program', () => {
     ['main.cjs', '1\n2\nlet = = 3'],
     ['main.js', 'import "fs"\n2\nconst = 3'],
     ['main.mjs', '1\n2\nimport { absent } from "fs"'],
-    ['main.ts', '1\n2\nenum A {}'],
+    ['main.ts', '1\n2\nclass A { constructor(public b) {} }'],
   ])('names the line of a syntax error in %s', async (name, source) => {
     const program = new ModuleProject({ [name]: source }).program(`node ${name}`)
     await expect(runProgram(program)).rejects.toMatchObject({
