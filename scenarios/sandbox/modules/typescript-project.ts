@@ -1,6 +1,7 @@
 // Compiles TypeScript as the service's command would: with Node, tsx or ts-node. Types are not checked.
 import { createRequire, stripTypeScriptTypes } from 'node:module'
 import { dirname } from 'node:path'
+import { allowedNodeEnvironmentFlags } from 'node:process'
 import { pathToFileURL } from 'node:url'
 import { getLineInfo } from 'acorn'
 import { createPathsMatcher, getTsconfig, parseTsconfig } from 'get-tsconfig'
@@ -19,6 +20,9 @@ interface Compiler {
   ): { outputText: string; diagnostics: readonly { start?: number; messageText: unknown }[] }
   flattenDiagnosticMessageText(message: unknown, newLine: string): string
 }
+
+/** Node 26 can only strip types. */
+const CAN_TRANSFORM = allowedNodeEnvironmentFlags.has('--experimental-transform-types')
 
 const OUTPUT_OPTIONS: CompilerOptions = {
   sourceMap: false,
@@ -111,7 +115,7 @@ export class TypeScriptProject {
     }
 
     const sourceUrl = pathToFileURL(file).href
-    return this.#command.typeScript === 'strip'
+    return this.#command.typeScript === 'strip' || !CAN_TRANSFORM
       ? stripTypeScriptTypes(source, { sourceUrl })
       : stripTypeScriptTypes(source, { sourceUrl, mode: 'transform', sourceMap: true })
   }

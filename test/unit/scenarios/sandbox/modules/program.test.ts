@@ -97,7 +97,7 @@ describe('Program', () => {
   it('runs a tsx project that has no typescript package', async () => {
     const project = new ModuleProject({
       'tsconfig.json': '{ /* comment */ "compilerOptions": { "paths": { "@/*": ["./src/*"] } } }',
-      'src/kinds/index.ts': 'export enum Kind { A = 4 }\nexport interface Shape {}',
+      'src/kinds/index.ts': 'export const Kind = { A: 4 } as const\nexport interface Shape {}',
       'src/b.ts': 'export default 5',
       'node_modules/lib/index.js': 'Object.assign(exports, { hidden: 6 })',
       'main.ts': `import { Kind, Shape } from '@/kinds'
