@@ -23,6 +23,7 @@ const TRACER = {
 describe('Program', () => {
   it.each([
     ['node main.ts', 'type A = 1'],
+    ['tsx main.ts', 'class A { constructor(public b) {} }'],
     [
       'node --experimental-transform-types main.ts',
       'class A { constructor(public b, public c) {} }',
