@@ -30,6 +30,7 @@ const SCRIPTS = {
   security: 'Cost in throughput of 1,000 ACLs, or of this build against another',
   registry: 'Cost of the schema registry, its reload time, and the Avro converter against JSON',
   sim: 'Simulated schedules per minute',
+  chaos: 'Schedules per CPU second, memory and exact replays of chaos --simulate',
   log: 'Micro-benchmark: appends to and reads from one partition log',
   wire: 'Micro-benchmark: message codecs and record batches',
 }

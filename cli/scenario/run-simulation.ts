@@ -10,32 +10,10 @@ export async function runSimulation(
   flags: ChaosFlags,
   command: readonly string[],
 ): Promise<void> {
-  const {
-    seed,
-    runs,
-    budget,
-    pairs,
-    sample,
-    jobs,
-    replay,
-    shrink,
-    outage,
-    duplicateInput,
-    transactionalInput,
-  } = flags
-  const options = {
-    seed,
-    runs,
-    budget,
-    pairs,
-    sample,
-    jobs,
-    replay,
-    shrink,
-    outage,
-    duplicateInput,
-    transactionalInput,
-  }
+  const { seed, runs, budget, pairs, sample, jobs, replay, shrink } = flags
+  const { faults: kinds, skipFaults: skip, outage, duplicateInput, transactionalInput } = flags
+  const search = { seed, runs, budget, pairs, sample, jobs, replay, shrink }
+  const faults = { kinds, skip, outage, duplicateInput, transactionalInput }
 
   const rerun = (ofSeed: number, value: string | null): string => {
     const omitted = value === null ? [] : SEARCH_FLAGS.map((name) => [name, undefined] as const)
@@ -53,12 +31,6 @@ export async function runSimulation(
   }
 
   await reportRun(flags, { isSimulated: true }, (hooks) =>
-    simulate(scenario as SimulatedScenario, {
-      ...options,
-      ...hooks,
-      kinds: flags.faults,
-      skip: flags.skipFaults,
-      rerun,
-    }),
+    simulate(scenario as SimulatedScenario, { ...search, ...faults, ...hooks, rerun }),
   )
 }

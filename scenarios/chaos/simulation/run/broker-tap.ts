@@ -11,6 +11,9 @@ const CORRELATION_ID_AT = 4
 /** A client that retries without a backoff would fill an outage with thousands of requests. */
 const PROMPT_REJECTIONS = 12
 const LATE_REJECTION_MS = 500
+const PROMPT_POLLS = 3
+/** The default `fetch.max.wait.ms` of the Java client. */
+const IDLE_WAIT_MS = 500
 
 type Respond = Parameters<RequestExchange['handle']>[0]
 
@@ -26,6 +29,8 @@ export class BrokerTap {
   readonly #traffic: Traffic
   readonly #sent = new Map<string, SentRequest>()
   #rejections = 0
+  /** By connection, the offsets of its last Fetch request, and how many in a row had them. */
+  readonly #polls = new Map<number, { readonly offsets: string; count: number }>()
 
   constructor(cluster: SimCluster, traffic: Traffic) {
     this.#traffic = traffic
@@ -58,6 +63,8 @@ export class BrokerTap {
     const transactionalId = request.api === 'InitProducerId' ? request.body.transactionalId : null
     if (transactionalId && !this.onTransactionalId(transactionalId, sender)) return respond('close')
 
+    this.#slowIdlePolls(request)
+
     const onResponse: Respond = (response) => {
       const isLost = fate.kind === 'lose-response' || !sender.process.isAlive
       if (response === null || response === 'close')
@@ -85,5 +92,19 @@ export class BrokerTap {
     exchange.clock.after(delayMs, 'fault.reject', () =>
       onResponse(exchange.errorResponse(ERROR_CODES[fate.error])),
     )
+  }
+
+  /** Empty polls would be most of the work of a long run. New records still end the wait at once. */
+  #slowIdlePolls({ api, body, clientPort }: ObservedRequest): void {
+    if (api !== 'Fetch' || body.maxWaitMs >= IDLE_WAIT_MS) return
+
+    const offsets = body.topics
+      .flatMap(({ partitions }) => partitions.map(({ fetchOffset }) => fetchOffset))
+      .join()
+    const last = this.#polls.get(clientPort)
+    const count = last?.offsets === offsets ? last.count + 1 : 1
+
+    this.#polls.set(clientPort, { offsets, count })
+    if (count > PROMPT_POLLS) body.maxWaitMs = IDLE_WAIT_MS
   }
 }

@@ -79,8 +79,7 @@ export class ExternalSystems {
 
     const directory = resolve(directoryOf(sink.cwd) ?? '.')
     return this.#poll('the sink command', () => {
-      const cwd = files.version === 0 ? directory : files.mirror(directory)
-      return readCommand({ ...sink, cwd }, 'the sink command', context)
+      return readCommand({ ...sink, cwd: files.mirror(directory) }, 'the sink command', context)
     })
   }
 

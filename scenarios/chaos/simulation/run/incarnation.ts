@@ -1,13 +1,6 @@
-import { KafketteError } from '../../../../src/base/errors.ts'
 import type { SimNode } from '../../../../src/sim/sim-node.ts'
-import type { CallSites } from '../../../sandbox/diagnostics/call-sites.ts'
-import type { FileSystem } from '../../../sandbox/files/file-system.ts'
-import type { Program } from '../../../sandbox/modules/program.ts'
-import { ServiceProcess } from '../../../sandbox/service-process.ts'
-import type { Driver } from './driver.ts'
-import { formatSite, type EffectLog } from './effect-log.ts'
-import type { ServiceNetwork } from './service-network.ts'
 import type { ApiName } from '../../../../src/wire/request.ts'
+import type { ServiceProcess } from '../../../sandbox/service-process.ts'
 
 const OUTPUT_CHARS = 2000
 
@@ -23,25 +16,6 @@ export interface SimulatedInstance {
   crashesInARow: number
 }
 
-/** What the processes of a run share. */
-export interface Surroundings {
-  readonly driver: Driver
-  readonly program: Program
-  readonly files: FileSystem
-  readonly network: ServiceNetwork
-  readonly effects: EffectLog
-  readonly callSites: CallSites | null
-  readonly onOutput: ((text: string) => void) | undefined
-}
-
-export interface Launch {
-  readonly instance: SimulatedInstance
-  readonly pid: number
-  readonly env: Record<string, string>
-  /** `how` is such as "exited with code 1". */
-  readonly onExit: (how: string) => void
-}
-
 /** One process of an instance. */
 export class Incarnation {
   readonly instance: SimulatedInstance
@@ -53,38 +27,9 @@ export class Incarnation {
   readonly sentMs = new Map<ApiName, number>()
   #output = ''
 
-  constructor(surroundings: Surroundings, { instance, pid, env, onExit }: Launch) {
-    const { driver, program, files, network, effects, callSites, onOutput } = surroundings
-    const { ports, name } = instance.machine
+  constructor(instance: SimulatedInstance, createProcess: (owner: Incarnation) => ServiceProcess) {
     this.instance = instance
-
-    this.process = new ServiceProcess({
-      program,
-      files,
-      callSites,
-      env,
-      pid,
-      hostname: name,
-      ports: {
-        ...ports,
-        network: network.mount(this, ports),
-      },
-      canReach: (address) => network.canReach(this, address),
-      beforeEffect: ({ data, ...effect }) =>
-        effects.add(this, { effect, data }).fate.kind === 'fail' ? 'error' : 'proceed',
-      onOutput: (text) => {
-        this.#output += text
-        if (this.#output.length > 8 * OUTPUT_CHARS) this.#output = this.#output.slice(-OUTPUT_CHARS)
-        onOutput?.(text)
-      },
-      onExit: ({ code, signal }) =>
-        onExit(signal === null ? `exited with code ${code}` : `was killed by ${signal}`),
-      onEscape: (need, site) => {
-        const subject = site === null ? 'the service' : formatSite(site, program.command.cwd)
-        const text = `${subject} needs ${need}. The simulator cannot provide that; run the service in real time, without --simulate`
-        driver.clock.abort(new KafketteError('APPLICATION', text))
-      },
-    })
+    this.process = createProcess(this)
   }
 
   get isRunning(): boolean {
@@ -93,6 +38,11 @@ export class Incarnation {
 
   hasSentSince(sinceMs: number, ...apis: readonly ApiName[]): boolean {
     return apis.some((api) => (this.sentMs.get(api) ?? -Infinity) >= sinceMs)
+  }
+
+  addOutput(text: string): void {
+    this.#output += text
+    if (this.#output.length > 8 * OUTPUT_CHARS) this.#output = this.#output.slice(-OUTPUT_CHARS)
   }
 
   /** The end of its output. */

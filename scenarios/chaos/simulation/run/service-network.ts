@@ -75,7 +75,8 @@ export class ServiceNetwork {
   canReach(sender: Incarnation, { host, port }: Parameters<Runtime['canReach']>[0]): boolean {
     if (port === undefined) return this.#hosts.has(normalize(host))
     return (
-      this.#routes.has(keyOf({ host, port })) || (isLocalHost(host) && sender.listening.has(port))
+      this.#routes.has(keyOf({ host, port })) ||
+      (normalize(host) === LOCALHOST && sender.listening.has(port))
     )
   }
 
@@ -148,10 +149,6 @@ export class ServiceNetwork {
     )
     return tap
   }
-}
-
-export function isLocalHost(host: string): boolean {
-  return normalize(host) === LOCALHOST
 }
 
 function normalize(host: string): string {

@@ -16,8 +16,9 @@ import type { Recorder } from '../../history/recorder.ts'
 import { quote } from '../../record-id.ts'
 import { commandOf, inputOf } from '../../scenario-fields.ts'
 import type { Scenario } from '../../scenario.ts'
-import { Incarnation, type SimulatedInstance, type Surroundings } from './incarnation.ts'
+import { Incarnation, type SimulatedInstance } from './incarnation.ts'
 import type { SimulatedKafka } from './simulated-kafka.ts'
+import { createProcess, type Surroundings } from './create-process.ts'
 
 const FIRST_PORT = 18_000
 const FIRST_PID = 1000
@@ -25,6 +26,7 @@ const FIRST_PID = 1000
 const DOWN_MS = 50
 /** The successor of a process has this long to abort its transaction, before the runner does. */
 const OPEN_TRANSACTION_MS = 1000
+const START_POLL_MS = 100
 const MAX_POLL_MS = 2500
 const CONSUMER_APIS = ['Fetch', 'JoinGroup', 'Heartbeat', 'ConsumerGroupHeartbeat'] as const
 
@@ -32,6 +34,7 @@ export interface SimulatedAppOptions extends Surroundings {
   readonly scenario: Scenario
   readonly kafka: SimulatedKafka
   readonly history: Recorder
+  readonly timeoutMs: number
   readonly log: (text: string) => void
 }
 
@@ -139,6 +142,11 @@ export class SimulatedApp implements Application {
     await Promise.all(
       all.map((each) => this.replace(each, () => log('undone', `${this.nameOf(each)} restarts`))),
     )
+
+    // A consumer that starts at the latest offset would skip the markers, although no fault fired.
+    const { scenario, driver, timeoutMs } = this.#options
+    const isFetching = (): boolean => this.serving.some((each) => each.hasSentSince(0, 'Fetch'))
+    if (scenario.input !== undefined) await driver.clock.until(timeoutMs, isFetching, START_POLL_MS)
     return true
   }
 
@@ -195,12 +203,10 @@ export class SimulatedApp implements Application {
       // The runner must not continue inside a callback of the service.
       driver.ports.clock.after(0, 'app.exited', exit.resolve)
     }
-    const started = new Incarnation(this.#options, {
-      instance,
-      env,
-      onExit,
-      pid: FIRST_PID + this.#exits.size,
-    })
+    const launch = { env, onExit, pid: FIRST_PID + this.#exits.size }
+    const started = new Incarnation(instance, (owner) =>
+      createProcess(owner, this.#options, launch),
+    )
 
     this.#exits.set(started, exit.promise)
     instance.current = started

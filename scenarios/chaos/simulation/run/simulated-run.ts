@@ -137,6 +137,7 @@ export class SimulatedRun {
       callSites,
       onOutput,
       kafka,
+      timeoutMs,
       history,
       log: this.#log,
     })

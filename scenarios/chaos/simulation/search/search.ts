@@ -120,7 +120,7 @@ export class Search {
     const tally = new SearchTally(this.#subject, selection, listing)
     this.#tally = tally
     this.#progress(
-      `${records} records have ${listing.points.length} crash points, with ${tally.singles.length} single faults to try`,
+      `Crash points: ${listing.points.length}; single faults to try: ${tally.singles.length}`,
       { kind: 'log' },
     )
 

@@ -4,11 +4,9 @@ import { ChildCalls } from '../../../../src/real/child-calls.ts'
 import { removeDirectory, temporaryDirectory } from '../../../../src/real/data-directory.ts'
 import type { RunPlan } from '../run-plan.ts'
 import type { Trial } from './session.ts'
-import type { WorkerCalls } from './worker-process.ts'
+import { FATAL_PREFIX, type WorkerCalls } from './worker-calls.ts'
 import { monotonicMs } from '../../../../src/real/system-timers.ts'
 
-/** Starts the line in which a worker says why it is about to kill itself. */
-export const FATAL_PREFIX = 'kafkette-worker: '
 const KEPT_LINES = 30
 /** A run's objects die together, so a young generation that holds several runs saves most copying. */
 const EXEC_ARGV = ['--min-semi-space-size=64', '--max-semi-space-size=64']

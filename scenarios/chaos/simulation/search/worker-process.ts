@@ -11,7 +11,7 @@ import { formatMs } from '../../format-ms.ts'
 import { formatSite } from '../run/effect-log.ts'
 import type { Subject } from '../subject.ts'
 import { Session, type SessionHost } from './session.ts'
-import { FATAL_PREFIX } from './worker-pool.ts'
+import { FATAL_PREFIX, type WorkerCalls } from './worker-calls.ts'
 import { RealRegistry } from '../run/real-registry.ts'
 
 /** The CPU time that the service may use without returning to the event loop. */
@@ -39,7 +39,7 @@ async function createHost({ command, scenario }: Subject): Promise<SessionHost> 
   }
 }
 
-const calls = {
+const calls: WorkerCalls = {
   async learn(subject: Subject): ReturnType<Session['learn']> {
     host ??= await createHost(subject)
     session = new Session(subject, host)
@@ -52,7 +52,6 @@ const calls = {
     return trial
   },
 
-  /** It follows the baseline, whose records must not hit breakpoints. A run is too short not to wait. */
   awaitDebugger(flags: readonly string[]): void {
     const [, hostname, port = INSPECTOR_PORT] = /=(?:(\S+):)?(\d+)\b/.exec(flags.join(' ')) ?? []
     process.getBuiltinModule('node:inspector').open(Number(port), hostname, true)
@@ -61,10 +60,12 @@ const calls = {
     if (flags.some((flag) => flag.startsWith('--inspect-brk'))) debugger
   },
 
-  usage: () => ({ cpu: process.cpuUsage(), memory: process.memoryUsage() }),
+  measure() {
+    const { user, system } = process.cpuUsage()
+    const { heapUsed, rss } = process.memoryUsage()
+    return { cpuMs: (user + system) / 1000, heapBytes: heapUsed, rssBytes: rss }
+  },
 }
-
-export type WorkerCalls = typeof calls
 
 installSandbox()
 serveCalls(calls)
