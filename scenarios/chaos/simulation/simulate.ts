@@ -1,4 +1,4 @@
-import { availableParallelism } from 'node:os'
+import { availableParallelism, totalmem } from 'node:os'
 import * as v from 'valibot'
 import { ConfigError } from '../../../src/base/errors.ts'
 import {
@@ -36,6 +36,8 @@ const SEARCH_OPTIONS = [
   'transactionalInput',
   'shrink',
 ] as const
+
+const WORKER_BYTES = 768 * 1024 * 1024
 
 const { optional } = v
 const optionsSchema = object({
@@ -78,7 +80,7 @@ export async function simulate(
     options.onOutput ??
     (replay === null ? undefined : (text: string) => void process.stderr.write(text))
   const isSerial = replay !== null || hasServers(subject.scenario)
-  const jobs = isSerial ? 1 : (options.jobs ?? Math.min(MAX_JOBS, availableParallelism()))
+  const jobs = isSerial ? 1 : (options.jobs ?? defaultJobs())
 
   const pool = new WorkerPool({ jobs, signal: options.signal, onOutput })
   const runs: RunReport[] = []
@@ -103,6 +105,15 @@ export async function simulate(
     verdict: runs.at(-1)?.verdict ?? 'error',
     runs,
   }
+}
+
+function defaultJobs(): number {
+  const memoryBytes = Math.min(totalmem(), process.constrainedMemory() || Infinity)
+  return Math.min(
+    MAX_JOBS,
+    availableParallelism(),
+    Math.max(1, Math.floor(memoryBytes / WORKER_BYTES)),
+  )
 }
 
 function checkCombinations({ scenario, command }: Subject, options: SimulationOptions): void {

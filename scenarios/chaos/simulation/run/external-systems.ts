@@ -78,8 +78,17 @@ export class ExternalSystems {
       )
 
     const directory = resolve(directoryOf(sink.cwd) ?? '.')
-    return this.#poll('the sink command', () => {
-      return readCommand({ ...sink, cwd: files.mirror(directory) }, 'the sink command', context)
+    return this.#poll('the sink command', async () => {
+      const rows = await readCommand(
+        { ...sink, cwd: files.mirror(directory) },
+        'the sink command',
+        context,
+      )
+      if (rows.length > 0 || files.version === 0) return rows
+
+      throw new NotCreatedYetError(
+        "the command sees the service's writes only through relative paths below its directory",
+      )
     })
   }
 

@@ -168,6 +168,13 @@ export class SimulatedRun {
       })
     }
 
+    for (const reason of this.#external.inexact) {
+      this.#history.add({
+        kind: 'warning',
+        message: `Real timing may have affected a run: ${reason}`,
+      })
+    }
+
     const history = this.#history.end()
     const { traceHash } = this.#driver
     onEnd?.()

@@ -15,9 +15,11 @@ import { SearchTally } from './search-tally.ts'
 import type { Lesson, Trial } from './session.ts'
 import { Shrinker, violationOf } from './shrink-trial.ts'
 import { drawPairs, type Opening, type Selection } from './sweep.ts'
-import { until, type WorkerPool } from './worker-pool.ts'
+import { until, WorkerEndedError, type WorkerPool } from './worker-pool.ts'
 
 const DEFAULTS = { sweep: '10m', pairs: '20s', shrink: '15s' } as const
+/** A run that has killed its worker leaves no hash. */
+const NO_TRACE = '0'.repeat(16)
 const PROGRESS_MS = 2000
 /** How many of the points after a fault are candidates for a second one. */
 const LATER_POINTS = 100
@@ -46,7 +48,11 @@ export class Search {
     this.#progress(`Seed ${seed}`, { kind: 'run-started', seed, negativeControl: null })
 
     const result = await this.#conclude(task).catch((thrown: unknown): Result => {
-      const error = createRedactor(scenario).redact(messageOf(thrown))
+      const plan = thrown instanceof WorkerEndedError ? thrown.plan : null
+      const hint =
+        plan === null ? '' : `\nRerun: ${rerun(seed, formatReplay({ plan, traceHash: NO_TRACE }))}`
+      const error = createRedactor(scenario).redact(messageOf(thrown)) + hint
+
       return {
         seed,
         verdict: 'error',

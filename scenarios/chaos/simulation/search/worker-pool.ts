@@ -9,12 +9,23 @@ import { monotonicMs } from '../../../../src/real/system-timers.ts'
 
 const KEPT_LINES = 30
 /** A run's objects die together, so a young generation that holds several runs saves most copying. */
-const EXEC_ARGV = ['--min-semi-space-size=64', '--max-semi-space-size=64']
+const EXEC_ARGV = ['--min-semi-space-size=32', '--max-semi-space-size=32']
 
 export interface PoolOptions {
   readonly jobs: number
   readonly signal?: AbortSignal | undefined
   readonly onOutput?: ((text: string) => void) | undefined
+}
+
+/** A worker has died, as it does in an endless loop. */
+export class WorkerEndedError extends KafketteError {
+  /** Null during the baseline. */
+  readonly plan: RunPlan | null
+
+  constructor(message: string, plan: RunPlan | null) {
+    super('APPLICATION', message)
+    this.plan = plan
+  }
 }
 
 /** One process of a search. */
@@ -39,7 +50,7 @@ export class SearchWorker {
     this.ended = this.#child.ended
   }
 
-  /** Rejects with `KafketteError` APPLICATION if the process has ended. */
+  /** Rejects with `WorkerEndedError` if the process has ended. */
   async call<Name extends keyof WorkerCalls>(
     method: Name,
     ...args: Parameters<WorkerCalls[Name]>
@@ -53,10 +64,9 @@ export class SearchWorker {
       const reason = this.#lines
         .find((line) => line.startsWith(FATAL_PREFIX))
         ?.slice(FATAL_PREFIX.length)
-      throw new KafketteError(
-        'APPLICATION',
-        reason ?? [`a simulation process ended with ${how}`, ...this.#lines].join('\n'),
-      )
+      const message =
+        reason ?? [`a simulation process ended with ${how}`, ...this.#lines].join('\n')
+      throw new WorkerEndedError(message, method === 'run' ? (args[0] as RunPlan) : null)
     }
   }
 }
