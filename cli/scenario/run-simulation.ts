@@ -6,10 +6,11 @@ import { rerunCommand, reportRun } from './run-and-report.ts'
 
 /** Runs `kafkette chaos --simulate`, prints its report and sets the exit code. */
 export async function runSimulation(
-  { faults: _, ...scenario }: Scenario,
+  given: Scenario,
   flags: ChaosFlags,
   command: readonly string[],
 ): Promise<void> {
+  const { faults: _, ...scenario } = given
   const { seed, runs, budget, pairs, sample, jobs, replay, shrink } = flags
   const { faults: kinds, skipFaults: skip, outage, duplicateInput, transactionalInput } = flags
   const search = { seed, runs, budget, pairs, sample, jobs, replay, shrink }

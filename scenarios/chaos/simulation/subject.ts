@@ -15,7 +15,7 @@ import type { KafkaSettings } from './run/simulated-kafka.ts'
 import type { SimulatedScenario } from './simulation-options.ts'
 import { DEFAULT_TIMEOUT } from '../app-run.ts'
 
-const FIELDS = [
+const FIELDS = new Set([
   'name',
   'cluster',
   'topics',
@@ -29,8 +29,15 @@ const FIELDS = [
   'ignoreTopics',
   'expect',
   'timeout',
-]
-const CLUSTER_OPTIONS = ['brokers', 'properties', 'port', 'advertisedHost', 'registry', 'security']
+])
+const CLUSTER_OPTIONS = new Set([
+  'brokers',
+  'properties',
+  'port',
+  'advertisedHost',
+  'registry',
+  'security',
+])
 const LOCAL_URL = /^http:\/\/([^/@]*@)?(localhost|127\.0\.0\.1|0\.0\.0\.0|\[::1\])([:/?]|$)/i
 
 export interface Subject {
@@ -99,14 +106,12 @@ function findUnsupported(scenario: Scenario): string | undefined {
   const input = inputOf(scenario)
 
   const [field] =
-    Object.entries(scenario).find(
-      ([name, value]) => value !== undefined && !FIELDS.includes(name),
-    ) ?? []
+    Object.entries(scenario).find(([name, value]) => value !== undefined && !FIELDS.has(name)) ?? []
   if (field !== undefined) return `"${field}"`
 
   const [option] =
     Object.entries(cluster).find(
-      ([name, value]) => isEnabled(value) && !CLUSTER_OPTIONS.includes(name),
+      ([name, value]) => isEnabled(value) && !CLUSTER_OPTIONS.has(name),
     ) ?? []
   if (option !== undefined) return `the cluster option "${option}"`
   if (isEnabled(cluster.security?.tls)) return 'TLS'

@@ -135,7 +135,6 @@ function diagnoseEarlyCommit(
       : ['commit-before-processing']
   }
   const commitMs = commits.at(-1)?.atMs ?? Infinity
-  const sendsFirst = others.some(wasSentBeforeCommit)
   const waits = others.length > 0 && !others.some(wasCommittedEarly)
   const isOftenEarly = others.filter(wasCommittedEarly).length > others.length / 4
   if (isShutdown && others.length > 0 && !isOftenEarly) return ['commit-on-shutdown']
@@ -189,12 +188,17 @@ function diagnoseEarlyCommit(
   }
   if (mayBeWaiting) return ['commit-on-timer', 'unawaited-send']
 
-  // If the application normally sends before it commits, this send may have been queued in its client.
-  if (sendsFirst) return ['unawaited-send', 'commit-before-processing']
-  if (others.some(wasSentDuringCommit)) return ['commit-before-processing', 'unawaited-send']
-  return others.length > 0 || last === undefined
-    ? ['commit-before-processing']
-    : ['unawaited-send', 'commit-before-processing']
+  return diagnoseByHabit(others, last !== undefined)
+}
+
+/** If the application normally sends before it commits, this send may have been queued in its client. */
+function diagnoseByHabit(others: readonly RecordHistory[], wasSent: boolean): Diagnosis {
+  if (others.some(wasSentBeforeCommit) || (others.length === 0 && wasSent))
+    return ['unawaited-send', 'commit-before-processing']
+
+  return others.some(wasSentDuringCommit)
+    ? ['commit-before-processing', 'unawaited-send']
+    : ['commit-before-processing']
 }
 
 export function diagnoseDuplicate(history: RecordHistory): Cause {
@@ -214,7 +218,17 @@ export function diagnoseDuplicate(history: RecordHistory): Cause {
     later.some(
       (send) => send.producerId !== producerId && send.atMs < (endOf(producerId) ?? respondedMs),
     )
-  if (commits.some(isZombie)) return 'zombie-not-fenced'
+  // Or a former owner of the partition continued from a position that was already committed.
+  const firstCommit = commits.find(
+    ({ producerId, error }) => producerId === first.producerId && error === 'NONE',
+  )
+  const isStale = ({ isUnfenced, error, producerId, group }: CommitEntry): boolean =>
+    isUnfenced === true &&
+    error === 'NONE' &&
+    producerId !== first.producerId &&
+    group === firstCommit?.group &&
+    endOf(first.producerId) !== undefined
+  if (commits.some(isZombie) || commits.some(isStale)) return 'zombie-not-fenced'
   const isRedelivered = fetches.some(({ atMs }) => atMs > first.atMs && atMs <= last.atMs)
   // A retry can be followed by a redelivery, so look for any two sends without a fetch in between.
   const retried = produces.filter((send, index) => {

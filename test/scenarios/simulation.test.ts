@@ -1,0 +1,235 @@
+// Runs the simulated search on small kafkajs services, in real worker processes.
+import { mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { gunzipSync } from 'node:zlib'
+import { describe, expect, it, onTestFinished } from 'vitest'
+import type { SimulatedScenario, SimulationOptions } from '../../scenarios/chaos/index.ts'
+import { simulate } from '../../scenarios/chaos/simulation/simulate.ts'
+import { ROOT } from '../../tools/build/manifest.ts'
+
+const LIBRARY = `import { Kafka } from 'kafkajs'
+const { KAFKA_BOOTSTRAP_SERVERS, KAFKA_SASL_USERNAME: username, KAFKA_SASL_PASSWORD: password } = process.env
+const sasl = username && { mechanism: 'scram-sha-256', username, password }
+export const kafka = new Kafka({ brokers: KAFKA_BOOTSTRAP_SERVERS.split(','), sasl, logLevel: 0 })
+export const producer = kafka.producer()
+export const consumer = kafka.consumer({ groupId: 'billing' })
+await producer.connect()
+export const invoice = ({ key, value }) => ({ topic: 'invoices', messages: [{ key, value }] })
+export async function consume(handle) {
+  await consumer.subscribe({ topic: 'orders', fromBeginning: true })
+  await consumer.run({ eachMessage: async ({ message, partition }) => handle(message, partition) })
+}
+export const exitOnCrash = () => consumer.on('consumer.crash', ({ payload }) => payload.restart || process.exit(1))`
+const IMPORTS = `import fs from 'node:fs'; import http from 'node:http'; import { kafka, producer, consumer, invoice, consume, exitOnCrash } from './library.mjs';`
+const RELAY = 'exitOnCrash(); await consume((order) => producer.send(invoice(order)))'
+const EARLY_COMMIT = `await consume(async (order, partition) => { console.log('got', String(order.key))
+  await consumer.commitOffsets([{ topic: 'orders', partition, offset: String(+order.offset + 1) }])
+  await producer.send(invoice(order)) })`
+
+function service(source: string, change: Partial<SimulatedScenario> = {}, instances?: number) {
+  const cwd = mkdtempSync(join(tmpdir(), 'kafkette-simulation-'))
+  onTestFinished(() => rmSync(cwd, { recursive: true }))
+  symlinkSync(join(ROOT, 'node_modules'), join(cwd, 'node_modules'))
+  writeFileSync(join(cwd, 'library.mjs'), LIBRARY)
+  writeFileSync(join(cwd, 'app.mjs'), IMPORTS + source)
+
+  const run = async (options: SimulationOptions, more: Partial<SimulatedScenario> = {}) => {
+    const scenario: SimulatedScenario = {
+      app: { command: ['node', 'app.mjs'], cwd, instances },
+      input: 'orders',
+      expect: { output: 'invoices', guarantee: 'at-least-once' },
+      ...change,
+      ...more,
+    }
+    const narrow = options.replay === undefined && {
+      jobs: 1,
+      pairs: 0,
+      sample: 1,
+      shrink: '5m' as const,
+    }
+    return (await simulate(scenario, { ...narrow, ...options })).runs[0]!
+  }
+
+  return { cwd, run }
+}
+
+describe('a simulation', { timeout: 300_000 }, () => {
+  it('passes a correct relay after every single fault and some pairs', async () => {
+    const { verdict, search, coverage, untested } = await service(RELAY).run({ jobs: 2, pairs: 10 })
+
+    expect(verdict).toBe('pass')
+    expect(search).toMatchObject({
+      isComplete: true,
+      triedFaults: search!.faults,
+      triedPoints: search!.points,
+    })
+    expect(search!.pairs).toBeGreaterThan(0)
+    expect(coverage).toContainEqual({ kind: 'app-pause', fired: search!.points, missed: null })
+    expect(untested!.join()).toMatch(/backlog.*requires a run in real time/)
+  })
+
+  it('shrinks a loss, names its lines, and repeats it in another process', async () => {
+    const { cwd, run } = service(EARLY_COMMIT)
+    const found = await run({ sample: 7 })
+    expect(found.violation).toMatchObject({ kind: 'lost', cause: 'commit-before-processing' })
+    expect(found.replay).toMatchObject({ records: 1, difference: null })
+    expect(found.faults[0]!.description).toMatch(
+      /killed after app.mjs:2 committed offset 1 of orders-\d, before app.mjs:3 produced to "invoices"/,
+    )
+
+    const lines: string[] = []
+    const html = join(cwd, 'replay.html')
+    const options = {
+      replay: found.replay!.value,
+      onOutput: (text: string) => void lines.push(text),
+    }
+    expect(await run({ ...options, html })).toMatchObject({
+      violation: found.violation,
+      replay: found.replay,
+    })
+    expect(lines[0]).toBe(`got ${found.violation!.record!.id}\n`)
+
+    const [, packed] = /"packedRecording":"(.*?)"/.exec(readFileSync(html, 'utf8'))!
+    expect(gunzipSync(Buffer.from(packed!, 'base64')).toString()).toContain(
+      'killed after app.mjs:2',
+    )
+
+    writeFileSync(join(cwd, 'app.mjs'), IMPORTS + RELAY)
+    expect((await run(options)).replay!.difference).toContain('has changed')
+  })
+
+  it.each([
+    [
+      'leader-loss',
+      'weak-acks',
+      'await consume((order) => producer.send({ ...invoice(order), acks: 1 }))',
+    ],
+    [
+      'outage',
+      'ignored-send-error',
+      'exitOnCrash(); await consume((order) => producer.send(invoice(order)).catch(() => {}))',
+    ],
+    [
+      'fatal-error',
+      'consumer-stopped',
+      'http.createServer().listen(80); await consume((order) => producer.send(invoice(order)))',
+    ],
+  ] as const)('finds with %s the cause %s', async (kind, cause, source) => {
+    const { violation } = await service(source).run({
+      kinds: [kind],
+      sample: 7,
+      shrink: 0,
+      outage: '30s',
+    })
+    expect(violation?.cause).toBe(cause)
+  })
+
+  it('finds a zombie that commits its transaction after a pause', async () => {
+    const source = `exitOnCrash()
+      const own = kafka.producer({ transactionalId: 'billing-' + process.env.INSTANCE })
+      await own.connect()
+      await consume(async (order, partition) => {
+        const transaction = await own.transaction()
+        await transaction.send(invoice(order))
+        await transaction.sendOffsets({ consumerGroupId: 'billing', topics: [{ topic: 'orders', partitions: [{ partition, offset: String(+order.offset + 1) }] }] })
+        await transaction.commit()
+      })`
+    const { violation } = await service(source, {
+      expect: { output: 'invoices', guarantee: 'exactly-once' },
+    }).run({ kinds: ['app-pause'] })
+    expect(violation).toMatchObject({ kind: 'duplicated', cause: 'zombie-not-fenced' })
+  })
+
+  it('finds a bug that takes two faults', async () => {
+    const source = `const post = (order) => fetch(process.env.SINK_URL + '/' + order.key, { method: 'POST' })
+      await consume(async (order) => (await post(order)).ok || post(order))`
+    const found = await service(source, {
+      expect: { sink: { http: 0 }, guarantee: 'at-least-once' },
+    }).run({ kinds: ['http-error'], pairs: 100, sample: 2 })
+
+    expect(found).toMatchObject({
+      violation: { kind: 'lost' },
+      search: { isComplete: true },
+      replay: { records: 1, difference: null },
+    })
+    expect(found.faults).toHaveLength(2)
+  })
+
+  it('finds a response that precedes the acknowledgement', async () => {
+    const source = `http.createServer(({ url }, response) => { producer.send(invoice({ key: url.slice(1), value: '' })); response.end() }).listen(3000)`
+    const { violation } = await service(source, {
+      input: undefined,
+      workload: { url: 'http://localhost:3000/{id}' },
+    }).run({ kinds: ['app-kill'] })
+    expect(violation?.cause).toBe('accepted-before-ack')
+  })
+
+  it("shows simulated files to a sink command, and leaves the user's files alone", async () => {
+    const { cwd, run } = service(
+      `await consume(({ key }) => fs.appendFileSync('out.txt', key + '\\n'))`,
+    )
+    writeFileSync(join(cwd, 'out.txt'), '')
+    const before = readdirSync(cwd)
+
+    const { violation } = await run(
+      { kinds: ['app-kill'] },
+      { expect: { sink: { command: 'cat out.txt', cwd }, guarantee: 'exactly-once' } },
+    )
+    expect(violation).toMatchObject({ kind: 'duplicated', cause: 'redelivery' })
+    expect([readdirSync(cwd), readFileSync(join(cwd, 'out.txt'), 'utf8')]).toEqual([before, ''])
+  })
+
+  it('has SASL users and a registry, whose requests are crash points', async () => {
+    const source = `await consume(async (order) => {
+      const { ok } = await fetch(process.env.SCHEMA_REGISTRY_URL + '/schemas/ids/' + order.value.readInt32BE(1))
+      if (ok) await producer.send(invoice(order)) })`
+    const schema = JSON.stringify({
+      type: 'record',
+      name: 'Order',
+      fields: [{ name: 'id', type: 'long' }],
+    })
+    const found = await service(source, {
+      cluster: { registry: true, security: { users: { billing: 'test-secret' } } },
+      input: { topic: 'orders', valueSchema: { schema } },
+      expect: { output: 'invoices', guarantee: 'at-least-once', match: 'json:id' },
+    }).run({ kinds: ['http-error'] })
+
+    expect(found).toMatchObject({ violation: { kind: 'lost' }, replay: { difference: null } })
+    expect(found.faults[0]!.description).toContain(
+      'app.mjs:2 sent GET /schemas/ids/1 to SCHEMA_REGISTRY_URL',
+    )
+  })
+
+  it.each([
+    [{ budget: 1 }, /cut the sweep short after 0 of \d+/],
+    [{ kinds: ['http-error'] }, /none of the selected faults applies/],
+  ] as const)('does not pass with %j', async (options, reason) => {
+    expect(await service(RELAY).run(options)).toMatchObject({
+      verdict: 'inconclusive',
+      error: expect.stringMatching(reason),
+    })
+  })
+
+  it.each([
+    ['a child process', `process.getBuiltinModule('child_process').execSync('true')`],
+    ['a connection to billing.invalid:80', `await fetch('http://billing.invalid/')`],
+  ])(
+    'ends at the line that needs %s, although the service catches the error',
+    async (need, call) => {
+      const { verdict, error } = await service(
+        `await consume(async () => {\ntry { ${call} } catch {} })`,
+      ).run({})
+
+      expect(verdict).toBe('error')
+      expect(error).toMatch(new RegExp(`^app.mjs:2 needs ${need}.*in real time`))
+    },
+  )
+
+  it('rejects with the reason of its signal', async () => {
+    const stop = new AbortController()
+    const onProgress: SimulationOptions['onProgress'] = ({ kind }) =>
+      void (kind === 'log' && stop.abort(new Error('enough')))
+    await expect(service(RELAY).run({ signal: stop.signal, onProgress })).rejects.toThrow('enough')
+  })
+})
