@@ -99,6 +99,7 @@ it('every example has a test', () => {
     'chaos-connectors',
     'postgres-cdc',
     'lesson',
+    'simulation',
   ]
   expect(readdirSync(join(ROOT, 'examples')).sort()).toEqual(
     ['README.md', ...here, ...elsewhere].sort(),
