@@ -247,11 +247,11 @@ function simulationOptions(): readonly Option[] {
     ),
     new Option(
       '--budget <time>',
-      'real time for the search (default: 10m for single faults, and pairs until 20s have passed)',
+      'real time for the search (default: 10m for single faults, then 10s for pairs)',
     ).argParser(duration(1)),
     new Option(
       '--pairs <count>',
-      'try this many pairs of faults (default: as many as the budget allows)',
+      'try up to this many pairs of faults (default: as many as the budget allows)',
     ).argParser(integer(0, MAX_SEED)),
     new Option(
       '--sample <count>',

@@ -27,7 +27,15 @@ const EARLY_COMMIT = `await consume(async (order, partition) => { console.log('g
   await consumer.commitOffsets([{ topic: 'orders', partition, offset: String(+order.offset + 1) }])
   await producer.send(invoice(order)) })`
 
-function service(source: string, change: Partial<SimulatedScenario> = {}, instances?: number) {
+function batcher(flush: string) {
+  return `exitOnCrash(); const batch = []
+    const commit = ({ partition, offset }) => consumer.commitOffsets([{ topic: 'orders', partition, offset: String(+offset + 1) }])
+    await consumer.subscribe({ topic: 'orders', fromBeginning: true })
+    await consumer.run({ autoCommit: false, eachMessage: async ({ message, partition }) => void batch.push({ ...message, partition }) })
+    setInterval(async () => { for (const order of batch.splice(0)) { ${flush} } }, 20_000)`
+}
+
+function service(source: string, change: Partial<SimulatedScenario> = {}) {
   const cwd = mkdtempSync(join(tmpdir(), 'kafkette-simulation-'))
   onTestFinished(() => rmSync(cwd, { recursive: true }))
   symlinkSync(join(ROOT, 'node_modules'), join(cwd, 'node_modules'))
@@ -36,7 +44,7 @@ function service(source: string, change: Partial<SimulatedScenario> = {}, instan
 
   const run = async (options: SimulationOptions, more: Partial<SimulatedScenario> = {}) => {
     const scenario: SimulatedScenario = {
-      app: { command: ['node', 'app.mjs'], cwd, instances },
+      app: { command: ['node', 'app.mjs'], cwd },
       input: 'orders',
       expect: { output: 'invoices', guarantee: 'at-least-once' },
       ...change,
@@ -125,6 +133,77 @@ describe('a simulation', { timeout: 300_000 }, () => {
     expect(violation?.cause).toBe(cause)
   })
 
+  it.each([
+    [
+      'a late batch',
+      'app-kill',
+      'lost',
+      batcher('await commit(order); await producer.send(invoice(order))'),
+    ],
+    [
+      'a periodic write',
+      'app-kill',
+      'crashed',
+      `if (fs.existsSync('state')) JSON.parse(fs.readFileSync('state'))
+      setInterval(() => fs.writeFileSync('state', '{}'), 2000); ${RELAY}`,
+    ],
+    [
+      'a rare branch',
+      'fatal-error',
+      'lost',
+      `exitOnCrash(); await consume((order) => {
+      const sending = producer.send(invoice(order))
+      if (order.key % 10 > 0) return sending
+      fs.appendFileSync('audit', '.'); return sending.catch(() => {}) })`,
+    ],
+  ] as const)('has crash points in %s', async (_, kind, result, source) => {
+    const { violation, faults } = await service(source).run({
+      kinds: [kind],
+      sample: undefined,
+      shrink: 0,
+    })
+    expect([violation?.kind, faults.length]).toEqual([result, 1])
+  })
+
+  it("injects faults at an aggregate's last updates", async () => {
+    const source = `const counts = {}
+      await consume(({ key }) => producer.send(invoice({ key, value: String((counts[key] = (counts[key] ?? 0) + 1)) })))`
+    const { search, untested } = await service(source, {
+      input: { topic: 'orders', keys: 3 },
+      expect: { output: 'invoices', guarantee: 'final-value' },
+    }).run({ kinds: ['slow-brokers'], sample: undefined })
+
+    expect(search).toMatchObject({ records: 12, isComplete: true })
+    expect(untested!.join()).not.toContain('during the last')
+  })
+
+  it('waits for a durable retry queue, and names the inputs that had no faults', async () => {
+    const source = `exitOnCrash(); fs.mkdirSync('retries', { recursive: true })
+      setInterval(async () => { for (const key of fs.readdirSync('retries')) { await producer.send(invoice({ key, value: '' })); fs.rmSync('retries/' + key) } }, 30_000)
+      await consume((order) => producer.send(invoice(order)).catch(() => fs.writeFileSync('retries/' + order.key, '')))`
+    const records = Array.from({ length: 40 }, (_, index) => ({
+      key: `order-${index}`,
+      value: 'book',
+    }))
+    const { verdict, untested } = await service(source, {
+      input: { topic: 'orders', records },
+    }).run({ kinds: ['fatal-error'] })
+
+    expect(verdict).toBe('pass')
+    expect(untested!.join()).toContain('the last 39 of the 40 inputs')
+  })
+
+  it('names the hang of kafkajs after a lost Heartbeat response', async () => {
+    const { violation } = await service(
+      batcher('await producer.send(invoice(order)); await commit(order)'),
+    ).run({ kinds: ['lost-response'], sample: 2, shrink: 0 })
+    expect(violation).toMatchObject({
+      kind: 'stalled',
+      pointsAtLibrary: true,
+      remedy: expect.stringContaining('defect of kafkajs'),
+    })
+  })
+
   it('finds a zombie that commits its transaction after a pause', async () => {
     const source = `exitOnCrash()
       const own = kafka.producer({ transactionalId: 'billing-' + process.env.INSTANCE })
@@ -143,7 +222,8 @@ describe('a simulation', { timeout: 300_000 }, () => {
 
   it('finds a bug that takes two faults', async () => {
     const source = `const post = (order) => fetch(process.env.SINK_URL + '/' + order.key, { method: 'POST' })
-      await consume(async (order) => (await post(order)).ok || post(order))`
+      const retry = async (order) => { await post(order) }
+      await consume(async (order) => { for (;;) { const { status } = await post(order); if (status === 500) return retry(order); if (status === 200) return; await new Promise((resolve) => setTimeout(resolve, 500)) } })`
     const found = await service(source, {
       expect: { sink: { http: 0 }, guarantee: 'at-least-once' },
     }).run({ kinds: ['http-error'], pairs: 100, sample: 2 })

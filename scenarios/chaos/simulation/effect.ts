@@ -21,6 +21,7 @@ export interface Point extends Effect {
 
 /** Is the same for the effects that one line of code has for different records. */
 export function signatureOf({ kind, dependency = '', summary }: Effect): string {
+  if (kind === 'request' || kind === 'response') return `${kind} ${summary}`
   return `${kind} ${dependency} ${summary.replaceAll(/'[^']*'|[\da-f-]*\d[\da-f-]*/g, '?')}`
 }
 

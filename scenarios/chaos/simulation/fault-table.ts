@@ -49,6 +49,7 @@ export interface FaultRow {
 const isAny = (): boolean => true
 const isWrite = (effect: Effect): boolean => effect.isWrite
 const isRequest = ({ kind }: Effect): boolean => kind === 'request'
+const isHttp = ({ kind }: Effect): boolean => kind === 'http'
 const isRequestWrite = (effect: Effect): boolean => isRequest(effect) && effect.isWrite
 const isForLeader = ({ api }: Effect): boolean => api === 'Produce' || api === 'Fetch'
 const isForCoordinator = ({ api }: Effect): boolean =>
@@ -96,7 +97,9 @@ export const FAULT_TABLE = {
     DEPENDENCY,
   ),
   'dependency-lost-response': row('dependency', 'every', isForDependency, DEPENDENCY),
-  'http-error': row('http-error', 'every', ({ kind }) => kind === 'http', DEPENDENCY),
+  'http-error': row('http-error', 'every', isHttp, DEPENDENCY),
+  'http-throttling': row('http-error', 'first', isHttp, DEPENDENCY),
+  'http-outage': row('http-error', 'first', isHttp, DEPENDENCY),
   'leader-loss': row('leader-loss', 'writes', isForLeader, { fault: 'kill', unreplicated: true }),
   'coordinator-loss': row('coordinator-loss', 'writes', isForCoordinator, { fault: 'kill' }),
   'broker-restart': row('broker-restart', 'writes', isForLeader, { fault: 'stop' }),
@@ -107,6 +110,7 @@ export const FAULT_TABLE = {
   delay: row('slow-brokers', 'every', isRequestWrite, { fault: 'delay' }),
   'dependency-delay': row('dependency', 'writes', isForDependency, { fault: 'delay' }),
   outage: row('outage', 'first', isForLeader, ERROR),
+  'topic-outage': row('outage', 'first', ({ api }) => api === 'Produce', ERROR),
   'dependency-outage': row('dependency', 'first', isForDependency, DEPENDENCY),
   rebalance: row('rebalance', 'first', isWrite, { fault: 'rebalance' }),
   scale: row('scale', 'first', isWrite, { fault: 'scale-out' }),

@@ -35,7 +35,7 @@ export interface SimulationOptions {
   readonly runs?: number
   /**
    * The real time for the search. If it ends the sweep of single faults, the verdict is `inconclusive`.
-   * By default, the sweep has 10 minutes, and pairs are tried until 20 s have passed.
+   * By default, the sweep has 10 minutes, and pairs then have 10 s.
    */
   readonly budget?: Duration
   /** The most pairs of faults to try after the sweep. Default: as many as the budget allows. */

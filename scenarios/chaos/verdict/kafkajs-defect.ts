@@ -1,11 +1,29 @@
-// When kafkajs retries a `send`, it skips the brokers that have already responded to that call. If the
-// failed partition has moved to one of them, its records are dropped, and the call still resolves.
-import { isFromKafkajs } from '../history/clients.ts'
+// Recognizes defects of kafkajs by their requests.
+import { isFromKafkajs, libraryOf } from '../history/clients.ts'
 import { isSamePartition, type Evidence } from '../history/evidence.ts'
 import { eventsOf } from '../history/history.ts'
 import { isAcknowledged, isFatal, type RecordHistory } from './diagnose.ts'
 
-/** `siblings` are the delivered records that have the same first commit as the lost one. */
+export const KAFKAJS_HANG =
+  'The requests match a defect of kafkajs 2.2.4: if a connection closes during a Heartbeat request, the consumer can hang without a CRASH event. ' +
+  'Exit the process when its HEARTBEAT events stop.'
+
+/** For a consumer that has stopped: whether it never repeated a Heartbeat request that had no response. */
+export function showsKafkajsHang(events: readonly Evidence[]): boolean {
+  const requests = eventsOf({ events }, 'last-request')
+  if (requests.some(({ result }) => isFatal(result ?? 'NONE'))) return false
+
+  return requests.some(
+    ({ api, isPending, clientId }) =>
+      api === 'Heartbeat' && isPending && libraryOf(events, clientId) === 'kafkajs',
+  )
+}
+
+/**
+ * When kafkajs retries a `send`, it skips the brokers that have already responded to that call. If the
+ * failed partition has moved to one of them, its records are dropped, and the call still resolves.
+ * `siblings` are the delivered records that have the same first commit as the lost one.
+ */
 export function showsKafkajsDefect(
   all: readonly Evidence[],
   { produces, commits: [commit] }: RecordHistory,

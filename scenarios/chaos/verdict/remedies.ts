@@ -4,7 +4,7 @@ export const REMEDIES: Readonly<Record<Cause, string | null>> = {
   'commit-before-processing':
     'The offset was committed before the output had been written. Write the output and wait for its acknowledgement first; with auto-commit, store an offset only after that.',
   'marked-before-processing':
-    'The record was delivered again after its write had failed, and was then skipped, as if it were a duplicate. Mark a record as processed only after its output is stored, or in the same transaction.',
+    'The record was delivered again before its output had been stored, and was then skipped, as if it were a duplicate. Mark a record as processed only after its output is stored, or in the same transaction.',
   'unawaited-send':
     'The offset was committed although the output had not been acknowledged. Await every send, or flush the producer, and check for errors before the commit.',
   'weak-acks':

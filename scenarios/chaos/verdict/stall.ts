@@ -19,6 +19,7 @@ import { findLaggingPartitions } from './lagging-partitions.ts'
 import { quote } from '../record-id.ts'
 import type { Rules } from './rules.ts'
 import { ErrorCode, isRetriable } from '../../../src/wire/error-codes.ts'
+import { KAFKAJS_HANG, showsKafkajsHang } from './kafkajs-defect.ts'
 
 const MAX_PARTITIONS = 12
 
@@ -98,7 +99,8 @@ export function explainStall(
       : `${silent} is still running, but has stopped consuming: it made no progress for ${formatMs(quietMs)}, and sends no heartbeats`
   const cause = silent === null ? causeWithoutFault(history, rules, stall) : 'consumer-stopped'
 
-  const pointsAtLibrary = silent === null && stall.partitions.some(isStuckInLibrary)
+  const isHang = silent !== null && showsKafkajsHang(history.events)
+  const pointsAtLibrary = isHang || (silent === null && stall.partitions.some(isStuckInLibrary))
   const summary = describeStall(
     text,
     stall,
@@ -107,6 +109,7 @@ export function explainStall(
   return {
     ...plainViolation('stalled', summary, lastStepOf(history, rules, timeout), cause),
     ...(pointsAtLibrary && { pointsAtLibrary }),
+    ...(isHang && { remedy: KAFKAJS_HANG }),
   }
 }
 

@@ -1,7 +1,7 @@
 import { relative } from 'node:path'
 import type { SourceLine } from '../../../sandbox/runtime.ts'
 import type { Recorder } from '../../history/recorder.ts'
-import { describeEffect, isLocal, type Point } from '../effect.ts'
+import { describeEffect, isLocal, signatureOf, type Effect, type Point } from '../effect.ts'
 import type { Driver } from './driver.ts'
 import type { Incarnation } from './incarnation.ts'
 import { PROCEED, type Action, type Fate } from './tapped-connection.ts'
@@ -23,6 +23,8 @@ export class EffectLog {
   readonly points: Point[] = []
   /** The number of effects until `close`. */
   count = 0
+  /** The first write of each signature until `close`. */
+  readonly writes = new Map<string, Effect>()
   decide: (occurrence: Occurrence) => Fate = () => PROCEED
   lastWriteMs = 0
   readonly #driver: Driver
@@ -31,12 +33,18 @@ export class EffectLog {
   readonly #readsSinceWrite = new Set<string>()
   readonly #lastWrites = new Map<Incarnation, string>()
   #isOpen = true
+  #isIdle = false
 
   /** Source lines are relative to `directory`. Null leaves them out. */
   constructor(driver: Driver, history: Recorder, directory: string | null) {
     this.#driver = driver
     this.#history = history
     this.#directory = directory
+  }
+
+  /** From now on, only a write with a new signature is a point. */
+  becomeIdle(): void {
+    this.#isIdle = true
   }
 
   /** No fault fires after this. */
@@ -79,7 +87,10 @@ export class EffectLog {
     const point = { ...effect, number: this.count }
     const key = `${channel} ${effect.summary} ${data}`
 
-    if (!this.#readsSinceWrite.has(key)) this.points.push(point)
+    const isNewWrite = effect.isWrite && !this.writes.has(signatureOf(effect))
+    if (isNewWrite) this.writes.set(signatureOf(effect), effect)
+    if (this.#isIdle ? isNewWrite : !this.#readsSinceWrite.has(key)) this.points.push(point)
+
     if (effect.isWrite) this.#readsSinceWrite.clear()
     else this.#readsSinceWrite.add(key)
 

@@ -67,13 +67,18 @@ export const FAULT_ACTIONS: Readonly<Record<FaultName, (firing: Firing) => Injec
   'dependency-lost-response': loseResponse,
   error: (firing) => reject(firing, RETRIABLE_ERRORS),
   'fatal-error': (firing) => prolong(firing, reject(firing, FATAL_ERRORS), FATAL_MS),
-  outage: (firing) => prolong(firing, reject(firing, RETRIABLE_ERRORS), firing.outageMs),
+  outage: (firing) => ({
+    ...prolong(firing, reject(firing, RETRIABLE_ERRORS), firing.outageMs),
+    spreadsTo: ({ api }) => api === firing.point.api,
+  }),
+  'topic-outage': (firing) => prolong(firing, reject(firing, RETRIABLE_ERRORS), firing.outageMs),
   'dependency-error': fail,
   'dependency-outage': (firing) => prolong(firing, fail(firing), firing.outageMs),
-  'http-error': ({ text }) => ({
-    description: `When ${text}, the response was HTTP 503`,
-    fate: { kind: 'unavailable' },
-  }),
+  'http-error': (firing) => respondWith(firing, '500 Internal Server Error'),
+  'http-throttling': (firing) =>
+    prolong(firing, respondWith(firing, '429 Too Many Requests'), DOWN_MS),
+  'http-outage': (firing) =>
+    prolong(firing, respondWith(firing, '503 Service Unavailable'), firing.outageMs),
   delay,
   'dependency-delay': delay,
   'leader-loss': (firing) =>
@@ -196,6 +201,13 @@ function fail({ text, point }: Firing): Injection {
   return {
     description: `When ${text}, ${isLocal(point) ? 'it got an I/O error' : 'the connection was reset'}`,
     fate: { kind: 'fail' },
+  }
+}
+
+function respondWith({ text }: Firing, status: string): Injection {
+  return {
+    description: `When ${text}, the response was HTTP ${status}`,
+    fate: { kind: 'status', status },
   }
 }
 

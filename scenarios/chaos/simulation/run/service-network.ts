@@ -24,6 +24,7 @@ import {
   type TapOptions,
 } from './tapped-connection.ts'
 import type { SimulatedKafka } from './simulated-kafka.ts'
+import { CLIENT_PORT } from '../../../simulator/plan/cluster-nodes.ts'
 
 export const LOCALHOST = '127.0.0.1'
 const LOCAL_NAMES = new Set(['', 'localhost', '0.0.0.0', '::1', '[::1]', '::'])
@@ -48,10 +49,10 @@ export class ServiceNetwork {
     this.#brokers = brokers
   }
 
-  /** With `port`, the brokers also have the addresses that they would have in real time. */
+  /** With a port or a host, the brokers also have the addresses that they would have in real time. */
   addBrokers(
     { cluster, addresses }: SimulatedKafka,
-    { port, advertisedHost = LOCALHOST }: Scenario['cluster'] = {},
+    { port, advertisedHost }: Scenario['cluster'] = {},
   ): void {
     const nameOf = (id: string): string =>
       activeController(cluster)?.image.topicsById.get(id)?.name ?? id
@@ -63,8 +64,11 @@ export class ServiceNetwork {
       }
 
       this.#add(address, route)
-      if (port === undefined) continue
-      for (const host of [LOCALHOST, advertisedHost]) this.#add({ host, port: port + index }, route)
+      if ((port ?? advertisedHost) === undefined) continue
+
+      for (const host of [LOCALHOST, advertisedHost ?? LOCALHOST]) {
+        this.#add({ host, port: (port ?? CLIENT_PORT) + index }, route)
+      }
     }
   }
 

@@ -5,36 +5,30 @@ import { FileSystem } from '../../../sandbox/files/file-system.ts'
 import type { Program } from '../../../sandbox/modules/program.ts'
 import type { SimCluster } from '../../../simulator/cluster/sim-cluster.ts'
 import type { Learned, RunResult } from '../../app-outcome.ts'
-import { ASSIGNMENT_MS, patienceMsOf, rulesOf } from '../../app-session.ts'
-import { AppFailure, withOutput } from '../../app/application.ts'
-import type { Baseline } from '../../baseline.ts'
-import { formatMs } from '../../format-ms.ts'
+import { patienceMsOf, rulesOf } from '../../app-session.ts'
+import { AppFailure } from '../../app/application.ts'
 import { numberFaults } from '../../history/fault-record.ts'
 import { eventsOf } from '../../history/history.ts'
 import { Recorder } from '../../history/recorder.ts'
 import { InputFeed } from '../../input/input-feed.ts'
 import { isGenerated, type InputPlan } from '../../input/input-records.ts'
 import { WorkloadFeed } from '../../input/workload-feed.ts'
-import { quote, type Item } from '../../record-id.ts'
+import { type Item } from '../../record-id.ts'
 import type { ScenarioStep } from '../../report.ts'
 import { commandOf, comparisonsOf, inputOf } from '../../scenario-fields.ts'
-import type { HttpWorkload, Input } from '../../scenario.ts'
-import { Findings } from '../../verdict/findings.ts'
+import type { Input } from '../../scenario.ts'
 import { judge } from '../../verdict/judge.ts'
 import type { Rules } from '../../verdict/rules.ts'
 import { Target } from '../../verdict/target.ts'
 import { BaselineWatch, type BaselineWatchOptions } from '../../watch/baseline-watch.ts'
-import { COMMIT_MS, Completion } from '../../watch/completion.ts'
+import { Completion } from '../../watch/completion.ts'
 import { awaitFirstOutput } from '../../watch/first-output.ts'
 import { Outputs } from '../../watch/outputs.ts'
 import { Progress } from '../../watch/progress.ts'
-import { QuietTimer } from '../../watch/quiet-timer.ts'
 import { Reader } from '../../watch/reader.ts'
 import { Traffic } from '../../watch/traffic.ts'
-import type { Point } from '../effect.ts'
+import type { Effect, Point } from '../effect.ts'
 import { FAULT_TABLE } from '../fault-table.ts'
-import type { RunPlan } from '../run-plan.ts'
-import type { Subject } from '../subject.ts'
 import { BrokerTap } from './broker-tap.ts'
 import { Driver } from './driver.ts'
 import { EffectLog } from './effect-log.ts'
@@ -44,20 +38,23 @@ import { ServiceNetwork } from './service-network.ts'
 import { SimulatedApp } from './simulated-app.ts'
 import { SimulatedKafka } from './simulated-kafka.ts'
 import type { RealRegistry } from './real-registry.ts'
+import { Sample, type SampleOptions } from './sample.ts'
 
 const POLL_MS = 100
 /** Virtual time is cheap, so a baseline waits this long for the outputs of a periodic job. */
 const LINGER_MS = 20_000
 const WORKLOAD_MARKERS = 2
+/** As a fraction of the timeout. */
+const STORE_PATIENCE = 0.75
 
-export interface SimulatedRunOptions {
-  readonly subject: Subject
+export interface SimulatedRunOptions extends Pick<
+  SampleOptions,
+  'subject' | 'plan' | 'baseline' | 'usualWrites'
+> {
   readonly program: Program
   readonly registry: RealRegistry | null
-  readonly plan: RunPlan
   /** How many markers it takes for one partition to use every route. */
   readonly cycle: number
-  readonly baseline: Baseline | 'learning' | null
   /** The first IDs of the runs whose records a server may still have. */
   readonly earlierIds: readonly number[]
   /** Finds source lines, which is slow. */
@@ -73,6 +70,9 @@ export interface SimulatedResult extends RunResult {
   readonly effects: number
   readonly points: readonly Point[]
   readonly hits: readonly Point[]
+  readonly writes: readonly Effect[]
+  readonly missedWrites: readonly Effect[]
+  readonly isSampleDelivered: boolean
   readonly inputs: readonly Item[]
   readonly readsCommitted: boolean
   readonly inexact: readonly string[]
@@ -95,6 +95,7 @@ export class SimulatedRun {
   readonly #outputs: Outputs
   readonly #inputPlan: InputPlan
   readonly #rules: Rules
+  readonly #sample: Sample
   readonly #fed = Promise.withResolvers<InputFeed | null>()
   #source: Source | undefined
   #learned: Learned | undefined
@@ -149,6 +150,7 @@ export class SimulatedRun {
     this.#inputPlan = { firstId: plan.firstId, count }
     this.#outputs = new Outputs({ scenario, environment: kafka, timeoutMs })
     this.#rules = { ...rulesOf(scenario, this.#inputPlan), targets: this.#outputs.targets }
+    this.#sample = this.#createSample()
   }
 
   get cluster(): SimCluster {
@@ -199,6 +201,9 @@ export class SimulatedRun {
       effects: this.#effects.count,
       points: this.#effects.points,
       hits: this.#trigger.hits,
+      writes: [...this.#effects.writes.values()],
+      missedWrites: this.#sample.missedWrites,
+      isSampleDelivered: this.#sample.isDelivered,
       inputs: this.#source?.items ?? [],
       readsCommitted: eventsOf(history, 'fetch').every(({ isReadCommitted }) => isReadCommitted),
       inexact: [...this.#external.inexact],
@@ -226,6 +231,21 @@ export class SimulatedRun {
     })
   }
 
+  #createSample(): Sample {
+    return new Sample({
+      ...this.#options,
+      inputPlan: this.#inputPlan,
+      driver: this.#driver,
+      history: this.#history,
+      kafka: this.#kafka,
+      traffic: this.#traffic,
+      effects: this.#effects,
+      external: this.#external,
+      app: this.#app,
+      trigger: this.#trigger,
+    })
+  }
+
   async #test(): Promise<void> {
     const { subject, plan, baseline } = this.#options
     const input = inputOf(subject.scenario)
@@ -239,13 +259,14 @@ export class SimulatedRun {
       KAFKETTE_FIRST_ID: `${plan.firstId}`,
     })
 
-    const source = input === null ? await this.#offerWorkload() : await this.#feedInput(input)
+    const source =
+      input === null ? await this.#sample.offerWorkload() : await this.#sample.feedInput(input)
     const flow = this.#flowOf(source, input)
     this.#source = source
     this.#fed.resolve(flow.feed)
     if (baseline === 'learning') return this.#learn(flow)
 
-    await this.#awaitSample(flow)
+    await this.#sample.finish(flow)
     if (baseline === null && plan.faults.length === 0) await awaitFirstOutput(flow, '')
     this.#history.enter('injecting')
     await this.#conclude(flow)
@@ -255,7 +276,13 @@ export class SimulatedRun {
     const { clock, history, feed, timeoutMs } = flow
     const markers = this.#options.cycle * (feed?.partitions ?? WORKLOAD_MARKERS)
     const findSilent = (sinceMs: number): string | undefined => this.#app.findSilent(sinceMs)
-    const completion = new Completion({ ...flow, markers, findSilent })
+
+    // A missing record may be in a retry table, whose timer the proof of a loss would reset.
+    const hasStore = [...this.#effects.writes.values()].some(
+      ({ kind }) => kind === 'statement' || kind === 'file',
+    )
+    const patienceMs = Math.max(flow.patienceMs, hasStore ? STORE_PATIENCE * timeoutMs : 0)
+    const completion = new Completion({ ...flow, patienceMs, markers, findSilent })
     const drainingMs = clock.nowMs()
 
     history.enter('draining')
@@ -293,90 +320,6 @@ export class SimulatedRun {
     }
   }
 
-  /** Each partition gets batches of two records, so that faults fall both inside and between batches. */
-  async #feedInput(input: Input): Promise<InputFeed> {
-    const { clock } = this.#driver
-    const { plan, baseline } = this.#options
-    const partitions = this.#kafka.reader.leadersOf(input.topic).length
-    await this.#awaitFetches(input.topic, partitions)
-
-    const feed = new InputFeed({
-      cluster: this.#kafka,
-      clock,
-      input,
-      plan: this.#inputPlan,
-      partitions,
-      steps: 1,
-      countBacklog: () => 0,
-    })
-    if (baseline === 'learning') await feed.finish()
-
-    while (feed.items.length < plan.records && !feed.isExhausted) {
-      if (feed.items.length > 0) await clock.sleep(POLL_MS)
-      await feed.write(Math.min(2 * partitions, plan.records - feed.items.length))
-    }
-
-    return feed
-  }
-
-  /** The service may start at the latest offset. After a fault, a service that never fetches has stalled. */
-  async #awaitFetches(topic: string, partitions: number): Promise<void> {
-    const { clock } = this.#driver
-    const { timeoutMs } = this.#options.subject
-
-    const hasFetched = await clock.until(timeoutMs, () => this.#traffic.fetched.has(topic), POLL_MS)
-    if (!hasFetched && this.#trigger.hits.length === 0) {
-      const text = `the application did not fetch from ${quote(topic)} within ${formatMs(timeoutMs)}`
-      throw new KafketteError('APPLICATION', withOutput(this.#app, text))
-    }
-
-    if (!hasFetched) await this.#kafka.awaitRebalances()
-    await clock.until(ASSIGNMENT_MS, () => {
-      const fetches = eventsOf(this.#history, 'last-request').filter(
-        (each) => each.api === 'Fetch' && each.topic === topic,
-      )
-      return new Set(fetches.map(({ partition }) => partition)).size === partitions
-    })
-  }
-
-  async #offerWorkload(): Promise<WorkloadFeed> {
-    const { subject, plan } = this.#options
-    const { scenario, timeoutMs } = subject
-    const { clock } = this.#driver
-    const app = this.#app
-    await clock.until(
-      timeoutMs,
-      () => app.serving.some(({ listening }) => listening.size > 0),
-      POLL_MS,
-    )
-
-    const feed = new WorkloadFeed(
-      (events) => this.#external.openWorkload(scenario.workload as HttpWorkload, app, events),
-      {
-        clock,
-        timeoutMs,
-        plan: this.#inputPlan,
-        ports: () =>
-          (app.serving.length > 0
-            ? app.serving.map(({ instance }) => instance)
-            : app.instances
-          ).map(({ port }) => port),
-        onAssigned: () => undefined,
-      },
-    )
-
-    feed.pause()
-    await feed.mark(plan.records)
-    this.#driver.spawn(feed.run())
-    await feed.awaitAccepted(plan.records).catch((error: unknown) => {
-      // After a fault, this is a stall, which `Completion` reports.
-      if (this.#trigger.hits.length === 0)
-        throw new KafketteError('APPLICATION', withOutput(app, messageOf(error)))
-    })
-
-    return feed
-  }
-
   #flowOf(source: Source, input: Input | null): BaselineWatchOptions {
     const { subject, baseline } = this.#options
     const workload = source instanceof WorkloadFeed ? source : null
@@ -412,49 +355,16 @@ export class SimulatedRun {
 
   async #learn(flow: BaselineWatchOptions): Promise<void> {
     const watch = new BaselineWatch(flow)
-    this.#effects.close()
     this.#history.enter('learning')
     if (!(await watch.settle())) return
 
+    this.#effects.close()
     await flow.source.finish()
     this.#learned = {
       observations: await watch.conclude(),
       latencyMs: watch.latencyMs,
       isStateless: true,
     }
-  }
-
-  /** Faults can fire until the first inputs have their outputs and their commits, or stop making progress. */
-  async #awaitSample({
-    clock,
-    history,
-    rules,
-    reader,
-    patienceMs,
-    timeoutMs,
-  }: BaselineWatchOptions): Promise<void> {
-    const timer = new QuietTimer(clock, () => undefined)
-
-    for (;;) {
-      await clock.sleep(Math.max(POLL_MS, this.#app.pacing.pollMs))
-      await this.#kafka.awaitRebalances()
-      await this.#trigger.awaitUndone()
-      await reader.read()
-
-      const findings = new Findings(history, rules)
-      const { gaps, last } = findings
-      const lagging = findings.findLagging(last).length
-      const limitMs = gaps.every(({ isReleased }) => isReleased)
-        ? Math.max(COMMIT_MS, patienceMs)
-        : timeoutMs / 4
-      if (findings.hasViolation || gaps.length + lagging === 0) break
-      if (timer.measure(`${gaps.length} ${lagging}`, limitMs) >= limitMs) break
-    }
-
-    // What follows the last output, such as the deletion from an outbox, has crash points too.
-    await clock.sleep(POLL_MS)
-    await this.#trigger.awaitUndone()
-    this.#effects.close()
   }
 
   readonly #log = (text: string, fault: number | null = null, isUndo = false): void => {

@@ -4,9 +4,6 @@ import type { Clock } from '../../../../src/ports/clock.ts'
 import type { Address, Connection, ConnectionHandler } from '../../../../src/ports/network.ts'
 import type { Effect } from '../effect.ts'
 
-const UNAVAILABLE =
-  'HTTP/1.1 503 Service Unavailable\r\nRetry-After: 1\r\nContent-Length: 0\r\n\r\n'
-
 /** An effect with the details that only its own run needs. */
 export interface Action {
   readonly effect: Effect
@@ -26,7 +23,8 @@ export type Splitter = (bytes: Buffer) => readonly Message[]
 
 /** What happens to an effect. `fail` is a connection reset or an I/O error. */
 export type Fate =
-  | { readonly kind: 'proceed' | 'fail' | 'lose-response' | 'unavailable' }
+  | { readonly kind: 'proceed' | 'fail' | 'lose-response' }
+  | { readonly kind: 'status'; readonly status: string }
   | { readonly kind: 'delay'; readonly delayMs: number }
   | { readonly kind: 'reject'; readonly error: ErrorName }
 
@@ -116,8 +114,9 @@ export class TappedConnection implements Connection, ConnectionHandler {
     const { clock } = this.#options
     if (fate.kind === 'fail') return this.#reset()
 
-    if (fate.kind === 'unavailable') {
-      clock.after(1, 'fault.unavailable', () => this.onData(Buffer.from(UNAVAILABLE)))
+    if (fate.kind === 'status') {
+      const response = `HTTP/1.1 ${fate.status}\r\nRetry-After: 1\r\nContent-Length: 0\r\n\r\n`
+      clock.after(1, 'fault.status', () => this.onData(Buffer.from(response)))
       return
     }
 

@@ -9,6 +9,9 @@ import { FAULT_TABLE, type FaultName } from '../fault-table.ts'
 import type { Subject } from '../subject.ts'
 import type { Trial } from './session.ts'
 import { findExclusion, listSingles, namesOf, type Selection, type Single } from './sweep.ts'
+import type { Lesson } from './lesson.ts'
+
+const SHOWN_WRITES = 3
 
 export class SearchTally {
   readonly names: readonly FaultName[]
@@ -71,24 +74,45 @@ export class SearchTally {
       .sort((a, b) => a.kind.localeCompare(b.kind))
   }
 
-  get untested(): readonly string[] {
-    const kinds = [...this.#exclusions].flatMap(([reason, all]) =>
+  listUntested({ fullSample, fixedInputs }: Lesson): readonly string[] {
+    const {
+      runPlan: { records },
+      missedWrites,
+    } = this.#listing
+    const untested = [...this.#exclusions].flatMap(([reason, all]) =>
       reason === null ? [] : `${all.join(', ')}, because ${reason}`,
     )
-    const hasLocalPause = this.singles.some(({ name, point }) => name === 'pause' && isLocal(point))
 
-    return hasLocalPause
-      ? [
-          ...kinds,
-          'a pause between two synchronous calls, because a paused process finishes its callback',
-        ]
-      : kinds
+    if (this.singles.some(({ name, point }) => name === 'pause' && isLocal(point))) {
+      untested.push(
+        'a pause between two synchronous calls, because a paused process finishes its callback',
+      )
+    }
+
+    if (fixedInputs !== null && records < fixedInputs) {
+      untested.push(
+        `faults during the last ${fixedInputs - records} of the ${fixedInputs} inputs; raise --sample, or put {id} in every record of a list`,
+      )
+    } else if (records < fullSample) {
+      untested.push(`the routes that only later inputs take; --sample ${fullSample} includes them`)
+    }
+
+    if (missedWrites.length > 0) {
+      const shown = missedWrites.slice(0, SHOWN_WRITES).map(({ summary }) => summary)
+      untested.push(
+        `writes that only the baseline had, such as ${shown.join(' and ')}; a larger --sample may reach them`,
+      )
+    }
+
+    return untested
   }
 
   /** Returns null if the sweep supports a pass. */
   findShortfall(): string | null {
     const { scenario } = this.#subject
     const { length } = this.singles
+    if (!this.#listing.isSampleDelivered)
+      return 'the service wrote some outputs of the sample only after further input, so no fault could affect them; raise --sample'
     if (length === 0) return 'none of the selected faults applies to an effect of the service'
 
     if (this.#tried.size < length) {

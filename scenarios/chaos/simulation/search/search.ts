@@ -1,6 +1,6 @@
 import { settingWarnings } from '../../../../fixture/internal.ts'
 import { parseDurationMs } from '../../../../src/base/duration.ts'
-import { messageOf } from '../../../../src/base/errors.ts'
+import { ConfigError, messageOf } from '../../../../src/base/errors.ts'
 import { monotonicMs } from '../../../../src/real/system-timers.ts'
 import { SimRandom } from '../../../../src/sim/sim-random.ts'
 import { reportResults, type RunOutcome } from '../../app-outcome.ts'
@@ -12,14 +12,16 @@ import { formatReplay, type Replay, type RunPlan } from '../run-plan.ts'
 import type { SimulationOptions } from '../simulation-options.ts'
 import { hasServers, type Subject } from '../subject.ts'
 import { SearchTally } from './search-tally.ts'
-import type { Lesson, Trial } from './session.ts'
+import type { Lesson } from './lesson.ts'
+import type { Trial } from './session.ts'
 import { Shrinker, violationOf } from './shrink-trial.ts'
 import { drawPairs, type Opening, type Selection } from './sweep.ts'
 import { until, WorkerEndedError, type WorkerPool } from './worker-pool.ts'
 
-const DEFAULTS = { sweep: '10m', pairs: '20s', shrink: '15s' } as const
+const DEFAULTS = { sweep: '10m', pairs: '10s', shrink: '15s' } as const
 /** A run that has killed its worker leaves no hash. */
 const NO_TRACE = '0'.repeat(16)
+const LARGER_SAMPLES = [10, 20, 40]
 const PROGRESS_MS = 2000
 /** How many of the points after a fault are candidates for a second one. */
 const LATER_POINTS = 100
@@ -115,12 +117,8 @@ export class Search {
   }
 
   async #search(selection: Selection, lesson: Lesson): Promise<Result> {
-    const { sample: records = lesson.sample, viewer, onOutput } = this.#options
-    const listing = await this.#pool.first.call('run', {
-      firstId: lesson.firstId,
-      records,
-      faults: [],
-    })
+    const { viewer, onOutput } = this.#options
+    const listing = await this.#listEffects(lesson)
     if (!hasPassed(listing)) return this.#explain(listing, lesson)
 
     const tally = new SearchTally(this.#subject, selection, listing)
@@ -130,28 +128,53 @@ export class Search {
       { kind: 'log' },
     )
 
-    const finding = await this.#explore(listing.runPlan, tally)
+    const finding = await this.#explore(listing, tally)
     if (finding !== undefined) return this.#explain(finding, lesson)
     if ((viewer ?? onOutput) !== undefined) await this.#show(listing.runPlan)
 
-    const outcome = this.#report({ ...listing, judgement: tally.judgement })
-    const untested = [...(outcome.untested ?? []), ...tally.untested]
-    if (records < lesson.fullSample)
-      untested.push(
-        `the routes that only later inputs take; --sample ${lesson.fullSample} includes them`,
-      )
+    const untested = [...tally.judgement.untested, ...tally.listUntested(lesson)]
+    const outcome = this.#report({ ...listing, judgement: { ...tally.judgement, untested } })
+    const checks = outcome.checks.map((check) => ({
+      ...check,
+      detail: `${check.detail}, in ${tally.runs + 1} runs`,
+    }))
 
     const error = tally.findShortfall()
     return {
       ...outcome,
       ...(error !== null && { verdict: 'inconclusive', error }),
-      untested,
+      checks,
       coverage: tally.coverage,
     }
   }
 
+  /** Runs without faults. A default sample grows if that makes it reach every write of the baseline. */
+  async #listEffects({ firstId, sample, maxSample, fixedInputs }: Lesson): Promise<Trial> {
+    const { sample: chosen } = this.#options
+    if ((chosen ?? 0) > (fixedInputs ?? Infinity))
+      throw new ConfigError(
+        `the sample has ${chosen} records, but the input has only ${fixedInputs}`,
+      )
+
+    const list = (records: number): Promise<Trial> =>
+      this.#pool.first.call('run', { firstId, records, faults: [] })
+    const isFinal = (trial: Trial): boolean =>
+      !hasPassed(trial) || (trial.isSampleDelivered && trial.missedWrites.length === 0)
+
+    const first = await list(chosen ?? sample)
+    if (chosen !== undefined || isFinal(first)) return first
+
+    for (const records of LARGER_SAMPLES.filter((each) => each > sample && each <= maxSample)) {
+      const larger = await list(records)
+      if (isFinal(larger)) return larger
+    }
+
+    return first
+  }
+
   /** Returns the first run that does not pass. */
-  async #explore(base: RunPlan, tally: SearchTally): Promise<Trial | undefined> {
+  async #explore(listing: Trial, tally: SearchTally): Promise<Trial | undefined> {
+    const base = listing.runPlan
     const { budget, pairs: maxPairs = Infinity } = this.#options
     const openings: Opening[] = []
 
@@ -176,11 +199,9 @@ export class Search {
     if (finding !== undefined) return finding
 
     const random = SimRandom.ofSeed(this.#subject.seed).fork('pairs')
-    const pairs = drawPairs(base, openings, tally.names, random)
-    const endMs =
-      maxPairs === Infinity
-        ? this.#startedMs + parseDurationMs(budget ?? DEFAULTS.pairs)
-        : sweepEndMs
+    const pairs = drawPairs(listing, openings, tally.names, random)
+    const hasLimit = budget !== undefined || maxPairs < Infinity
+    const endMs = hasLimit ? sweepEndMs : monotonicMs() + parseDurationMs(DEFAULTS.pairs)
 
     return this.#pool.find(until(endMs, pairs, maxPairs), (trial) => {
       tally.add(trial)
@@ -190,13 +211,17 @@ export class Search {
   }
 
   /** Shrinks a violation, and repeats the run to find its source lines. */
-  async #explain(finding: Trial, { hasFreeIds }: Lesson): Promise<Result> {
+  async #explain(finding: Trial, { fixedInputs }: Lesson): Promise<Result> {
     const violation = violationOf(finding)
     const limitMs = parseDurationMs(this.#options.shrink ?? DEFAULTS.shrink)
     const shrinker =
       violation === null || limitMs === 0
         ? null
-        : new Shrinker(finding, violation, { pool: this.#pool, limitMs, hasFreeIds })
+        : new Shrinker(finding, violation, {
+            pool: this.#pool,
+            limitMs,
+            hasFreeIds: fixedInputs === null,
+          })
 
     if (shrinker !== null)
       this.#progress('Found a violation; looking for the fewest records and faults', {

@@ -6,10 +6,10 @@ import { CallSites } from '../../../sandbox/diagnostics/call-sites.ts'
 import type { Program } from '../../../sandbox/modules/program.ts'
 import { reportResults, type RunOutcome } from '../../app-outcome.ts'
 import { learnBaseline, type Baseline, type BaselineRun } from '../../baseline.ts'
-import { isGenerated, periodOf, randomFirstId, type InputPlan } from '../../input/input-records.ts'
+import { periodOf, randomFirstId, type InputPlan } from '../../input/input-records.ts'
 import { IDS_PER_RUN } from '../../limits.ts'
 import { formatEntry } from '../../report-text.ts'
-import { inputOf, needsBaseline } from '../../scenario-fields.ts'
+import { comparisonsOf, inputOf, needsBaseline } from '../../scenario-fields.ts'
 import type { RunPlan } from '../run-plan.ts'
 import {
   SimulatedRun,
@@ -18,26 +18,15 @@ import {
 } from '../run/simulated-run.ts'
 import { hasServers, type Subject } from '../subject.ts'
 import type { RealRegistry } from '../run/real-registry.ts'
+import { isAggregate } from '../../verdict/baseline-model.ts'
+import { lessonOf, MAX_DEFAULT_SAMPLE, type Lesson } from './lesson.ts'
 
 /** If the IDs do not determine the outputs, every run has to feed all of these. */
 const REPLAY_RECORDS = 60
-const WORKLOAD_RECORDS = 4
-const MAX_PARTITIONS = 6
-/** A default sample grows up to this size to include every route. */
-const MAX_DEFAULT_SAMPLE = 40
+/** An aggregate has faults during all of its inputs. */
+const AGGREGATE_RECORDS = 12
 /** A multiple of the usual partition counts and filter cycles, which new IDs therefore keep. */
 const ID_STRIDE = 3000
-
-/** What a search needs to know of the baseline. */
-export interface Lesson {
-  readonly summaries: readonly string[]
-  readonly firstId: number
-  readonly sample: number
-  /** The number of inputs that it takes to use every route and every template. */
-  readonly fullSample: number
-  /** Whether a run may begin with another ID. */
-  readonly hasFreeIds: boolean
-}
 
 export interface TrialOptions {
   /** Finds the source lines. */
@@ -66,6 +55,7 @@ export class Session {
   readonly #needsNewIds: boolean
   readonly #firstId: number
   #baseline: Baseline | null = null
+  #usualWrites: SimulatedResult['writes'] = []
   #cycle = 1
   #runs = 0
 
@@ -82,13 +72,13 @@ export class Session {
   /** Returns the outcome of the last run if there is no baseline to be had. */
   async learn(): Promise<Lesson | RunOutcome> {
     const { scenario, seed } = this.#subject
-    if (!needsBaseline(scenario)) return this.#lessonOf(undefined)
+    if (!needsBaseline(scenario)) return lessonOf(this.#subject, this.#firstId)
 
     let last: SimulatedResult | undefined
     const run = async ({ firstId, count }: Partial<InputPlan>): Promise<BaselineRun> => {
       const plan = {
         firstId: firstId ?? this.#renew(this.#firstId),
-        records: present(count, 'the count'),
+        records: this.#limitRecords(present(count, 'the count'), last),
         faults: [],
       }
       // Another seed shows the fields that depend on time or on chance.
@@ -110,8 +100,10 @@ export class Session {
     if (!('models' in learned)) return learned
 
     this.#baseline = learned
-    const lesson = this.#lessonOf(last)
-    if (lesson.hasFreeIds) this.#cycle = Math.min(lesson.fullSample, MAX_DEFAULT_SAMPLE)
+    this.#usualWrites = last?.writes ?? []
+
+    const lesson = lessonOf(this.#subject, this.#firstId, learned, last)
+    if (lesson.fixedInputs === null) this.#cycle = Math.min(lesson.fullSample, MAX_DEFAULT_SAMPLE)
     return lesson
   }
 
@@ -159,6 +151,7 @@ export class Session {
       subject: this.#subject,
       baseline: this.#baseline,
       earlierIds,
+      usualWrites: this.#usualWrites,
       cycle: this.#cycle,
       callSites: null,
       ...options,
@@ -173,39 +166,16 @@ export class Session {
     return (Math.ceil(this.#firstId / ID_STRIDE) + this.#runs) * ID_STRIDE + (id % ID_STRIDE)
   }
 
-  #lessonOf(last: SimulatedResult | undefined): Lesson {
-    const { scenario, kafka } = this.#subject
-    const { models = [], replay = null } = this.#baseline ?? {}
+  /** `last` is the previous run of the baseline, which may have shown an aggregate. */
+  #limitRecords(count: number, last: SimulatedResult | undefined): number {
+    const { scenario } = this.#subject
+    const isDeclared = comparisonsOf(scenario).some(({ guarantee }) => guarantee === 'final-value')
+    if (!isDeclared && last?.learned?.observations.some(isAggregate) !== true) return count
+
     const input = inputOf(scenario)
-    const isList = input !== null && !isGenerated(input)
-
-    const routes = (last?.inputs ?? []).map((item) =>
-      JSON.stringify(
-        models.map((model, index) =>
-          model
-            .expected(last?.rules.targets[index]?.inputId(item) ?? '')
-            ?.map(({ topic }) => topic),
-        ),
-      ),
+    return Math.min(
+      MAX_DEFAULT_SAMPLE,
+      Math.max(AGGREGATE_RECORDS, input === null ? 0 : 2 * periodOf(input)),
     )
-    const templates = input?.records === undefined || isList ? 1 : periodOf(input)
-    const fullSample = Math.max(
-      templates,
-      ...[...new Set(routes)].map((route) => routes.indexOf(route) + 1),
-    )
-
-    const partitions =
-      kafka.topics[input?.topic ?? '']?.partitions ?? Number(kafka.properties['num.partitions'])
-    const usual = input === null ? WORKLOAD_RECORDS : 2 * Math.min(MAX_PARTITIONS, partitions) + 1
-    // The rest of a list serves as markers.
-    const limit = Math.min(MAX_DEFAULT_SAMPLE, isList ? Math.ceil(periodOf(input) / 2) : Infinity)
-
-    return {
-      summaries: models.map(({ summary }) => summary),
-      firstId: this.#firstId,
-      sample: Math.min(limit, Math.max(usual, fullSample)),
-      fullSample,
-      hasFreeIds: replay === null && !isList,
-    }
   }
 }

@@ -64,7 +64,7 @@ export function selectKinds({
 export function findExclusion(
   kind: string,
   { kinds, hasAborts }: Selection,
-  { scenario }: Subject,
+  { scenario, kafka }: Subject,
   listing: Trial,
 ): string | null {
   if (!SIMULATED_KINDS.some((each) => each === kind)) return 'that requires a run in real time'
@@ -76,6 +76,8 @@ export function findExclusion(
   )
   if (!hasPoint || (needsInput && scenario.input === undefined))
     return 'the service has no effect for that'
+  if (kind === 'min-isr' && Number(kafka.properties['min.insync.replicas']) < 2)
+    return 'one in-sync replica is enough'
   if (kind === 'scale' && commandOf(scenario)?.instances === 1) return 'the service must run alone'
 
   const expectsAborts = hasAborts || listing.readsCommitted || listing.observed.isTransactional
@@ -111,28 +113,43 @@ export function listSingles(
   return singles.sort((a, b) => rankOf(a) - rankOf(b))
 }
 
-/** The second fault falls into the recovery from the first. No pair is repeated. */
+/**
+ * The second fault falls into the recovery from the first. The writes that only a recovery has, such as
+ * a dead letter, come first. No pair is repeated.
+ */
 export function* drawPairs(
-  base: RunPlan,
+  listing: Pick<Trial, 'runPlan' | 'points'>,
   openings: readonly Opening[],
   names: readonly FaultName[],
   random: Random,
 ): Iterable<RunPlan> {
-  const usable = openings.filter(({ later }) => later.length > 0)
-  const byName = [...Map.groupBy(usable, ({ fault }) => fault.name).values()]
   const drawn = new Set<string>()
-
-  for (let repeats = 0; byName.length > 0 && repeats < MAX_REPEATS; repeats += 1) {
-    const { fault, later } = pick(random, pick(random, byName))
-    const name = pick(random, names)
-    const point = pick(random, later)
-
+  const pairOf = (fault: PlannedFault, name: FaultName, point: Point): readonly RunPlan[] => {
     const key = `${fault.name} ${fault.at} ${name} ${point.number}`
-    if (drawn.has(key) || !FAULT_TABLE[name].appliesTo(point)) continue
+    if (drawn.has(key) || !FAULT_TABLE[name].appliesTo(point)) return []
 
     drawn.add(key)
-    repeats = 0
-    yield { ...base, faults: [fault, { name, at: point.number }] }
+    return [{ ...listing.runPlan, faults: [fault, { name, at: point.number }] }]
+  }
+
+  const known = new Set(listing.points.map(signatureOf))
+  for (const { fault, later } of openings) {
+    for (const point of later) {
+      if (!point.isWrite || known.has(signatureOf(point))) continue
+
+      known.add(signatureOf(point))
+      yield* names.flatMap((name) => pairOf(fault, name, point))
+    }
+  }
+
+  const usable = openings.filter(({ later }) => later.length > 0)
+  const byName = [...Map.groupBy(usable, ({ fault }) => fault.name).values()]
+  for (let repeats = 0; byName.length > 0 && repeats < MAX_REPEATS;) {
+    const { fault, later } = pick(random, pick(random, byName))
+    const plans = pairOf(fault, pick(random, names), pick(random, later))
+
+    repeats = plans.length > 0 ? 0 : repeats + 1
+    yield* plans
   }
 }
 

@@ -33,7 +33,7 @@ describe('a sweep', () => {
     const openings = [{ fault: { name: 'kill', at: 0 }, later: POINTS }] as const
     const draw = (seed: number) => [
       ...drawPairs(
-        { firstId: 1, records: 1, faults: [] },
+        { runPlan: { firstId: 1, records: 1, faults: [] }, points: POINTS.slice(2) },
         openings,
         ['stop', 'error'],
         SimRandom.ofSeed(seed),
@@ -41,6 +41,7 @@ describe('a sweep', () => {
     ]
 
     expect(draw(1)).toHaveLength(7)
+    expect(draw(1)[0]!.faults[1]).toEqual({ name: 'stop', at: 2 })
     expect(draw(1)).toEqual(draw(1))
     expect(draw(2)).not.toEqual(draw(1))
   })
