@@ -204,6 +204,27 @@ describe('a simulation', { timeout: 300_000 }, () => {
     })
   })
 
+  it('warns of a long rebalance that begins after the sample, instead of reporting a stall', async () => {
+    const source = `const join = async () => {
+        const member = kafka.consumer({ groupId: 'slow', sessionTimeout: 120_000, rebalanceTimeout: 120_000 })
+        await member.subscribe({ topic: 'orders', fromBeginning: true })
+        await member.run({ eachMessage: async ({ message }) => {
+          if (message.key % 100 === 2 && !fs.existsSync('joined')) {
+            fs.writeFileSync('joined', ''); join(); await new Promise((resolve) => setTimeout(resolve, 90_000))
+          }
+          await producer.send(invoice(message))
+        } })
+      }
+      await join()`
+    const { verdict, warnings } = await service(source, {
+      baseline: false,
+      cluster: { properties: { 'num.partitions': 1 } },
+    }).run({ kinds: ['slow-brokers'] })
+
+    expect(verdict).toBe('pass')
+    expect(warnings!.join()).toContain('rebalancing for longer than the timeout')
+  })
+
   it('finds a zombie that commits its transaction after a pause', async () => {
     const source = `exitOnCrash()
       const own = kafka.producer({ transactionalId: 'billing-' + process.env.INSTANCE })

@@ -64,6 +64,8 @@ export class SimulatedKafka implements InputCluster {
   readonly reader: ClusterReader
   /** The listeners for the service. */
   readonly addresses: readonly Address[]
+  /** The time that `awaitRebalances` has waited in all. */
+  rebalancingMs = 0
   readonly #registry: RealRegistry | null
   readonly #driver: Driver
   readonly #settings: KafkaSettings
@@ -151,8 +153,12 @@ export class SimulatedKafka implements InputCluster {
   async awaitRebalances(): Promise<void> {
     const isOver = (): boolean =>
       [...this.reader.groups()].every(({ group }) => !group.state.endsWith('Rebalance'))
-    if (!isOver())
-      await this.#driver.clock.until(REBALANCES_END_MS - this.#driver.clock.nowMs(), isOver, 100)
+    if (isOver()) return
+
+    const { clock } = this.#driver
+    const startedMs = clock.nowMs()
+    await clock.until(REBALANCES_END_MS - startedMs, isOver, 100)
+    this.rebalancingMs += clock.nowMs() - startedMs
   }
 
   async awaitHealth(): Promise<void> {

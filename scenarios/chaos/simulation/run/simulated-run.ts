@@ -170,12 +170,7 @@ export class SimulatedRun {
       })
     }
 
-    for (const reason of this.#external.inexact) {
-      this.#history.add({
-        kind: 'warning',
-        message: `Real timing may have affected a run: ${reason}`,
-      })
-    }
+    for (const message of this.#listWarnings()) this.#history.add({ kind: 'warning', message })
 
     const history = this.#history.end()
     const { traceHash } = this.#driver
@@ -208,6 +203,18 @@ export class SimulatedRun {
       readsCommitted: eventsOf(history, 'fetch').every(({ isReadCommitted }) => isReadCommitted),
       inexact: [...this.#external.inexact],
     }
+  }
+
+  #listWarnings(): readonly string[] {
+    const warnings = [...this.#external.inexact].map(
+      (reason) => `Real timing may have affected a run: ${reason}`,
+    )
+    if (this.#kafka.rebalancingMs <= this.#options.subject.timeoutMs) return warnings
+
+    return [
+      ...warnings,
+      'A group was rebalancing for longer than the timeout; shorter session and rebalance timeouts would limit that',
+    ]
   }
 
   #createTrigger(): FaultTrigger {
@@ -282,7 +289,9 @@ export class SimulatedRun {
       ({ kind }) => kind === 'statement' || kind === 'file',
     )
     const patienceMs = Math.max(flow.patienceMs, hasStore ? STORE_PATIENCE * timeoutMs : 0)
-    const completion = new Completion({ ...flow, patienceMs, markers, findSilent })
+
+    const reader = { read: () => this.#kafka.awaitRebalances().then(() => flow.reader.read()) }
+    const completion = new Completion({ ...flow, reader, patienceMs, markers, findSilent })
     const drainingMs = clock.nowMs()
 
     history.enter('draining')

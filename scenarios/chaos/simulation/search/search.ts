@@ -22,6 +22,8 @@ const DEFAULTS = { sweep: '10m', pairs: '10s', shrink: '15s' } as const
 /** A run that has killed its worker leaves no hash. */
 const NO_TRACE = '0'.repeat(16)
 const LARGER_SAMPLES = [10, 20, 40]
+const STATE_HINT =
+  'If a server remembers the records of the baseline, such as in a table of processed IDs, --setup must remove them'
 const PROGRESS_MS = 2000
 /** How many of the points after a fault are candidates for a second one. */
 const LATER_POINTS = 100
@@ -119,7 +121,12 @@ export class Search {
   async #search(selection: Selection, lesson: Lesson): Promise<Result> {
     const { viewer, onOutput } = this.#options
     const listing = await this.#listEffects(lesson)
-    if (!hasPassed(listing)) return this.#explain(listing, lesson)
+    if (!hasPassed(listing)) {
+      const result = await this.#explain(listing, lesson)
+      const hints =
+        hasServers(this.#subject.scenario) && !listing.isSampleDelivered ? [STATE_HINT] : []
+      return { ...result, warnings: [...(result.warnings ?? []), ...hints] }
+    }
 
     const tally = new SearchTally(this.#subject, selection, listing)
     this.#tally = tally
