@@ -133,6 +133,7 @@ export async function assertScenario<State = unknown>(
   throw new KafketteError('SCENARIO_FAILED', formatReport(report))
 }
 
+/** @internal */
 export async function createViewer(path: string): Promise<RunViewer> {
   const { RunViewer } = await lazy.runViewer()
   return new RunViewer({ file: { path, option: 'options.html' } })
