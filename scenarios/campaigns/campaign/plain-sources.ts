@@ -10,6 +10,7 @@ const FOLDERS = [
   'connect',
   'fixture/observer',
   'scenarios/simulator',
+  'scenarios/sandbox',
   'scenarios/campaigns',
 ] as const
 /** Inside node_modules, so that the copies can resolve packages. */
