@@ -16,6 +16,13 @@ const USES = [
   /\bnew ActiveFaults\(\s*'[^']+',\s*'(\w+)'/g,
   /'([A-Z_]+)'(?<=^export type \w+ErrorCode = .*)/gm,
 ]
+/** A simulated service must get the codes that Node would give it. */
+const NODE_CODES = new Set([
+  'ABORT_ERR',
+  'ERR_INVALID_ARG_TYPE',
+  'ERR_UNHANDLED_REJECTION',
+  'ERR_UNKNOWN_SIGNAL',
+])
 
 const sources = listFiles('*.ts', ':!test', ':!examples').map((file) => ({
   file,
@@ -30,8 +37,10 @@ test('docs/reference/errors.md is up to date (npm run generate)', () => {
   expect(readFileSync(join(ROOT, 'docs/reference/errors.md'), 'utf8')).toBe(errorReference())
 })
 
-test('every code that is used is declared in src/base/code-table.ts or by Kafka', () => {
-  const unknown = uses.filter(({ code }) => !declared.includes(code) && !(code in ErrorCode))
+test('every code that is used is declared in src/base/code-table.ts or by Kafka or Node', () => {
+  const unknown = uses
+    .filter(({ file, code }) => !(file.startsWith('scenarios/sandbox/') && NODE_CODES.has(code)))
+    .filter(({ code }) => !declared.includes(code) && !(code in ErrorCode))
   expect(unknown).toEqual([])
 })
 
