@@ -17,12 +17,7 @@ const USES = [
   /'([A-Z_]+)'(?<=^export type \w+ErrorCode = .*)/gm,
 ]
 /** A simulated service must get the codes that Node would give it. */
-const NODE_CODES = new Set([
-  'ABORT_ERR',
-  'ERR_INVALID_ARG_TYPE',
-  'ERR_UNHANDLED_REJECTION',
-  'ERR_UNKNOWN_SIGNAL',
-])
+const NODE_CODES = new Set(['ABORT_ERR', 'ERR_INVALID_ARG_TYPE', 'ERR_UNHANDLED_REJECTION'])
 
 const sources = listFiles('*.ts', ':!test', ':!examples').map((file) => ({
   file,

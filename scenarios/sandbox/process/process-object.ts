@@ -8,6 +8,7 @@ import host from 'node:process'
 import { Readable, Writable } from 'node:stream'
 import { StringDecoder } from 'node:string_decoder'
 import { inspect, parseEnv } from 'node:util'
+import { codedError } from '../coded-errors.ts'
 import type { NodeCommand } from '../modules/node-command.ts'
 import { createHrtime } from '../time.ts'
 import { escaping, withLazy, type Members } from '../module-copy.ts'
@@ -126,7 +127,7 @@ function lifetimeMembers(context: ProcessContext, pid: number): Members {
 function signalName(signal: string | number): string {
   const entry = Object.entries(SIGNAL_NUMBERS).find((each) => each.includes(signal))
   if (entry !== undefined) return entry[0]
-  throw Object.assign(new TypeError(`Unknown signal: ${signal}`), { code: 'ERR_UNKNOWN_SIGNAL' })
+  throw codedError('ERR_UNKNOWN_SIGNAL', `Unknown signal: ${signal}`, TypeError)
 }
 
 function parseExitCode(code: unknown): number | undefined {
@@ -135,8 +136,8 @@ function parseExitCode(code: unknown): number | undefined {
   const value = typeof code === 'string' && code !== '' ? Number(code) : code
   if (Number.isInteger(value)) return value as number
 
-  const error = new TypeError(`Expected an integer exit code, found ${inspect(code)}`)
-  throw Object.assign(error, { code: 'ERR_INVALID_ARG_TYPE' })
+  const message = `Expected an integer exit code, found ${inspect(code)}`
+  throw codedError('ERR_INVALID_ARG_TYPE', message, TypeError)
 }
 
 function fileMembers(context: ProcessContext, initialCwd: string): Members {
