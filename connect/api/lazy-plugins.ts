@@ -13,6 +13,7 @@ import type {
   SourceTaskContext,
 } from './plugin-types.ts'
 import type { ConnectorSettings, SettingTable } from './connector-settings.ts'
+import type { PreviewContext } from './preview.ts'
 
 /** Splits a connector's work into tasks. */
 export type TaskPlanner = Pick<SourceConnector, 'start' | 'taskConfigs' | 'stop' | 'onWorkerKill'>
@@ -68,12 +69,13 @@ class LazyInstance<Instance extends Startable<Context>, Context> {
 export function lazySourcePlugin<Table extends SettingTable>(
   plugin: LazyPlugin<Table, SourceTask> &
     Pick<SourceConnector, 'exactlyOnceSupport' | 'alterOffsets'> &
-    Pick<SourceConnectorPlugin, 'copiesBytes'>,
+    Pick<SourceConnectorPlugin, 'copiesBytes' | 'preview'>,
 ): SourceConnectorPlugin {
   const { exactlyOnceSupport, alterOffsets } = plugin
   return {
     ...describe(plugin),
     kind: 'source',
+    preview: withEffectiveSettings(plugin.settings, plugin.preview),
     copiesBytes: plugin.copiesBytes,
     get config() {
       return plugin.settings.config
@@ -100,11 +102,12 @@ export function lazySourcePlugin<Table extends SettingTable>(
 }
 
 export function lazySinkPlugin<Table extends SettingTable>(
-  plugin: LazyPlugin<Table, SinkTask>,
+  plugin: LazyPlugin<Table, SinkTask> & Pick<SinkConnectorPlugin, 'preview'>,
 ): SinkConnectorPlugin {
   return {
     ...describe(plugin),
     kind: 'sink',
+    preview: withEffectiveSettings(plugin.settings, plugin.preview),
     get config() {
       return plugin.settings.config
     },
@@ -133,6 +136,18 @@ export function lazySinkPlugin<Table extends SettingTable>(
       }
     },
   }
+}
+
+type CreatePreview<Preview> = (properties: Properties, context: PreviewContext) => Promise<Preview>
+
+/** A preview gets the same settings as a task. */
+function withEffectiveSettings<Table extends SettingTable, Preview>(
+  settings: ConnectorSettings<Table>,
+  create: CreatePreview<Preview> | undefined,
+): CreatePreview<Preview> | undefined {
+  return (
+    create && ((properties, context) => create(settings.effective(properties, context), context))
+  )
 }
 
 function describe<Table extends SettingTable>({

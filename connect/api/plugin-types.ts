@@ -3,6 +3,7 @@ import type { ConfigDef } from '../../src/base/config-def.ts'
 import type { TopicPartition } from '../../src/base/topic-partition.ts'
 import type { ClientPorts } from '../../src/client/client-ports.ts'
 import type { Metric } from './metric.ts'
+import type { PreviewContext, SinkPreview, SourcePreview } from './preview.ts'
 import type { Schema } from './data/schema.ts'
 import type { SchemaAndValue, Value } from './data/value.ts'
 
@@ -384,6 +385,8 @@ export interface SourceConnectorPlugin extends ConnectorPluginBase {
   readonly copiesBytes?: boolean
   create(): SourceConnector
   createTask(): SourceTask
+  /** @internal For `connect check`. Rejects if a task cannot start with these settings. */
+  readonly preview?: (properties: Properties, context: PreviewContext) => Promise<SourcePreview>
 }
 
 export interface SinkConnectorPlugin extends ConnectorPluginBase {
@@ -391,6 +394,8 @@ export interface SinkConnectorPlugin extends ConnectorPluginBase {
   readonly taskClassName?: string
   create(): SinkConnector
   createTask(): SinkTask
+  /** @internal For `connect check`. Rejects if a task cannot start with these settings. */
+  readonly preview?: (properties: Properties, context: PreviewContext) => Promise<SinkPreview>
 }
 
 export type ConverterUse = 'key' | 'value' | 'header'

@@ -1,0 +1,94 @@
+// A preview runs a connector's own record code without a server, a driver or a file.
+import type { SchemaAndValue } from './data/value.ts'
+import type { Json } from '../../src/base/exact-json.ts'
+import type { PluginContext, SinkRecord, SourceRecord } from './plugin-types.ts'
+
+/**
+ * `fails`: a task fails, or delivers nothing. `exposes`: data is published that a setting should
+ * hide. `doubtful`: the result depends on the server, or is probably not intended.
+ */
+export type Harm = 'fails' | 'exposes' | 'doubtful'
+
+/** Something that two connectors cannot share, such as a replication slot. */
+export interface Claim {
+  /** Equal for connectors that conflict, as in "the slot debezium on db:5432". Has no secrets. */
+  readonly resource: string
+  readonly setting: string
+  readonly harm: Harm
+  /** What happens if the resource is shared. */
+  readonly consequence: string
+}
+
+export interface PreviewContext extends PluginContext {
+  readonly connector: string
+  /** Reports a problem that the settings, a topic name or the current record show. */
+  report(harm: Harm, setting: string | null, message: string): void
+}
+
+interface Preview {
+  /** What only a server can show, as noun phrases such as "the login". Read after the records. */
+  readonly needsServer: readonly string[]
+  /** Read after the records, so a sink can claim what it would write. */
+  readonly claims?: readonly Claim[]
+}
+
+/** A table, collection or other input of a source. */
+export interface PreviewInput {
+  /** The topic of its data, before any transform. */
+  readonly topic: string
+  /** The settings allow this input but do not name it, so it may not exist. */
+  readonly isAssumed: boolean
+}
+
+/** A row, a document or a line in the external system. */
+export interface PreviewSample {
+  /** The topic of an input, or one that the user named. */
+  readonly topic: string
+  readonly timestampMs: number
+  /** With the schema that the user gave, or else an inferred one. The key may be null. */
+  readonly key: SchemaAndValue
+  readonly value: SchemaAndValue
+  /** The key and the value as the user wrote them, without their schemas. */
+  readonly json: { readonly key: Json; readonly value: Json }
+}
+
+export interface PreviewRecord {
+  /** For example, `insert`, `tombstone` or `schema change`. */
+  readonly kind: string
+  readonly record: SourceRecord
+  /** The setting that turns this kind off, such as `tombstones.on.delete=false`. */
+  readonly disabledBy?: string
+  /** Many systems never cause this kind, as with a truncate, so its failure is only a warning. */
+  readonly isRare?: boolean
+}
+
+export interface SourcePreview extends Preview {
+  /**
+   * The inputs that the settings name, and those of `topics` that the connector could write. If
+   * there is neither, it returns one assumed input that the filters accept.
+   */
+  inputs(topics: readonly string[]): readonly PreviewInput[]
+  /**
+   * One record of each kind that these settings can cause, with the sample's own record first. It
+   * returns nothing if the connector does not write the sample's topic, and throws as a task would.
+   */
+  emit(sample: PreviewSample): readonly PreviewRecord[] | Promise<readonly PreviewRecord[]>
+}
+
+/** A part of a sink's output. */
+export interface PreviewWrite {
+  /** For example, `sql`, `parameters`, `document` or `object key`. */
+  readonly name: string
+  readonly text: string
+}
+
+export interface SinkPreview extends Preview {
+  /**
+   * Returns what the sink would write, which is nothing if it ignores the record. It throws the
+   * task's error, as a `ToleratedError` if the task would continue. Later calls still work.
+   */
+  write(record: SinkRecord): readonly PreviewWrite[] | Promise<readonly PreviewWrite[]>
+}
+
+/** The sink cannot write a record, and skips it or sends it to the dead letter queue. */
+export class ToleratedError extends Error {}
