@@ -14,6 +14,10 @@ const SEVERITIES = {
   /** A converter, a transform or the connector cannot handle the data that reaches it. */
   mismatch: 'error',
   'record-fails': 'error',
+  /** Two connectors need the same resource, such as a replication slot. */
+  conflict: 'error',
+  /** The connector publishes data that a setting was meant to withhold. */
+  exposes: 'strict',
   unknown: 'strict',
   misspelled: 'strict',
   removed: 'strict',
