@@ -1,6 +1,14 @@
 import { followsOriginal, strictModeProblem } from '../../api/differences.ts'
 import { ConnectError } from '../../api/errors.ts'
-import type { Properties, SinkRecord, SinkTaskContext } from '../../api/plugin-types.ts'
+import type {
+  PluginContext,
+  Properties,
+  SinkRecord,
+  SinkTaskContext,
+} from '../../api/plugin-types.ts'
+import { ToleratedError } from '../../api/preview.ts'
+
+type ReportingContext = PluginContext & Pick<SinkTaskContext, 'errantRecords'>
 
 /**
  * What the Java original does with a bad record under `errors.tolerance=all`. One that `reports`
@@ -18,12 +26,12 @@ const DIFFERENCES = {
 /** Applies `errors.tolerance` to the records that a sink cannot write. */
 export class BadRecords {
   readonly areTolerated: boolean
-  readonly #context: SinkTaskContext
+  readonly #context: ReportingContext
   readonly #original: OriginalTolerance
 
   constructor(
     properties: Properties,
-    context: SinkTaskContext,
+    context: ReportingContext,
     original: OriginalTolerance = 'skips',
   ) {
     this.areTolerated = properties['errors.tolerance']?.trim().toLowerCase() === 'all'
@@ -31,10 +39,15 @@ export class BadRecords {
     this.#original = original
   }
 
+  /** Whether the connector has a dead letter queue or an error log. */
+  get areReported(): boolean {
+    return this.#context.errantRecords !== null
+  }
+
   /** Throws in strict mode if only Kafkette would tolerate this error. Otherwise it warns once. */
   compareWithOriginal(error: Error, original = this.#original): void {
     if (!this.areTolerated || original === 'skips') return
-    if (original === 'reports' && this.#context.errantRecords !== null) return
+    if (original === 'reports' && this.areReported) return
     if (!followsOriginal(this.#context, DIFFERENCES[original])) return
     const message = `${strictModeProblem(DIFFERENCES[original])}. ${error.message}`
     throw new ConnectError(message, { cause: error })
@@ -58,5 +71,26 @@ export class BadRecords {
     this.#context.warn(
       `Skipped offset ${offset} of ${originalTopic}-${originalPartition}: ${error.message}`,
     )
+  }
+}
+
+/** For a preview: `report` always throws, with a `ToleratedError` if the task would continue. */
+export class PreviewBadRecords extends BadRecords {
+  readonly #properties: Properties
+
+  constructor(properties: Properties, context: PluginContext, original?: OriginalTolerance) {
+    super(properties, { ...context, errantRecords: null }, original)
+    this.#properties = properties
+  }
+
+  override get areReported(): boolean {
+    const topic = this.#properties['errors.deadletterqueue.topic.name'] ?? ''
+    const logsErrors = this.#properties['errors.log.enable']?.trim().toLowerCase() === 'true'
+    return topic.trim() !== '' || logsErrors
+  }
+
+  override report(_record: SinkRecord, error: Error): never {
+    this.compareWithOriginal(error)
+    throw this.areTolerated ? new ToleratedError(error.message, { cause: error }) : error
   }
 }
