@@ -2,9 +2,6 @@ import type { Client, FieldDef } from 'pg'
 import { Decimal } from '../../../api/data/logical.ts'
 import { hasDriverCode } from '../../common/driver-errors.ts'
 import {
-  UNSET_SCALE,
-  type Cell,
-  type ColumnMapping,
   type Cursor,
   type ListedTable,
   type Parameter,
@@ -16,14 +13,8 @@ import {
   type WrittenColumn,
 } from '../dialect.ts'
 import type { SqlCalendar, Timestamp } from '../sql-calendar.ts'
-import {
-  applyExpression,
-  BIT_STRING,
-  changeRowSql,
-  intoSql,
-  isParameterList,
-  listOf,
-} from './common-sql.ts'
+import { applyExpression, changeRowSql, intoSql, isParameterList, listOf } from './common-sql.ts'
+import { resultTypeOf } from './postgres-types.ts'
 
 type TextRow = (string | null)[]
 type Rows = readonly (readonly Parameter[])[]
@@ -58,23 +49,6 @@ const DESCRIBE_FIELDS = `SELECT CASE WHEN t.typtype = 'e' THEN 'text' ELSE t.typ
   JOIN pg_catalog.pg_type t ON t.oid = f.typid
   LEFT JOIN pg_catalog.pg_attribute a ON a.attrelid = f.relid AND a.attnum = f.num
   LEFT JOIN pg_catalog.pg_type declared ON declared.oid = a.atttypid ORDER BY f.position`
-const RESULT_TYPES = new Map<string | null, ResultColumn['type']>([
-  ['int2', 'INT16'],
-  ['int4', 'INT32'],
-  ['int8', 'INT64'],
-  ['oid', 'INT64'],
-  ['float4', 'FLOAT32'],
-  ['float8', 'FLOAT64'],
-  ['date', 'DATE'],
-  ['time', 'TIME'],
-  ['timetz', 'TIME'],
-  ['timestamp', 'TIMESTAMP'],
-  ['timestamptz', 'TIMESTAMP'],
-  ...'text varchar bpchar char name xml uuid'.split(' ').map((name) => [name, 'STRING'] as const),
-])
-/** The arrays that Confluent's source maps. */
-const ARRAY_TYPES =
-  /^_(?:text|(?:var|bp)?char|int[248]|float[48]|bool|bytea|uuid|numeric|jsonb?|hstore|date|time|timestamp(?:tz)?)$/
 
 export class PostgresSession implements Session {
   readonly schema: string | null
@@ -190,49 +164,6 @@ export class PostgresSession implements Session {
   async #select(text: string, values: unknown[] = []): Promise<TextRow[]> {
     return (await this.#client.query<TextRow>({ text, values, rowMode: 'array' })).rows
   }
-}
-
-function resultTypeOf(name: string | null, modifier: number): ColumnMapping {
-  if (name !== null && ARRAY_TYPES.test(name)) {
-    return { type: null, complex: resultTypeOf(name.slice(1), -1) }
-  }
-  switch (name) {
-    case 'json':
-    case 'jsonb':
-      return { type: 'STRING', complex: 'json' }
-    case 'hstore':
-      return { type: null, complex: 'hstore' }
-    case 'numeric':
-      if (modifier < 0) return { type: 'NUMERIC', precision: 0, scale: UNSET_SCALE }
-      // The scale is a signed 11-bit number.
-      return {
-        type: 'NUMERIC',
-        precision: (modifier - 4) >> 16,
-        scale: ((modifier - 4) << 21) >> 21,
-      }
-    case 'bool':
-      return { type: 'BOOLEAN', normalize: (cell) => cell === 't' }
-    case 'bit':
-      if (modifier > 8 || modifier < 0) return { type: 'BYTES', difference: BIT_STRING }
-      if (modifier === 1) return { type: 'BOOLEAN' }
-      return {
-        type: 'INT8',
-        difference: BIT_STRING,
-        normalize: (cell) => (Number.parseInt(String(cell), 2) << 24) >> 24,
-      }
-    case 'bytea':
-      return { type: 'BYTES', normalize: (cell) => Buffer.from(String(cell).slice(2), 'hex') }
-    case 'money':
-      return { type: 'FLOAT64', normalize: parseMoney }
-    default:
-      return { type: RESULT_TYPES.get(name) ?? null }
-  }
-}
-
-/** Leaves the notations of other locales unchanged, so that they are rejected as numbers. */
-function parseMoney(cell: Cell): Cell {
-  const [, sign, digits] = /^(-?)\D?([\d,]+\.\d\d)$/.exec(String(cell)) ?? []
-  return digits === undefined ? cell : `${sign}${digits.replaceAll(',', '')}`
 }
 
 /** One statement cannot change a row twice, so a repeated key starts the next batch. */
