@@ -1,25 +1,18 @@
 import { createHash, randomUUID } from 'node:crypto'
-import { DataError, RetriableConnectError } from '../../api/errors.ts'
+import { RetriableConnectError } from '../../api/errors.ts'
 import type { TopicPartition } from '../../../src/base/topic-partition.ts'
-import { padOffset, type StorageValues } from '../storage/storage-settings.ts'
-import type { FinishedBatch, Overlap, PartitionStore } from '../storage/store.ts'
+import type { FileNames, FinishedBatch, Overlap, PartitionStore } from '../storage/store.ts'
 import type { UploadLimit } from '../storage/upload-limit.ts'
 import type { FileSystem } from './file-system.ts'
+import type { HdfsPaths } from './hdfs-paths.ts'
 
-/** The default of `dfs.namenode.fs-limits.max-component-length`. */
-const MAX_NAME_BYTES = 255
-/** HDFS allows 8,000 characters, and a rename has two percent-encoded paths in its URL. */
-const MAX_DIRECTORY_BYTES = 1024
 const UNCLAIMED = 'unclaimed'
 const NO_BATCH = 'none'
 const CLAIMED = 'Another task has claimed the partition in HDFS'
 const MARKER = /^(\d+)\+([\w-]+)\+[\w-]+$/
 
-export interface HdfsPartitionOptions extends TopicPartition {
+export interface HdfsPartitionOptions extends TopicPartition, HdfsPaths {
   readonly fileSystem: FileSystem
-  readonly topicsDirectory: string
-  readonly logsDirectory: string
-  readonly values: StorageValues
   readonly limit: UploadLimit
 }
 
@@ -37,6 +30,7 @@ interface Marker {
  * A new task claims the partition by renaming the marker too, so its predecessor cannot commit.
  */
 export class HdfsPartition implements PartitionStore {
+  readonly names: FileNames
   readonly #options: HdfsPartitionOptions
   readonly #files: FileSystem
   readonly #markerDirectory: string
@@ -46,6 +40,7 @@ export class HdfsPartition implements PartitionStore {
 
   constructor(options: HdfsPartitionOptions) {
     const { topic, partition, topicsDirectory, logsDirectory } = options
+    this.names = options.names
     this.#options = options
     this.#files = options.fileSystem
     // Connectors that share logs.dir but not topics.dir must not share offsets.
@@ -53,20 +48,6 @@ export class HdfsPartition implements PartitionStore {
     const destination = createHash('sha256').update(canonical).digest('hex').slice(0, 16)
     this.#markerDirectory = `${logsDirectory}/${topic}/${partition}/${destination}`
     this.#stagingDirectory = `${topicsDirectory}/+tmp/${topic}+${partition}`
-  }
-
-  checkDirectory(directory: string): void {
-    const isValid = (name: string): boolean =>
-      Buffer.byteLength(name) <= MAX_NAME_BYTES && !name.includes(':')
-    if (
-      Buffer.byteLength(directory) <= MAX_DIRECTORY_BYTES &&
-      directory.split('/').every(isValid)
-    ) {
-      return
-    }
-    throw new DataError(
-      `The record's directory is not valid in HDFS: it must have no ":", at most ${MAX_NAME_BYTES} bytes per name and ${MAX_DIRECTORY_BYTES} in total`,
-    )
   }
 
   async recover(): Promise<number> {
@@ -80,16 +61,11 @@ export class HdfsPartition implements PartitionStore {
       if (marker.offset > startOffset) return { endOffsets: new Map() }
     }
     this.#marker = null
-    const { topic, partition, values, limit } = this.#options
+    const { names, limit } = this.#options
     const batch = randomUUID()
-    const staged = files.flatMap(({ directory, contents, ...file }) => {
-      const offsets = [file.startOffset, file.endOffset].map((offset) => padOffset(offset, values))
-      const name = [topic, partition, ...offsets].join('+')
-      return contents.map(({ extension, data }) => ({
-        path: `${directory}/${name}${extension}`,
-        data,
-      }))
-    })
+    const staged = files.flatMap((file) =>
+      file.contents.map(({ extension, data }) => ({ path: names.pathOf(file) + extension, data })),
+    )
     await limit.map(staged, ({ path, data }) =>
       this.#files.write(`${this.#stagingDirectory}/${batch}/${path}`, data),
     )

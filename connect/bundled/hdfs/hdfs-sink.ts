@@ -11,5 +11,7 @@ export const hdfsSinkPlugins = [
     settings: hdfsSettings,
     tasks: 'max',
     loadTask: async () => (await import('./hdfs-task.ts')).createHdfsTask(),
+    preview: async (properties, context) =>
+      (await import('./hdfs-preview.ts')).createHdfsPreview(properties, context),
   }),
 )

@@ -1,10 +1,10 @@
 import { warnOnce } from '../../api/differences.ts'
 import { ConnectError, DataError } from '../../api/errors.ts'
-import type { Properties, SinkRecord, SinkTaskContext } from '../../api/plugin-types.ts'
-import { BadRecords } from '../common/bad-records.ts'
+import type { PluginContext, Properties, SinkRecord } from '../../api/plugin-types.ts'
+import type { BadRecords } from '../common/bad-records.ts'
 import { checkPathSegment, type FileLayout } from '../storage/file-layout.ts'
 import { s3FormatOptions, type FormatOptions } from '../storage/formats/format-settings.ts'
-import { loadFormat } from '../storage/formats/load-format.ts'
+import type { LoadFormat } from '../storage/formats/load-format.ts'
 import { createLimitCheck } from '../storage/original-limits.ts'
 import { createPartitioner, type Partitioner } from '../storage/partitioners/partitioner.ts'
 import { findStorageWarnings } from '../storage/storage-settings.ts'
@@ -22,14 +22,17 @@ export function formatClassesOf(values: S3Values): readonly string[] {
 export async function createS3Layout(
   values: S3Values,
   properties: Properties,
-  context: SinkTaskContext,
+  context: PluginContext,
+  loadFormat: LoadFormat,
 ): Promise<FileLayout> {
   const optionsOf = (name: `${'' | 'keys.' | 'headers.'}format.class`): FormatOptions =>
     s3FormatOptions(values, properties, values[name])
   const sideFiles = []
-  if (values['store.kafka.keys']) sideFiles.push(await loadKeyFile(optionsOf('keys.format.class')))
+  if (values['store.kafka.keys']) {
+    sideFiles.push(await loadKeyFile(optionsOf('keys.format.class'), loadFormat))
+  }
   if (values['store.kafka.headers']) {
-    sideFiles.push(await loadHeaderFile(optionsOf('headers.format.class')))
+    sideFiles.push(await loadHeaderFile(optionsOf('headers.format.class'), loadFormat))
   }
   const partitioner = addSchemaName(createPartitioner(values, '', context), values)
   const hasInterval = values['rotate.interval.ms'] > 0
@@ -40,7 +43,6 @@ export async function createS3Layout(
   }
   const writesTombstones = values['behavior.on.null.values'].toLowerCase() === 'write'
   const maxOpenFiles = values['partitioner.max.open.files']
-  const skipNullValue = createNullValueHandler(values, properties, context)
   const checkLimits = createLimitCheck('S3', optionsOf('format.class').name, context)
   return {
     values,
@@ -54,32 +56,25 @@ export async function createS3Layout(
       hasInterval && isTimeBased && values['rotate.file.on.partition.change'],
     sharesSchema: false,
     maxOpenFiles: maxOpenFiles === -1 ? Infinity : maxOpenFiles,
-    isIgnored: (record) => {
+    isIgnored: (record, badRecords) => {
       const isSkipped = record.value === null && !writesTombstones
-      if (isSkipped) skipNullValue(record)
+      if (isSkipped) skipNullValue(record, values, badRecords)
       else checkLimits(record)
       return isSkipped
     },
   }
 }
 
-function createNullValueHandler(
-  values: S3Values,
-  properties: Properties,
-  context: SinkTaskContext,
-): (record: SinkRecord) => void {
-  const badRecords = new BadRecords(properties, context)
-  const isReported =
-    values['report.null.values.to.dlq'] && badRecords.areTolerated && context.errantRecords !== null
-  const isFatal = values['behavior.on.null.values'].toLowerCase() === 'fail'
-  return (record) => {
-    if (isFatal) {
-      const { offset, originalTopic, originalPartition } = record
-      throw new ConnectError(
-        `Offset ${offset} of ${originalTopic}-${originalPartition} has a null value. Set behavior.on.null.values to ignore or write.`,
-      )
-    }
-    if (isReported) badRecords.report(record, new DataError('Skipping null value record.'))
+function skipNullValue(record: SinkRecord, values: S3Values, badRecords: BadRecords): void {
+  if (values['behavior.on.null.values'].toLowerCase() === 'fail') {
+    const { offset, originalTopic, originalPartition } = record
+    throw new ConnectError(
+      `Offset ${offset} of ${originalTopic}-${originalPartition} has a null value. Set behavior.on.null.values to ignore or write.`,
+    )
+  }
+
+  if (values['report.null.values.to.dlq'] && badRecords.areTolerated && badRecords.areReported) {
+    badRecords.report(record, new DataError('Skipping null value record.'))
   }
 }
 

@@ -146,7 +146,7 @@ const OBJECT_SETTINGS = {
   },
 } as const satisfies SettingTable
 
-const LAYOUT_SETTINGS = {
+export const LAYOUT_SETTINGS = {
   'file.delim': {
     type: 'string',
     default: '+',

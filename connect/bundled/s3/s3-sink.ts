@@ -6,4 +6,6 @@ export const s3SinkPlugin = lazySinkPlugin({
   settings: s3Settings,
   tasks: 'max',
   loadTask: async () => (await import('./s3-task.ts')).createS3Task(),
+  preview: async (properties, context) =>
+    (await import('./s3-preview.ts')).createS3Preview(properties, context),
 })

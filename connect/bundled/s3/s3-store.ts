@@ -1,16 +1,12 @@
-import { DataError } from '../../api/errors.ts'
 import type { TopicPartition } from '../../../src/base/topic-partition.ts'
 import { extractorKind, partitionerKind } from '../storage/partitioners/partitioner-settings.ts'
-import { padOffset } from '../storage/storage-settings.ts'
 import type { FinishedBatch, FinishedFile, Overlap } from '../storage/store.ts'
-import type { PartitionStore, Store } from '../storage/store.ts'
+import type { FileNames, PartitionStore, Store } from '../storage/store.ts'
 import { UploadLimit } from '../storage/upload-limit.ts'
 import type { Bucket, Metadata, NewObject } from './bucket.ts'
+import { objectKeysOf } from './object-keys.ts'
 import type { S3Values } from './s3-settings.ts'
 
-const MAX_KEY_BYTES = 1024
-/** Room for the longest extension, such as `.headers.snappy.parquet`. */
-const EXTENSION_BYTES = 24
 const END_OFFSET = 'kafka-end-offset'
 const START_TIMESTAMP = 'kafka-start-timestamp'
 
@@ -36,14 +32,11 @@ export class S3Store implements Store {
   }
 
   openPartition(partition: TopicPartition, signal: AbortSignal): PartitionStore {
+    const names = objectKeysOf(partition, this.#values)
     return {
+      names,
       recover: () => Promise.resolve(0),
-      publish: (batch) => this.#publish(partition, batch, signal),
-      checkDirectory: (directory) => {
-        const key = this.#keyOf(partition, directory, Number.MAX_SAFE_INTEGER)
-        if (Buffer.byteLength(key) + EXTENSION_BYTES <= MAX_KEY_BYTES) return
-        throw new DataError(`The record's object key would exceed ${MAX_KEY_BYTES} bytes`)
-      },
+      publish: (batch) => this.#publish(names, batch, signal),
     }
   }
 
@@ -52,13 +45,13 @@ export class S3Store implements Store {
   }
 
   async #publish(
-    partition: TopicPartition,
+    names: FileNames,
     { files }: FinishedBatch,
     signal: AbortSignal,
   ): Promise<Overlap | null> {
     const endOffsets = new Map(
       await this.#limit.map(files, async (file) => {
-        return [file.directory, await this.#publishFile(partition, file, signal)] as const
+        return [file.directory, await this.#publishFile(names, file, signal)] as const
       }),
     )
     const isComplete = files.every((file) => endOffsets.get(file.directory) === file.endOffset)
@@ -66,12 +59,8 @@ export class S3Store implements Store {
   }
 
   /** Returns the offset of the last record that is now stored under the file's key. */
-  async #publishFile(
-    partition: TopicPartition,
-    file: FinishedFile,
-    signal: AbortSignal,
-  ): Promise<number> {
-    const name = this.#keyOf(partition, file.directory, file.startOffset)
+  async #publishFile(names: FileNames, file: FinishedFile, signal: AbortSignal): Promise<number> {
+    const name = names.pathOf(file)
     const tags = this.#tagsOf(file)
     const objects = file.contents.map(({ extension, data }): NewObject => ({
       key: name + extension,
@@ -110,14 +99,6 @@ export class S3Store implements Store {
     if (await bucket.put(object, signal)) return file.endOffset
     // An object that cannot be read contains at least the record that it is named after.
     return (await readEndOffset()) ?? file.startOffset
-  }
-
-  /** Without the extension. The name has the original topic, which makes it unique. */
-  #keyOf({ topic, partition }: TopicPartition, directory: string, startOffset: number): string {
-    const values = this.#values
-    const name = [topic, partition, padOffset(startOffset, values)].join(values['file.delim'])
-    const parts = [values['topics.dir'], directory, name]
-    return parts.filter((part) => part !== '').join(values['directory.delim'])
   }
 
   #tagsOf(file: FinishedFile): ReadonlyMap<string, string> | undefined {

@@ -1,6 +1,7 @@
 import type { SinkTask } from '../../api/plugin-types.ts'
 import { requireDrivers } from '../common/drivers.ts'
 import { s3FormatOptions } from '../storage/formats/format-settings.ts'
+import { loadFormat } from '../storage/formats/load-format.ts'
 import { StorageTask } from '../storage/storage-task.ts'
 import { openBucket } from './s3-bucket.ts'
 import { createS3Layout, formatClassesOf } from './s3-layout.ts'
@@ -14,7 +15,7 @@ export function createS3Task(connect = openBucket): SinkTask {
       (formatClass) => s3FormatOptions(values, properties, formatClass).name === 'parquet',
     )
     if (usesParquet) requireDrivers('The S3 sink', ['@aws-sdk/client-s3', 'hyparquet-writer'])
-    const layout = await createS3Layout(values, properties, context)
+    const layout = await createS3Layout(values, properties, context, loadFormat)
     return { layout, store: new S3Store(await connect(values, context), values) }
   })
 }

@@ -4,14 +4,17 @@ import { DataError } from '../../api/errors.ts'
 import { SimpleHeaderConverter } from '../../converters/simple-header-converter.ts'
 import type { SideFile } from '../storage/file-layout.ts'
 import type { FormatOptions } from '../storage/formats/format-settings.ts'
-import { loadFormat } from '../storage/formats/load-format.ts'
+import type { LoadFormat } from '../storage/formats/load-format.ts'
 
 const HEADER = structSchema({ key: STRING_SCHEMA, value: STRING_SCHEMA })
 const HEADER_LIST = new Schema('ARRAY', { valueSchema: HEADER })
 const HEADER_ENVELOPE = structSchema({ headers: HEADER_LIST }, { name: 'RecordHeaders' })
 
 /** A Parquet row must be a struct, so there the key is the field `key`. */
-export async function loadKeyFile(options: FormatOptions): Promise<SideFile> {
+export async function loadKeyFile(
+  options: FormatOptions,
+  loadFormat: LoadFormat,
+): Promise<SideFile> {
   const format = await loadFormat(options)
   const hasFileSchema = options.name === 'avro' || options.name === 'parquet'
   const envelopes = new WeakMap<Schema, Schema>()
@@ -33,7 +36,10 @@ export async function loadKeyFile(options: FormatOptions): Promise<SideFile> {
 }
 
 /** Avro files hold a list of headers per record. JSON and Parquet wrap it in a struct. */
-export async function loadHeaderFile(options: FormatOptions): Promise<SideFile> {
+export async function loadHeaderFile(
+  options: FormatOptions,
+  loadFormat: LoadFormat,
+): Promise<SideFile> {
   const format = await loadFormat(options)
   const converter = new SimpleHeaderConverter()
   return {

@@ -1,12 +1,15 @@
 import type { Schema } from '../../api/data/schema.ts'
 import { sameSchema } from '../../api/data/struct.ts'
+import { DataError } from '../../api/errors.ts'
 import type { SinkRecord } from '../../api/plugin-types.ts'
+import type { BadRecords } from '../common/bad-records.ts'
 import { checkPathSegment, type FileLayout, type SideFile } from './file-layout.ts'
 import type { FileFormat, FileWriter } from './formats/file-format.ts'
 import { findTimeZone, localToUtc, type TimeZone } from '../common/time-zone.ts'
 import { SchemaCompatibility } from './schema-compatibility.ts'
 import { Spool } from './spool.ts'
-import type { FileContent, FinishedBatch, FinishedFile, PartitionStore } from './store.ts'
+import { projectsRecords } from './storage-settings.ts'
+import type { FileContent, FileNames, FinishedBatch, FinishedFile } from './store.ts'
 
 const DAY_MS = 86_400_000
 
@@ -41,7 +44,8 @@ export class BatchBuilder {
   /** The last offset in each directory that is already stored. Such records are skipped. */
   readonly storedOffsets = new Map<string, number>()
   readonly #layout: FileLayout
-  readonly #store: PartitionStore
+  readonly #names: FileNames
+  readonly #badRecords: BadRecords
   readonly #compatibility: SchemaCompatibility
   readonly #scheduleZone: TimeZone | null
   #spool = new Spool()
@@ -53,14 +57,13 @@ export class BatchBuilder {
   #startTimeMs = 0
   #deadlineMs = Infinity
 
-  constructor(layout: FileLayout, store: PartitionStore) {
+  constructor(layout: FileLayout, names: FileNames, badRecords: BadRecords) {
     const { values } = layout
     this.#layout = layout
-    this.#store = store
-    const mode = values['schema.compatibility']
-    this.#compatibility = new SchemaCompatibility(
-      ['BACKWARD', 'FORWARD', 'FULL'].includes(mode) ? mode : 'NONE',
-    )
+    this.#names = names
+    this.#badRecords = badRecords
+    const mode = projectsRecords(values) ? values['schema.compatibility'] : 'NONE'
+    this.#compatibility = new SchemaCompatibility(mode)
     const isScheduled = values['rotate.schedule.interval.ms'] > 0
     this.#scheduleZone = isScheduled ? findTimeZone(values.timezone) : null
   }
@@ -83,11 +86,21 @@ export class BatchBuilder {
     return this.#recordCount >= this.#layout.values['flush.size'] || nowMs >= this.#deadlineMs
   }
 
-  /**
-   * Returns false if the files must rotate before this record. Throws `DataError`, without changing
-   * any file, if the record cannot be written.
-   */
+  /** Writes, ignores or reports a record. Returns false if the files must rotate before it. */
   add(record: SinkRecord, nowMs: number): boolean {
+    if (this.#layout.isIgnored(record, this.#badRecords)) return true
+
+    try {
+      return this.#write(record, nowMs)
+    } catch (error) {
+      if (!(error instanceof DataError)) throw error
+      this.#badRecords.report(record, error)
+      return true
+    }
+  }
+
+  /** Throws `DataError`, without changing any file, if the record cannot be written. */
+  #write(record: SinkRecord, nowMs: number): boolean {
     const { format, partitioner, sideFiles, tombstonePartition, sharesSchema } = this.#layout
     const isTombstone = tombstonePartition !== null && record.value === null
     const partition = isTombstone ? tombstonePartition : partitioner.encodePartition(record, nowMs)
@@ -206,7 +219,7 @@ export class BatchBuilder {
     const { topic, offset, timestampMs } = record
     // A transform can set the topic to any text.
     checkPathSegment('topic', topic)
-    this.#store.checkDirectory(directory)
+    this.#names.checkDirectory(directory)
     const contents: FileContent[] = []
     const createWriter = (fileFormat: FileFormat, extension: string): FileWriter => {
       const data = this.#spool.createFile()

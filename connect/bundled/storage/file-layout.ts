@@ -1,7 +1,7 @@
 import type { Schema } from '../../api/data/schema.ts'
 import { DataError } from '../../api/errors.ts'
 import type { SinkRecord } from '../../api/plugin-types.ts'
-import type { OriginalTolerance } from '../common/bad-records.ts'
+import type { BadRecords, OriginalTolerance } from '../common/bad-records.ts'
 import type { FileFormat } from './formats/file-format.ts'
 import type { Partitioner } from './partitioners/partitioner.ts'
 import type { StorageValues } from './storage-settings.ts'
@@ -33,7 +33,7 @@ export interface FileLayout {
   /** What the original does with a record that it cannot write. */
   readonly originalTolerance: OriginalTolerance
   /** Whether to leave a record out. It may throw to fail the task. */
-  isIgnored(record: SinkRecord): boolean
+  isIgnored(record: SinkRecord, badRecords: BadRecords): boolean
 }
 
 /** Throws `DataError` unless text from a record can be the name of a single directory. */

@@ -1,4 +1,4 @@
-import { DataError, RetriableConnectError } from '../../api/errors.ts'
+import { RetriableConnectError } from '../../api/errors.ts'
 import type { SinkRecord, SinkTaskContext } from '../../api/plugin-types.ts'
 import type { TopicPartition } from '../../../src/base/topic-partition.ts'
 import type { BadRecords } from '../common/bad-records.ts'
@@ -48,7 +48,7 @@ export class PartitionWriter {
     this.#partition = partition
     this.#options = options
     this.#store = options.store.openPartition(partition, this.#abort.signal)
-    this.#builder = new BatchBuilder(options.layout, this.#store)
+    this.#builder = new BatchBuilder(options.layout, this.#store.names, options.badRecords)
   }
 
   get memoryBytes(): number {
@@ -142,20 +142,13 @@ export class PartitionWriter {
 
   /** Moves records from the queue to the open batch. Returns true if that batch must rotate. */
   #fill(nowMs: number): boolean {
-    const { layout, badRecords } = this.#options
     const builder = this.#builder
     for (let record; (record = this.#queue[this.#next]) !== undefined; this.#next++) {
       if (builder.isDue(nowMs)) return true
       const isRepeated = record.offset === this.#repeatedOffset
       this.#repeatedOffset = -1
       if (isRepeated) this.#hasProgress = true
-      if (isRepeated || layout.isIgnored(record)) continue
-      try {
-        if (!builder.add(record, nowMs)) return true
-      } catch (error) {
-        if (!(error instanceof DataError)) throw error
-        badRecords.report(record, error)
-      }
+      else if (!builder.add(record, nowMs)) return true
     }
     this.#queue = []
     this.#next = 0

@@ -85,10 +85,15 @@ export function findStorageWarnings(values: StorageValues): string[] {
     .filter(([, applies]) => applies)
     .map(([name]) => `${name} has no effect, because partitioner.class is ${kind}Partitioner`)
   const mode = values['schema.compatibility']
-  if (!['NONE', 'BACKWARD', 'FORWARD', 'FULL'].includes(mode)) {
+  if (mode !== 'NONE' && !projectsRecords(values)) {
     warnings.push(`schema.compatibility=${mode} is treated as NONE. Use BACKWARD, FORWARD or FULL.`)
   }
   return warnings
+}
+
+/** As in the original, any other value of `schema.compatibility` means NONE. */
+export function projectsRecords(values: StorageValues): boolean {
+  return ['BACKWARD', 'FORWARD', 'FULL'].includes(values['schema.compatibility'])
 }
 
 export function checkDirectorySetting(value: unknown): string | null {

@@ -34,16 +34,23 @@ export interface Overlap {
   readonly endOffsets: ReadonlyMap<string, number>
 }
 
+/** Names the files of one Kafka partition. */
+export interface FileNames {
+  /** Without the extension. */
+  pathOf(file: FinishedFile): string
+  /** Throws `DataError` if the store cannot have a file in this directory. */
+  checkDirectory(directory: string): void
+}
+
 /** Its methods reject with `RetriableConnectError` if they may be called again. */
 export interface PartitionStore {
+  readonly names: FileNames
   /**
    * Completes an interrupted `publish`, and returns an offset before which all records are stored.
    * A store that relies on the consumer group's offsets returns 0.
    */
   recover(): Promise<number>
   publish(batch: FinishedBatch): Promise<Overlap | null>
-  /** Throws `DataError` if the store cannot have a file in this directory. */
-  checkDirectory(directory: string): void
 }
 
 export interface Store {

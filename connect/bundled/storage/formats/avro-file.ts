@@ -31,6 +31,7 @@ export function createAvroFileFormat(options: FormatOptions): FileFormat<AvroRec
   return {
     extension: '.avro',
     encode: (schema, value) => encoder.encode(schema, value),
+    describe: ({ schemaText }) => ({ name: 'Avro schema', text: schemaText }),
     createWriter: (emit) => new AvroFileWriter(options.avroCodec, emit),
   }
 }

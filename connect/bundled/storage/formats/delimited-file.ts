@@ -1,3 +1,4 @@
+import { isUtf8 } from 'node:buffer'
 import { constants, crc32, deflateRawSync } from 'node:zlib'
 import { javaClassOf } from '../../../api/data/java-class.ts'
 import type { Value } from '../../../api/data/value.ts'
@@ -38,6 +39,10 @@ export function createDelimitedFormat(
   return {
     extension: gzipLevel === null ? extension : `${extension}.gz`,
     encode,
+    describe: (record) =>
+      typeof record === 'string' || isUtf8(record)
+        ? { name: 'content', text: record.toString() }
+        : { name: 'content in Base64', text: record.toString('base64') },
     createWriter: (emit) => createWriter(separatorBytes, gzipLevel, emit),
   }
 }

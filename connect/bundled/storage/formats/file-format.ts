@@ -1,5 +1,6 @@
 import type { Schema } from '../../../api/data/schema.ts'
 import type { Value } from '../../../api/data/value.ts'
+import type { PreviewWrite } from '../../../api/preview.ts'
 
 /** Receives the next bytes of a file. The writer never modifies a chunk that it has emitted. */
 export type EmitChunk = (chunk: Buffer) => void
@@ -8,11 +9,16 @@ export type EmitChunk = (chunk: Buffer) => void
  * Encoding is separate from writing, so that a sink can reject a record before it opens or rotates
  * a file for it. The same records always produce the same bytes.
  */
-export interface FileFormat<Encoded = unknown> {
+export interface RecordEncoder<Encoded = unknown> {
   /** With the leading dot, such as `.json.gz`. */
   readonly extension: string
   /** Throws `DataError`. Only the writers of this format accept the result. */
   encode(schema: Schema | null, value: Value): Encoded
+  /** The record's text, or its schema if the format is binary. */
+  describe(record: Encoded): PreviewWrite
+}
+
+export interface FileFormat<Encoded = unknown> extends RecordEncoder<Encoded> {
   /** A writer holds no resources, so it can be dropped without `finish`. */
   createWriter(emit: EmitChunk): FileWriter<Encoded>
 }

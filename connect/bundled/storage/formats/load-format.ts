@@ -1,5 +1,13 @@
-import type { FileFormat } from './file-format.ts'
+import type { FileFormat, RecordEncoder } from './file-format.ts'
 import type { FormatOptions } from './format-settings.ts'
+
+export type LoadFormat = (options: FormatOptions) => Promise<FileFormat>
+
+/** Unlike `loadFormat`, this needs no optional package. */
+export async function loadEncoder(options: FormatOptions): Promise<RecordEncoder> {
+  if (options.name !== 'parquet') return await loadFormat(options)
+  return (await import('./parquet-file.ts')).createParquetEncoder(options)
+}
 
 /** Imports only the selected format. Rejects with the install command if Parquet's is missing. */
 export async function loadFormat(options: FormatOptions): Promise<FileFormat> {

@@ -5,7 +5,7 @@ import { DataError } from '../../../api/errors.ts'
 import { BinaryReader } from '../../../../platform/registry/formats/avro/binary-reader.ts'
 import { loadDriver } from '../../common/drivers.ts'
 import { AvroEncoder, checkFileSchema, type AvroRecord } from './avro-encoder.ts'
-import type { EmitChunk, FileFormat, FileWriter } from './file-format.ts'
+import type { EmitChunk, FileFormat, FileWriter, RecordEncoder } from './file-format.ts'
 import type { FormatOptions, ParquetCodec } from './format-settings.ts'
 import { parquetLayoutOf, type ParquetLayout } from './parquet-layout.ts'
 import { PendingBytes } from './pending-bytes.ts'
@@ -36,11 +36,7 @@ const COMPRESSORS = {
 
 type ParquetRecord = AvroRecord<ParquetLayout>
 
-/** Rejects with the install command if hyparquet-writer is missing. */
-export async function loadParquetFormat(
-  options: FormatOptions,
-): Promise<FileFormat<ParquetRecord>> {
-  const library = await loadDriver<typeof Hyparquet>('The Parquet format', 'hyparquet-writer')
+export function createParquetEncoder(options: FormatOptions): RecordEncoder<ParquetRecord> {
   const encoder = new AvroEncoder(options, { fileSchemaOf, layoutOf: parquetLayoutOf })
   const { parquetCodec, hasCodecExtension } = options
   return {
@@ -49,6 +45,18 @@ export async function loadParquetFormat(
       if (value !== null) return encoder.encode(schema, value)
       throw new DataError('ParquetFormat needs a struct, found a null value')
     },
+    describe: ({ schemaText }) => ({ name: 'Avro schema', text: schemaText }),
+  }
+}
+
+/** Rejects with the install command if hyparquet-writer is missing. */
+export async function loadParquetFormat(
+  options: FormatOptions,
+): Promise<FileFormat<ParquetRecord>> {
+  const library = await loadDriver<typeof Hyparquet>('The Parquet format', 'hyparquet-writer')
+  const { parquetCodec } = options
+  return {
+    ...createParquetEncoder(options),
     createWriter(emit): FileWriter<ParquetRecord> {
       let file: ParquetFile | null = null
       return {

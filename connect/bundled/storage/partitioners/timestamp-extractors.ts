@@ -1,3 +1,4 @@
+import { javaClassOf } from '../../../api/data/java-class.ts'
 import { Instant, TIMESTAMP_NAME } from '../../../api/data/logical.ts'
 import type { Schema } from '../../../api/data/schema.ts'
 import { Struct } from '../../../api/data/struct.ts'
@@ -28,7 +29,13 @@ export function createTimestampExtractor(values: PartitionerValues): ExtractTime
 }
 
 function readTimestamp(root: Value, path: readonly string[], subject: string): number {
-  let value = root
+  if (!(root instanceof Struct) && !isMap(root)) {
+    throw new DataError(
+      `timestamp.extractor=RecordField needs a struct or a map, found ${javaClassOf(root, null)}. Use a converter that parses the value, or timestamp.extractor=Record.`,
+    )
+  }
+
+  let value: Value = root
   let schema: Schema | null = null
   for (const name of path) {
     if (value instanceof Struct) {
