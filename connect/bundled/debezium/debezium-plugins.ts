@@ -19,6 +19,8 @@ export const debeziumMongodbPlugin: SourceConnectorPlugin = lazySourcePlugin({
   settings: MONGODB_SETTINGS,
   tasks: 'one',
   loadTask: async () => (await import('./mongodb/mongodb-task.ts')).createMongoTask(),
+  preview: async (properties, context) =>
+    new (await import('./mongodb/mongodb-preview.ts')).MongoPreview(properties, context),
   exactlyOnceSupport: () => 'supported',
 })
 

@@ -8,6 +8,8 @@ export const mongoSourcePlugin = lazySourcePlugin({
   settings: mongoSourceSettings,
   tasks: 'one',
   loadTask: async () => new (await import('./source/source-task.ts')).MongoSourceTask(),
+  preview: async (properties, context) =>
+    new (await import('./source/source-preview.ts')).MongoSourcePreview(properties, context),
 })
 
 export const mongoSinkPlugin = lazySinkPlugin({
@@ -16,4 +18,6 @@ export const mongoSinkPlugin = lazySinkPlugin({
   settings: mongoSinkSettings,
   tasks: 'max',
   loadTask: async () => new (await import('./sink/sink-task.ts')).MongoSinkTask(),
+  preview: async (properties, context) =>
+    (await import('./sink/sink-preview.ts')).createMongoSinkPreview(properties, context),
 })

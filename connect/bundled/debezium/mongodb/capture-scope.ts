@@ -6,7 +6,7 @@ import { signalTableOf } from '../signals/signal-settings.ts'
 import { CapturedCollection } from './captured-collection.ts'
 import { choiceOf, MONGODB_SETTINGS, type MongoValues } from './mongodb-settings.ts'
 
-const SYSTEM_DATABASES = new Set(['admin', 'config', 'local'])
+export const SYSTEM_DATABASES: ReadonlySet<string> = new Set(['admin', 'config', 'local'])
 const MAX_CACHED_COLLECTIONS = 10_000
 
 /** The settings of a task and the collections that they select. It outlives reconnects. */
@@ -26,8 +26,8 @@ export class CaptureScope {
   readonly #collections = new Map<string, CapturedCollection>()
 
   constructor(properties: Properties, context: SourceTaskContext) {
-    const values = readSettings(MONGODB_SETTINGS, properties)
-    this.values = { ...values, 'heartbeat.action.query': '', 'skip.messages.without.change': false }
+    const values = readCaptureValues(properties)
+    this.values = values
     this.properties = properties
     this.context = context
     this.signalCollection = signalTableOf(values)
@@ -58,6 +58,11 @@ export class CaptureScope {
     const collection = new CapturedCollection(this.values, database, name)
     return setBounded(this.#collections, id, collection, MAX_CACHED_COLLECTIONS)
   }
+}
+
+export function readCaptureValues(properties: Properties): MongoValues & CaptureValues {
+  const values = readSettings(MONGODB_SETTINGS, properties)
+  return { ...values, 'heartbeat.action.query': '', 'skip.messages.without.change': false }
 }
 
 export function splitList(list: string | null): readonly string[] {

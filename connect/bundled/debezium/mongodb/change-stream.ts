@@ -8,7 +8,7 @@ import { HISTORY_LOST, isRetriable } from './connection.ts'
 import { choiceOf, parsePipeline } from './mongodb-settings.ts'
 
 /** The driver leaves the documents in an array encoded, so the pipeline wraps these in arrays. */
-const ENCODED_FIELDS = [
+export const ENCODED_FIELDS = [
   'documentKey',
   'fullDocument',
   'fullDocumentBeforeChange',
@@ -23,7 +23,7 @@ export type ChangeEvent = {
   readonly _id: Document
   readonly operationType?: string
   readonly ns?: { readonly db?: string; readonly coll?: string }
-  readonly clusterTime?: Timestamp
+  readonly clusterTime?: Pick<Timestamp, 't' | 'i'>
   readonly wallTime?: Date
   readonly txnNumber?: number
   readonly splitEvent?: { readonly fragment: number; readonly of: number }

@@ -28,8 +28,8 @@ export class FieldRules {
     const entries = [values['field.exclude.list'], values['field.renames']].join().split(',')
     this.#rules = entries.flatMap((entry) => {
       const [qualified = '', newName = null] = entry.trim().split(':')
-      const [database, collection, ...path] = qualified.split('.')
-      const pattern = `${database}\\.${collection}`.replaceAll('*', '.*')
+      const path = qualified.split('.').slice(2)
+      const pattern = namespacePatternOf(qualified)
       const applies = path.length > 0 && new RegExp(`^(?:${pattern})$`, 'i').test(namespace)
       return applies ? [{ path, newName }] : []
     })
@@ -59,6 +59,11 @@ export class FieldRules {
     for (const rule of this.#rules) edit(document, rule)
     return encodeDocument(document)
   }
+}
+
+/** The regular expression for the collections that a rule applies to. */
+export function namespacePatternOf(rule: string): string {
+  return rule.split('.', 2).join('\\.').replaceAll('*', '.*')
 }
 
 /** A path continues through an array of documents, but not through an array of arrays. */

@@ -11,17 +11,11 @@ import { CaptureScope } from './capture-scope.ts'
 import { ChangeRecords, OPERATIONS } from './change-records.ts'
 import { ChangeStream } from './change-stream.ts'
 import { checkTopology, createClient, DRIVER_USER, isRetriable } from './connection.ts'
-import { ORIGINAL, type MongoValues } from './mongodb-settings.ts'
+import { ORIGINAL } from './mongodb-settings.ts'
 import { isInSnapshot, offsetAt, tokenOf } from './offsets.ts'
+import { policyOf, type SnapshotPolicy } from './snapshot-policy.ts'
 import { MongoSnapshotSource, signalFieldsOf } from './snapshot-source.ts'
 import { takeSnapshot } from './snapshot.ts'
-
-interface SnapshotPolicy {
-  readonly snapshots: 'never' | 'once' | 'at each start'
-  /** Whether the task starts over if the stored offset is no longer in the oplog. */
-  readonly discardsLostOffset: boolean
-  readonly streams: boolean
-}
 
 interface Start {
   readonly needsSnapshot: boolean
@@ -153,23 +147,6 @@ class MongoSession implements CaptureSession {
     }
     context.warn(`${problem} Starting over.`)
     return fresh
-  }
-}
-
-function policyOf(values: MongoValues): SnapshotPolicy {
-  const mode = values['snapshot.mode']
-  if (mode === 'configuration_based') {
-    const takesSnapshots = values['snapshot.mode.configuration.based.snapshot.data']
-    return {
-      snapshots: takesSnapshots ? 'at each start' : 'never',
-      discardsLostOffset: values['snapshot.mode.configuration.based.snapshot.on.data.error'],
-      streams: values['snapshot.mode.configuration.based.start.stream'],
-    }
-  }
-  return {
-    snapshots: mode === 'always' ? 'at each start' : mode === 'no_data' ? 'never' : 'once',
-    discardsLostOffset: mode === 'when_needed',
-    streams: mode !== 'initial_only',
   }
 }
 

@@ -1,9 +1,7 @@
-import { randomUUID } from 'node:crypto'
 import { DataError } from '../../../api/errors.ts'
 import { isDocument, UUID_SUBTYPE, type BsonValue } from '../../databases/bson/bson-values.ts'
 import { readUuid } from '../../databases/bson/json-wrappers.ts'
 import { BSON_TYPE, RawValue } from '../../databases/bson/raw-bson.ts'
-import type { MongoDriver } from '../../databases/mongodb.ts'
 import { createProjection } from './projections.ts'
 import type { RecordDocuments } from './record-documents.ts'
 import {
@@ -16,18 +14,23 @@ import {
 /** Returns the `_id` for a record. Throws `DataError`. */
 export type IdStrategy = (documents: RecordDocuments) => BsonValue
 
+export interface IdGenerator {
+  objectId(): RawValue
+  uuid(): string
+}
+
 const LEGACY_UUID_SUBTYPE = 3
 
-export function createIdStrategy(values: TopicValues, driver: MongoDriver): IdStrategy {
+export function createIdStrategy(values: TopicValues, ids: IdGenerator): IdStrategy {
   const name = idStrategyOf(values)
   const part = name.includes('Key') ? 'key' : 'value'
   switch (name) {
     case 'BsonOidStrategy':
-      return () => newObjectId(driver)
+      return () => ids.objectId()
     case 'UuidStrategy':
       return values['document.id.strategy.uuid.format'].toLowerCase() === 'binary'
-        ? () => readUuid(randomUUID())
-        : () => randomUUID()
+        ? () => readUuid(ids.uuid())
+        : () => ids.uuid()
     case 'KafkaMetaDataStrategy':
       return ({ record }) => `${record.topic}#${record.kafkaPartition}#${record.offset}`
     case 'FullKeyStrategy':
@@ -49,10 +52,6 @@ export function createIdStrategy(values: TopicValues, driver: MongoDriver): IdSt
       }
     }
   }
-}
-
-export function newObjectId(driver: MongoDriver): RawValue {
-  return new RawValue(BSON_TYPE.objectId, Buffer.from(new driver.ObjectId().id))
 }
 
 function providedId(documents: RecordDocuments, part: RecordPart): BsonValue {

@@ -1,5 +1,6 @@
 import { ConnectorSettings, type SettingProblem } from '../../../api/connector-settings.ts'
 import { defineConfig } from '../../../api/defined-config.ts'
+import { ConnectError } from '../../../api/errors.ts'
 import type { Properties } from '../../../api/plugin-types.ts'
 import { JavaPattern } from '../../../../src/base/patterns/java-pattern.ts'
 import { catchPatternError } from '../../../../src/base/patterns/pattern-error.ts'
@@ -7,6 +8,7 @@ import {
   connectionSettings,
   connectionWarnings,
   CUSTOM_AUTHENTICATION,
+  errorSetting,
   ORIGINAL,
   PROVIDER,
 } from '../shared-settings.ts'
@@ -64,8 +66,14 @@ export const mongoSinkSettings = new ConnectorSettings({
   },
 })
 
-/** The connector's properties, with the overrides of one topic applied. */
+/** The connector's properties, with the overrides of one topic applied. Throws `ConnectError`. */
 export function propertiesOfTopic(properties: Properties, topic: string): Properties {
+  if (!isSubscribed(properties, topic)) {
+    throw new ConnectError(
+      `Unknown topic: ${topic}. As in the original, a topic that a transform renames must still be in topics or match topics.regex`,
+    )
+  }
+
   const own = overridesIn(properties).filter((each) => each.topic === topic)
   return {
     ...properties,
@@ -78,7 +86,12 @@ export function readTopicValues(properties: Properties): TopicValues {
   return defineConfig(TOPIC_SETTINGS).read(properties)
 }
 
-export function isSubscribed(properties: Properties, topic: string): boolean {
+/** Returns `none`, `data` or `all`. Takes the result of `propertiesOfTopic`. */
+export function toleranceOf(properties: Properties): string {
+  return errorSetting(properties, 'tolerance').toLowerCase() || 'none'
+}
+
+function isSubscribed(properties: Properties, topic: string): boolean {
   const source = properties['topics.regex']?.trim() ?? ''
   if (source === '') return listedTopics(properties).includes(topic)
   return catchPatternError(() => new JavaPattern(source).test(topic)) === true

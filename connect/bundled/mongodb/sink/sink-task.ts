@@ -1,4 +1,3 @@
-import { ConnectError } from '../../../api/errors.ts'
 import type {
   Properties,
   SinkRecord,
@@ -9,7 +8,7 @@ import { present } from '../../../../src/base/assert.ts'
 import { getOrInsert } from '../../../../src/base/get-or-insert.ts'
 import type { MongoConnection } from '../../databases/mongodb.ts'
 import { TaskConnection } from '../task-connection.ts'
-import { isSubscribed, mongoSinkSettings, propertiesOfTopic } from './sink-settings.ts'
+import { mongoSinkSettings, propertiesOfTopic } from './sink-settings.ts'
 import { TopicWriter, type Bulk } from './topic-writer.ts'
 
 /** How long a stopping task lets a write finish. A repeated write may duplicate documents. */
@@ -54,15 +53,13 @@ export class MongoSinkTask implements SinkTask {
       )
       const write = writer.plan(record)
       if (write === null) continue
-      const { database, collection, operation } = write
+      const { database, collection } = write
       const last = bulks.at(-1)
-      const fits =
-        last?.writer === writer && last.records.length !== writer.values['max.batch.size']
+      const fits = last?.writer === writer && last.writes.length !== writer.values['max.batch.size']
       if (fits && last.database === database && last.collection === collection) {
-        last.records.push(record)
-        last.operations.push(operation)
+        last.writes.push(write)
       } else {
-        bulks.push({ writer, database, collection, records: [record], operations: [operation] })
+        bulks.push({ writer, database, collection, writes: [write] })
       }
     }
     return bulks
@@ -70,11 +67,6 @@ export class MongoSinkTask implements SinkTask {
 
   #createWriter(topic: string): TopicWriter {
     const { properties, connection, context } = present(this.#started, 'a started task')
-    if (!isSubscribed(properties, topic)) {
-      throw new ConnectError(
-        `Unknown topic: ${topic}. As in the original, a topic that a transform renames must still be in topics or match topics.regex`,
-      )
-    }
     return new TopicWriter(propertiesOfTopic(properties, topic), connection, context)
   }
 }

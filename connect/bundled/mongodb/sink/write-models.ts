@@ -3,6 +3,7 @@ import { DataError } from '../../../api/errors.ts'
 import {
   bsonDate,
   documentOf,
+  encodeDocument,
   isDocument,
   type BsonDocument,
   type BsonValue,
@@ -22,6 +23,37 @@ export type WriteModel =
       readonly document: BsonDocument
       readonly upsert: boolean
     }
+
+/** The fields of a DBRef, which may start with `$` although they are not operators. */
+const REFERENCE_FIELDS = new Set(['$ref', '$id', '$db'])
+
+export function isOperator(name: string): boolean {
+  return name.startsWith('$') && !REFERENCE_FIELDS.has(name)
+}
+
+/** Throws `DataError` if the server would mistake a replacement for an update, or the reverse. */
+export function checkOperators(model: WriteModel): void {
+  if (model.kind !== 'replace' && model.kind !== 'update') return
+
+  const names = [...model.document.keys()]
+  if (model.kind === 'replace') {
+    const operator = names.find(isOperator)
+    if (operator !== undefined) throw new DataError(`Invalid BSON field name ${operator}`)
+  } else if (names.length === 0 || !names.every((name) => name.startsWith('$'))) {
+    throw new DataError('An update must consist of operators such as $set')
+  }
+}
+
+/** Returns the BSON of a write's parts, by name. Throws `DataError` where Java's driver fails. */
+export function encodeModel(model: WriteModel): Map<string, Buffer> {
+  checkOperators(model)
+
+  const parts = new Map<string, Buffer>()
+  if (model.kind !== 'insert') parts.set('filter', encodeDocument(model.filter))
+  if (model.kind !== 'delete')
+    parts.set(model.kind === 'update' ? 'update' : 'document', encodeDocument(model.document))
+  return parts
+}
 
 export function upsertOf(filter: BsonDocument, document: BsonDocument): WriteModel {
   return { kind: 'replace', filter, document, upsert: true }

@@ -1,11 +1,8 @@
-import type { AnyBulkWriteOperation, Document } from 'mongodb'
 import { warnOnce } from '../../../api/differences.ts'
 import { DataError } from '../../../api/errors.ts'
-import type { SinkRecord, TaskContext } from '../../../api/plugin-types.ts'
-import type { BsonDocument } from '../../databases/bson/bson-values.ts'
-import { toDriverValue, type MongoDriver } from '../../databases/mongodb.ts'
+import type { PluginContext, SinkRecord } from '../../../api/plugin-types.ts'
 import { createCdcHandler, type CdcHandler } from './cdc-handlers.ts'
-import { createIdStrategy, newObjectId } from './id-strategies.ts'
+import { createIdStrategy, type IdGenerator } from './id-strategies.ts'
 import { createPostProcessors } from './post-processors.ts'
 import { lookUpField, RecordDocuments } from './record-documents.ts'
 import { sinkClassOf } from './sink-classes.ts'
@@ -15,39 +12,35 @@ import { WriteStrategies, type WriteModel } from './write-models.ts'
 export interface PlannedWrite {
   readonly database: string
   readonly collection: string
-  readonly operation: AnyBulkWriteOperation
+  readonly model: WriteModel
 }
 
-/** The fields of a DBRef, which are the only ones that may start with `$` in a replacement. */
-const REFERENCE_FIELDS = new Set(['$ref', '$id', '$db'])
+/** The values that a sink adds to documents. */
+export interface GeneratedValues extends IdGenerator {
+  nowMs(): number
+}
 
 /** Decides the namespace and the write for each record of one topic. */
 export class WritePlanner {
   readonly #values: TopicValues
-  readonly #driver: MongoDriver
   readonly #modelOf: CdcHandler
 
-  constructor(
-    values: TopicValues,
-    driver: MongoDriver,
-    context: Pick<TaskContext, 'nowMs' | 'warn'>,
-  ) {
+  constructor(values: TopicValues, generated: GeneratedValues, context: PluginContext) {
     this.#values = values
-    this.#driver = driver
     const handler = values['change.data.capture.handler']
     if (handler !== '') {
       this.#modelOf = createCdcHandler(sinkClassOf('sink.cdc', handler), {
-        newId: () => newObjectId(driver),
+        newId: () => generated.objectId(),
         warnOnce: (message) => warnOnce(context, message),
       })
       return
     }
-    const idOf = createIdStrategy(values, driver)
+    const idOf = createIdStrategy(values, generated)
     const processors = createPostProcessors(values, idOf)
     const strategies = new WriteStrategies(values, idOf)
     this.#modelOf = (documents) => {
       for (const process of processors) process(documents)
-      return strategies.modelOf(documents, context.nowMs())
+      return strategies.modelOf(documents, generated.nowMs())
     }
   }
 
@@ -60,7 +53,7 @@ export class WritePlanner {
     checkDatabaseName(database)
     if (collection === '') throw new DataError('The name of the collection is empty')
     const model = this.#modelOf(documents)
-    return model === null ? null : { database, collection, operation: this.#operationOf(model) }
+    return model === null ? null : { database, collection, model }
   }
 
   #mappedName(documents: RecordDocuments, kind: 'database' | 'collection'): string | null {
@@ -73,25 +66,5 @@ export class WritePlanner {
     if (typeof name === 'string') return name
     if (!values['namespace.mapper.error.if.invalid']) return null
     throw new DataError(`The ${part} needs a string in ${path}, which names the ${kind}`)
-  }
-
-  #operationOf(model: WriteModel): AnyBulkWriteOperation {
-    const convert = (document: BsonDocument): Map<string, unknown> =>
-      toDriverValue(this.#driver, document) as Map<string, unknown>
-    if (model.kind === 'insert') return { insertOne: { document: convert(model.document) } }
-    const filter = convert(model.filter) as Document
-    if (model.kind === 'delete') return { deleteOne: { filter } }
-    const { upsert } = model
-    const document = convert(model.document)
-    const names = [...document.keys()]
-    if (model.kind === 'update') {
-      if (names.length === 0 || !names.every((name) => name.startsWith('$')))
-        throw new DataError('An update must consist of operators such as $set')
-      return { updateOne: { filter, update: Object.fromEntries(document), upsert } }
-    }
-    // The server would run such a replacement as an update.
-    const operator = names.find((name) => name.startsWith('$') && !REFERENCE_FIELDS.has(name))
-    if (operator !== undefined) throw new DataError(`Invalid BSON field name ${operator}`)
-    return { replaceOne: { filter, replacement: document, upsert } }
   }
 }

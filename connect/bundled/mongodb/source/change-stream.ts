@@ -1,5 +1,5 @@
 import type { Db, Document, Long } from 'mongodb'
-import { warnOnce } from '../../../api/differences.ts'
+import { followsOriginal, rejectDifference, warnOnce } from '../../../api/differences.ts'
 import { ConnectError } from '../../../api/errors.ts'
 import type { SourceTaskContext } from '../../../api/plugin-types.ts'
 import { messageOf } from '../../../../src/base/errors.ts'
@@ -19,6 +19,10 @@ const CANNOT_RESUME = new Set([INVALID_RESUME_TOKEN, 280, 286, 10_334])
 const FATAL = new Set([13, 18, 20, 8000, 40_415])
 /** CursorNotFound, and the errors of a server that is shutting down or is not the primary. */
 const TRANSIENT = new Set([43, 91, 189, 10_107, 11_600, 11_602, 13_435, 13_436])
+const INVALIDATED =
+  'A drop or a rename has invalidated the change stream, which continues right after that event. The original starts again without a resume token, and misses the changes in between.'
+const REPLAYED =
+  'A drop or a rename has invalidated the change stream, which continues right after that event. The original starts again at the time in startup.mode.timestamp.start.at.operation.time, and repeats the same changes without end.'
 
 interface Options {
   readonly connection: MongoConnection
@@ -34,6 +38,7 @@ export class ChangeStream {
   /** The encoded resume token after the events that `read` has returned. */
   #token: Buffer | null
   #reader: BatchReader | null = null
+  #isInvalidated = false
   #outageSinceMs: number | null = null
 
   constructor(options: Options, token: Buffer | null) {
@@ -64,6 +69,8 @@ export class ChangeStream {
 
   /** Waits for at most `poll.await.time.ms`. Throws `ConnectError`. */
   async read(): Promise<readonly Buffer[]> {
+    if (this.#isInvalidated) this.#chooseRestart()
+
     try {
       if (this.#token === null && this.#reader === null) await this.#probe()
       this.#reader ??= this.#open()
@@ -72,6 +79,7 @@ export class ChangeStream {
       if (resumeToken !== null) this.#setToken(resumeToken)
       else if (last !== undefined) this.#token = idOf(last).bytes
       if (isLast) this.#reader = null
+      this.#isInvalidated = isLast
       this.#outageSinceMs = null
       return documents
     } catch (error) {
@@ -80,6 +88,19 @@ export class ChangeStream {
       await this.#recover(error, hasOpened)
       return []
     }
+  }
+
+  #chooseRestart(): void {
+    const { context, values } = this.#options
+    this.#isInvalidated = false
+    if (startTimeOf(values) !== null) return rejectDifference(context, REPLAYED)
+    if (!followsOriginal(context, INVALIDATED)) return
+
+    this.#token = null
+    warnOnce(
+      context,
+      'A drop or a rename has invalidated the change stream. As in the original, it starts again without a resume token, which may lose changes.',
+    )
   }
 
   async #probe(): Promise<void> {

@@ -3,10 +3,10 @@ import { NULL_VALUE, type SchemaAndValue } from '../../../api/data/value.ts'
 import { DataError } from '../../../api/errors.ts'
 import type {
   Header,
+  PluginContext,
   Properties,
   SourceMap,
   SourceRecord,
-  SourceTaskContext,
 } from '../../../api/plugin-types.ts'
 import { setBounded } from '../../../../src/base/bounded-map.ts'
 import { documentOf, encodeValue } from '../../databases/bson/bson-values.ts'
@@ -27,7 +27,7 @@ export class EventRecords {
   readonly toleratesErrors: boolean
   readonly #values: SourceValues
   readonly #properties: Properties
-  readonly #context: SourceTaskContext
+  readonly #context: PluginContext
   readonly #mapper: TopicMapper
   readonly #keyFormat: OutputFormat
   readonly #valueFormat: OutputFormat
@@ -35,7 +35,7 @@ export class EventRecords {
   /** By the encoded `ns` field. */
   readonly #topics = new Map<string, string>()
 
-  constructor(values: SourceValues, properties: Properties, context: SourceTaskContext) {
+  constructor(values: SourceValues, properties: Properties, context: PluginContext) {
     this.partition = { ns: partitionNameOf(values) }
     this.toleratesErrors = errorSetting(properties, 'tolerance').toLowerCase() === 'all'
     this.#values = values

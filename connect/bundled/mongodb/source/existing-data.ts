@@ -2,14 +2,12 @@
 import type { Document, MongoClient } from 'mongodb'
 import type { SourceTaskContext } from '../../../api/plugin-types.ts'
 import { JavaPattern } from '../../../../src/base/patterns/java-pattern.ts'
-import { encodeDocument } from '../../databases/bson/bson-values.ts'
+import { documentOf, encodeDocument, type BsonDocument } from '../../databases/bson/bson-values.ts'
 import { findRawField, rawFields } from '../../databases/bson/raw-bson.ts'
-import { toDriverValue, type MongoConnection } from '../../databases/mongodb.ts'
+import { toDriverValue, type MongoConnection, type Namespace } from '../../databases/mongodb.ts'
 import { parseListSetting } from '../shared-settings.ts'
 import { BatchReader, batchSizeOf } from './batch-reader.ts'
 import type { SourceValues } from './source-settings.ts'
-
-type Namespace = readonly [database: string, collection: string]
 
 const SYSTEM_DATABASES = ['admin', 'config', 'local']
 
@@ -18,17 +16,16 @@ export async function* readExistingData(
   values: SourceValues,
   context: SourceTaskContext,
 ): AsyncGenerator<readonly Buffer[], void> {
-  const stagesOf = (text: string): Document[] =>
-    parseListSetting(text).map((stage) => toDriverValue(driver, stage) as Document)
-  const before = stagesOf(values['startup.mode.copy.existing.pipeline'])
-  const after = stagesOf(values.pipeline)
+  const after = parseListSetting(values.pipeline)
   const pattern = new JavaPattern(values['startup.mode.copy.existing.namespace.regex'])
   for (const [database, collection] of await listNamespaces(client, values, context)) {
     if (!pattern.occursIn(`${database}.${collection}`)) continue
+    const before = insertEventStages(values, [database, collection])
+    const stages = toDriverValue(driver, [...before, ...after]) as Document[]
     const cursor = client
       .db(database)
       .collection(collection)
-      .aggregate([...before, insertEventStage([database, collection]), ...after], {
+      .aggregate(stages, {
         raw: true,
         batchSize: batchSizeOf(values),
         allowDiskUse: values['startup.mode.copy.existing.allow.disk.use'],
@@ -42,15 +39,20 @@ export async function* readExistingData(
   }
 }
 
-function insertEventStage([database, collection]: Namespace): Document {
-  const newRoot = {
-    _id: { _id: '$_id', copyingData: true },
-    operationType: 'insert',
-    documentKey: { _id: '$_id' },
-    fullDocument: '$$ROOT',
-    ns: { $literal: { db: database, coll: collection } },
-  }
-  return { $replaceRoot: { newRoot } }
+/** The stages that turn the documents of a collection into insert events. */
+export function insertEventStages(
+  values: SourceValues,
+  [database, collection]: Namespace,
+): BsonDocument[] {
+  const event = documentOf('_id', documentOf('_id', '$_id').set('copyingData', true))
+    .set('operationType', 'insert')
+    .set('documentKey', documentOf('_id', '$_id'))
+    .set('fullDocument', '$$ROOT')
+    .set('ns', documentOf('$literal', documentOf('db', database).set('coll', collection)))
+  return [
+    ...parseListSetting(values['startup.mode.copy.existing.pipeline']),
+    documentOf('$replaceRoot', documentOf('newRoot', event)),
+  ]
 }
 
 /** In the original's copied events, `ns` follows the fields that the pipeline adds. */

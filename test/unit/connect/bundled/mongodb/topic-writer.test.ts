@@ -30,8 +30,7 @@ function createWriter(properties: Properties, ...failures: Error[]) {
       writer,
       database: 'd',
       collection: 'c',
-      records: [recordOf('{}')],
-      operations: [],
+      writes: [writer.plan(recordOf('{}'))!],
     })
   return { writer, write, warnings }
 }
