@@ -51,7 +51,7 @@ export function resultTypeOf(name: string | null, modifier: number): ColumnMappi
     case 'bytea':
       return { type: 'BYTES', normalize: (cell) => Buffer.from(String(cell).slice(2), 'hex') }
     case 'money':
-      return { type: 'FLOAT64', normalize: parseMoney }
+      return { type: 'FLOAT64', normalize: parseMoney, differenceOf: moneyDifferenceOf }
     default:
       return { type: RESULT_TYPES.get(name) ?? null }
   }
@@ -61,4 +61,10 @@ export function resultTypeOf(name: string | null, modifier: number): ColumnMappi
 function parseMoney(cell: Cell): Cell {
   const [, sign, digits] = /^(-?)\D?([\d,]+\.\d\d)$/.exec(String(cell)) ?? []
   return digits === undefined ? cell : `${sign}${digits.replaceAll(',', '')}`
+}
+
+function moneyDifferenceOf(cell: Cell): string | null {
+  return String(cell).includes(',')
+    ? 'has an amount with a thousands separator, which the original fails on. Cast it to numeric.'
+    : null
 }

@@ -1,55 +1,110 @@
+import { rejectDifference } from '../../../api/differences.ts'
 import { ConnectError } from '../../../api/errors.ts'
+import type { PluginContext } from '../../../api/plugin-types.ts'
 import { JavaPattern } from '../../../../src/base/patterns/java-pattern.ts'
-import type { Dialect, Session, TableColumn, TableId } from '../dialect.ts'
+import type { Database } from '../database.ts'
+import type { Session, TableColumn, TableId } from '../dialect.ts'
 import { findColumn, plainNameOf, storedNameOf } from '../table-names.ts'
 import { parseMapping, type SourceValues } from './source-settings.ts'
 
 /** The columns that select new rows. Bulk mode has none. */
 export interface OffsetColumns {
   readonly incrementing: string | null
+  /** The incrementing column as the settings spell it. The original looks for this field. */
+  readonly incrementingField: string | null
   readonly timestamps: readonly string[]
 }
 
-/** `table` is null for a query. Rejects if a table's columns do not suit the mode. */
-export async function findOffsetColumns(
+/** A table or the query, and the task that reads it. */
+export interface SourceInput {
+  /** Null for the connector's own query. */
+  readonly table: TableId | null
+  readonly values: SourceValues
+  readonly database: Database
+  readonly context: PluginContext
+}
+
+/** The offset columns that the settings name. An empty name stands for the auto-increment column. */
+export function offsetNamesOf(
   table: TableId | null,
   values: SourceValues,
-  dialect: Dialect,
-  session: Session,
+): Readonly<Record<'ids' | 'times', readonly string[]>> {
+  const ids = table && mappedColumns(plainNameOf(table), 'incrementing.column.mapping', values)
+  const times = table && mappedColumns(plainNameOf(table), 'timestamp.columns.mapping', values)
+  return {
+    ids: values.mode.includes('incrementing') ? (ids ?? [values['incrementing.column.name']]) : [],
+    times: values.mode.includes('timestamp') ? (times ?? values['timestamp.column.name']) : [],
+  }
+}
+
+/** Rejects if a table's columns do not suit the mode. */
+export async function findOffsetColumns(
+  input: SourceInput,
+  session: Pick<Session, 'describe'>,
 ): Promise<OffsetColumns> {
-  const usesIds = values.mode.includes('incrementing')
-  const usesTimes = values.mode.includes('timestamp')
+  const { table, values, database } = input
+  const names = offsetNamesOf(table, values)
+  const [idName = null] = names.ids
+  for (const name of [table?.schema, table?.name]) {
+    if (typeof name === 'string') compareName(name, name, input)
+  }
   if (table === null || values.mode === 'bulk') {
     const stored = (name: string): string =>
-      storedNameOf(name, dialect, values['quote.sql.identifiers'])
+      storedNameOf(name, database.dialect, values['quote.sql.identifiers'])
     return {
-      incrementing: usesIds ? stored(values['incrementing.column.name']) : null,
-      timestamps: usesTimes ? values['timestamp.column.name'].map(stored) : [],
+      incrementing: idName === null ? null : stored(idName),
+      incrementingField: idName,
+      timestamps: names.times.map(stored),
     }
   }
+
   const tableName = plainNameOf(table)
   const columns = (await session.describe(table))?.columns
   if (columns === undefined) throw new ConnectError(`The table ${tableName} does not exist`)
+
   const find = (name: string): TableColumn => {
     const column =
       name === '' ? columns.find((each) => each.isAutoIncrement) : findColumn(columns, name)
-    if (column !== undefined) return column
-    const wanted =
-      name === '' ? 'auto-increment column. Set incrementing.column.name.' : `column ${name}`
-    throw new ConnectError(`The table ${tableName} has no ${wanted}`)
+    if (column === undefined) {
+      const wanted =
+        name === '' ? 'auto-increment column. Set incrementing.column.name.' : `column ${name}`
+      throw new ConnectError(`The table ${tableName} has no ${wanted}`)
+    }
+    compareName(name || column.name, column.name, input)
+    return column
   }
-  const idNames = mappedColumns(tableName, 'incrementing.column.mapping', values)
-  const timeNames = mappedColumns(tableName, 'timestamp.columns.mapping', values)
-  const ids = usesIds ? (idNames ?? [values['incrementing.column.name']]).map(find) : []
-  const times = usesTimes ? (timeNames ?? values['timestamp.column.name']).map(find) : []
+  const ids = names.ids.map(find)
+  const times = names.times.map(find)
   for (const group of values['validate.non.null'] ? [ids, times] : []) {
     if (group.length === 0 || group.some(({ isOptional }) => !isOptional)) continue
-    const names = group.map(({ name }) => name).join(', ')
+    const list = group.map(({ name }) => name).join(', ')
     throw new ConnectError(
-      `Cannot make incremental queries on ${tableName}, because ${names} may be null. Add a NOT NULL constraint or set validate.non.null=false.`,
+      `Cannot make incremental queries on ${tableName}, because ${list} may be null. Add a NOT NULL constraint or set validate.non.null=false.`,
     )
   }
-  return { incrementing: ids[0]?.name ?? null, timestamps: times.map(({ name }) => name) }
+
+  const incrementing = ids[0]?.name ?? null
+  return {
+    incrementing,
+    incrementingField: idName === '' ? incrementing : idName,
+    timestamps: times.map(({ name }) => name),
+  }
+}
+
+/** The original puts `written` in its SQL, whereas Kafkette always quotes the `stored` name. */
+function compareName(written: string, stored: string, input: SourceInput): void {
+  const { values, database, context } = input
+  const isQuoted = values['quote.sql.identifiers'].toLowerCase() === 'always'
+  const ignoresCase = database.target.kind === 'mysql' || database.target.kind === 'sqlite'
+  const isFound = ignoresCase || database.dialect.storedName(written, isQuoted) === stored
+  if (isFound && (isQuoted || /^[\w$\u0080-\uffff]+$/.test(written))) return
+
+  rejectDifference(
+    context,
+    isQuoted
+      ? `The offset column ${written} matches ${stored} here, but the original needs the same case, and delivers nothing`
+      : `The name ${stored} is quoted here, but with quote.sql.identifiers=never the original cannot find it`,
+  )
 }
 
 function mappedColumns(

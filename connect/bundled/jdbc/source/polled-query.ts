@@ -1,24 +1,21 @@
-import { rejectDifference, warnOnce } from '../../../api/differences.ts'
+import { rejectDifference } from '../../../api/differences.ts'
 import { ConnectError, DataError } from '../../../api/errors.ts'
 import type { SourceMap, SourceRecord, SourceTaskContext } from '../../../api/plugin-types.ts'
-import type { Database } from '../database.ts'
-import type { Cursor, Row, Session, TableId } from '../dialect.ts'
+import type { Cursor, ResultColumn, Row, Session, TableId } from '../dialect.ts'
 import { timestampOfMs, type Timestamp } from '../sql-calendar.ts'
 import { findColumn, plainNameOf, quotedNameOf } from '../table-names.ts'
-import type { OffsetColumns } from './offset-columns.ts'
+import type { OffsetColumns, SourceInput } from './offset-columns.ts'
 import { parseInt64, RowMapping } from './row-mapping.ts'
+import { SelectStatement, type Criteria } from './select-statement.ts'
 import { queryOf, type SourceValues } from './source-settings.ts'
 
 /** Text would be sorted differently from its offsets, and a date would skip the rest of its day. */
 const OFFSET_TYPES = { 'an integer': /^(?:INT|DECIMAL|NUMERIC)/, 'a timestamp': /^TIMESTAMP$/ }
 
-interface QueryOptions {
-  /** Null for the connector's own query. */
-  readonly table: TableId | null
+export type QuerySession = Pick<Session, 'currentTime' | 'openCursor'>
+
+interface QueryOptions extends SourceInput {
   readonly columns: OffsetColumns
-  readonly values: SourceValues
-  readonly database: Database
-  readonly context: SourceTaskContext
 }
 
 interface Result {
@@ -34,6 +31,7 @@ interface Result {
 export class PolledQuery {
   readonly description: string
   readonly #options: QueryOptions
+  readonly #statement: SelectStatement
   readonly #topic: string
   readonly #partition: SourceMap
   #offset: SourceMap = {}
@@ -41,10 +39,13 @@ export class PolledQuery {
   #result: Result | null = null
 
   constructor(options: QueryOptions) {
-    const { table, values } = options
+    const { table, values, database } = options
+    const select =
+      table === null ? queryOf(values) : `SELECT * FROM ${quotedNameOf(table, database.dialect)}`
+    this.#statement = new SelectStatement(select, values['query.suffix'], database.target.kind)
     this.#options = options
     this.description = table === null ? 'the query' : `the table ${plainNameOf(table)}`
-    this.#topic = values['topic.prefix'] + (table?.name ?? '')
+    this.#topic = topicOf(table, values)
     if (table === null) this.#partition = { query: 'query' }
     else if (values.mode === 'bulk') this.#partition = { table: table.name }
     else this.#partition = { protocol: '1', table: plainNameOf(table) }
@@ -55,8 +56,8 @@ export class PolledQuery {
     return this.#result !== null
   }
 
-  async restoreOffset(session: Session): Promise<void> {
-    const { table, values, context } = this.#options
+  async restoreOffset(session: QuerySession, context: SourceTaskContext): Promise<void> {
+    const { table, values } = this.#options
     if (values.mode === 'bulk') return
     // Early versions of the connector stored offsets under the unqualified name.
     const stored =
@@ -72,7 +73,7 @@ export class PolledQuery {
   }
 
   /** Returns the next batch, and starts the query if it is not running. */
-  async read(session: Session): Promise<readonly SourceRecord[]> {
+  async read(session: QuerySession): Promise<readonly SourceRecord[]> {
     const result = (this.#result ??= await this.#run(session))
     const fetched = await result.cursor.read()
     if (fetched.length === 0) this.#result = null
@@ -148,38 +149,16 @@ export class PolledQuery {
     throw new DataError('Every timestamp column of a selected row is null')
   }
 
-  async #run(session: Session): Promise<Result> {
+  async #run(session: QuerySession): Promise<Result> {
     const { table, values, database, context, columns } = this.#options
-    const select =
-      table === null ? queryOf(values) : `SELECT * FROM ${quotedNameOf(table, database.dialect)}`
-    const parts = [
-      select.replace(/;\s*$/, ''),
-      await this.#criteria(session),
-      values['query.suffix'],
-    ]
-    // Line breaks end any comment in the user's SQL.
-    const cursor = await session.openCursor(parts.join('\n'), values['batch.max.rows'])
+    const sql = this.#statement.toSql(await this.#criteria(session), context)
+    const cursor = await session.openCursor(sql, values['batch.max.rows'])
+
     if (this.#mapping?.isFor(cursor.columns) !== true) {
-      const describe = (name: string): string => `The column ${name} of ${this.description}`
-      this.#mapping = new RowMapping(
-        table?.name ?? null,
-        cursor.columns,
-        values,
-        database,
-        (name) =>
-          warnOnce(
-            context,
-            `${describe(name)} has a nested array, whose elements are read as null`,
-          ),
-      )
-      for (const { name, difference } of cursor.columns) {
-        const column = describe(name)
-        if (this.#mapping.schema.field(name) === null) {
-          warnOnce(context, `${column} has an unsupported type and is omitted`)
-        }
-        if (difference !== undefined) rejectDifference(context, `${column} ${difference}`)
-      }
+      const options = { description: this.description, values, database, context }
+      this.#mapping = new RowMapping(table?.name ?? null, cursor.columns, options)
     }
+
     return {
       cursor,
       mapping: this.#mapping,
@@ -197,21 +176,41 @@ export class PolledQuery {
     if (column === undefined) throw new ConnectError(`The result has no column ${name}`)
     // SQLite does not enforce a column's type, so each value is checked instead.
     const isUnchecked = this.#options.database.target.kind === 'sqlite' && column.type !== 'DATE'
-    if (isUnchecked || OFFSET_TYPES[expected].test(column.type ?? ''))
+    if (isUnchecked || OFFSET_TYPES[expected].test(column.type ?? '')) {
+      if (expected === 'an integer') this.#compareIdColumn(column)
       return columns.indexOf(column)
+    }
     throw new ConnectError(
       `The column ${name} must have ${expected} type to track offsets, but its type is ${column.type ?? 'not supported'}`,
     )
   }
 
-  /** The bounds are literals, so that placeholder characters in the user's SQL keep their meaning. */
-  async #criteria(session: Session): Promise<string> {
+  #compareIdColumn({ name, scale = 0 }: ResultColumn): void {
+    const { columns, context } = this.#options
+    if (columns.incrementingField !== name) {
+      rejectDifference(
+        context,
+        `The incrementing column ${columns.incrementingField} matches ${name} here, but the original needs the same case`,
+      )
+    }
+    if (scale !== 0) {
+      rejectDifference(
+        context,
+        `The incrementing column ${name} is not declared with scale 0, which the original fails on`,
+      )
+    }
+  }
+
+  async #criteria(session: QuerySession): Promise<Criteria> {
     const { columns, values, database } = this.#options
     const { dialect } = database
     const id = columns.incrementing === null ? null : dialect.quote(columns.incrementing)
-    const afterId = `${id} > ${this.#offset.incrementing ?? -1}`
-    if (columns.timestamps.length === 0)
-      return id === null ? '' : `WHERE ${afterId} ORDER BY ${id} ASC`
+    const lastId = String(this.#offset.incrementing ?? -1)
+    if (columns.timestamps.length === 0) {
+      if (id === null) return { sql: '', bounds: [] }
+      return { sql: `WHERE ${id} > ${lastId} ORDER BY ${id} ASC`, bounds: [lastId] }
+    }
+
     const names = columns.timestamps.map((name) => dialect.quote(name))
     const time = dialect.timestampOperand(
       names.length === 1 ? names.join() : `COALESCE(${names.join()})`,
@@ -221,10 +220,19 @@ export class PolledQuery {
       timestampOfMs(nowMs - values['timestamp.delay.interval.ms']),
     )
     const begin = dialect.timestampLiteral(timestampOf(this.#offset))
-    if (id === null) return `WHERE ${time} > ${begin} AND ${time} < ${end} ORDER BY ${time} ASC`
-    const isNewer = `(${time} = ${begin} AND ${afterId}) OR ${time} > ${begin}`
-    return `WHERE ${time} < ${end} AND (${isNewer}) ORDER BY ${time},${id} ASC`
+    if (id === null) {
+      const sql = `WHERE ${time} > ${begin} AND ${time} < ${end} ORDER BY ${time} ASC`
+      return { sql, bounds: [begin, end] }
+    }
+
+    const isNewer = `(${time} = ${begin} AND ${id} > ${lastId}) OR ${time} > ${begin}`
+    const sql = `WHERE ${time} < ${end} AND (${isNewer}) ORDER BY ${time},${id} ASC`
+    return { sql, bounds: [end, begin, lastId, begin] }
   }
+}
+
+export function topicOf(table: TableId | null, values: SourceValues): string {
+  return values['topic.prefix'] + (table?.name ?? '')
 }
 
 function offsetOf({ epochMs, nanos }: Timestamp): SourceMap {

@@ -8,24 +8,37 @@ import {
 } from '../../../api/data/logical.ts'
 import { Schema } from '../../../api/data/schema.ts'
 import { Struct } from '../../../api/data/struct.ts'
+import { rejectDifference, warnOnce } from '../../../api/differences.ts'
 import { DataError } from '../../../api/errors.ts'
 import { splitDays } from '../../../../src/base/dates/calendar.ts'
 import { isInt64 } from '../../../../src/base/int64.ts'
-import type { Database } from '../database.ts'
 import { UNSET_SCALE, type Cell, type ResultColumn, type Row, type ValueType } from '../dialect.ts'
 import { dateTextOf, epochMicrosOf, epochNanosOf, type Timestamp } from '../sql-calendar.ts'
 import { UTC } from '../../common/time-zone.ts'
 import { complexConverter, type Converter, type Decode } from './complex-columns.ts'
+import type { SourceInput } from './offset-columns.ts'
 import type { SourceValues } from './source-settings.ts'
 
 const MAX_INTEGER_DIGITS = 18
+const DAY_MS = 86_400_000
 /** The milliseconds that PostgreSQL's JDBC driver returns for its infinite timestamps. */
 const INFINITIES = new Map<Cell, Instant>([
   ['infinity', new Instant(9_223_372_036_825_200_000n)],
   ['-infinity', new Instant(-9_223_372_036_832_400_000n)],
 ])
 
-interface MappedField extends Pick<ResultColumn, 'name' | 'normalize'> {
+interface MappingOptions extends Omit<SourceInput, 'table'> {
+  /** Names the result in messages, as in "the table orders". */
+  readonly description: string
+}
+
+interface ColumnOptions extends MappingOptions {
+  /** Reports a difference from the original. The text continues "The column NAME". */
+  readonly differs: (text: string) => void
+}
+
+interface MappedField {
+  readonly name: string
   readonly index: number
   readonly schema: Schema
   readonly decode: Decode
@@ -37,30 +50,15 @@ export class RowMapping {
   readonly #fields: readonly MappedField[]
   readonly #signature: string
 
-  constructor(
-    name: string | null,
-    columns: readonly ResultColumn[],
-    values: SourceValues,
-    database: Database,
-    onNestedArray?: (column: string) => void,
-  ) {
+  constructor(name: string | null, columns: readonly ResultColumn[], options: MappingOptions) {
     this.#signature = JSON.stringify(columns)
     this.#fields = columns.flatMap((column, index) => {
-      const type = column.type === 'NUMERIC' ? numericTypeOf(column, values) : column.type
-      const scalarConverter = (scalar: ValueType): Converter =>
-        converterOf(scalar, column, values, database)
-      const complex = values['sql.complex.types.enable']
-        ? complexConverter(column, {
-            hstoreMode: values['hstore.handling.mode'].toLowerCase(),
-            scalarConverter,
-            onNestedArray: () => onNestedArray?.(column.name),
-          })
-        : null
-      const converter = complex ?? (type === null ? null : scalarConverter(type))
+      const converter = columnConverter(column, options)
       if (converter === null) return []
+
       const [base, decode] = converter
       const schema = base.with({ optional: column.isOptional || base.isOptional })
-      return [{ name: column.name, normalize: column.normalize, index, schema, decode }]
+      return [{ name: column.name, index, schema, decode }]
     })
     const fields = this.#fields.map((field) => ({ name: field.name, schema: field.schema }))
     this.schema = new Schema('STRUCT', { name, fields })
@@ -73,10 +71,9 @@ export class RowMapping {
 
   structOf(row: Row): Struct {
     const struct = new Struct(this.schema)
-    for (const { name, index, normalize, decode } of this.#fields) {
+    for (const { name, index, decode } of this.#fields) {
       try {
-        const raw = row[index] ?? null
-        const cell = raw === null || normalize === undefined ? raw : normalize(raw)
+        const cell = row[index] ?? null
         struct.put(name, cell === null ? null : decode(cell))
       } catch (error) {
         if (!(error instanceof DataError)) throw error
@@ -96,12 +93,71 @@ export function parseInt64(cell: Cell): number | bigint | null {
   return isInt64(BigInt(cell)) ? BigInt(cell) : null
 }
 
+/** Returns null for a column that is omitted. */
+function columnConverter(column: ResultColumn, options: MappingOptions): Converter | null {
+  const { values, context } = options
+  const subject = `The column ${column.name} of ${options.description}`
+  const differs = (text: string): void => rejectDifference(context, `${subject} ${text}`)
+  const difference = column.difference ?? numericDifferenceOf(column, options)
+  if (difference !== null) differs(difference)
+
+  const type = column.type === 'NUMERIC' ? numericTypeOf(column, values) : column.type
+  const scalarConverter = (scalar: ValueType): Converter =>
+    converterOf(scalar, column, { ...options, differs })
+  const complex = values['sql.complex.types.enable']
+    ? complexConverter(column, {
+        hstoreMode: values['hstore.handling.mode'].toLowerCase(),
+        scalarConverter,
+        onNestedArray: () =>
+          warnOnce(context, `${subject} has a nested array, whose elements are read as null`),
+      })
+    : null
+  const converter = complex ?? (type === null ? null : scalarConverter(type))
+  if (converter === null) warnOnce(context, `${subject} has an unsupported type and is omitted`)
+
+  const { normalize, differenceOf } = column
+  if (converter === null || (normalize ?? differenceOf) === undefined) return converter
+
+  const [schema, decodeNormal] = converter
+  const decode: Decode = (raw) => {
+    const text = differenceOf?.(raw) ?? null
+    if (text !== null) differs(text)
+    const cell = normalize === undefined ? raw : normalize(raw)
+    return cell === null ? null : decodeNormal(cell)
+  }
+  return [schema, decode]
+}
+
+export function numericMappingOf(values: SourceValues): string {
+  const fallback = values['numeric.precision.mapping'] ? 'precision_only' : 'none'
+  return values['numeric.mapping']?.toLowerCase() ?? fallback
+}
+
+function numericDifferenceOf(
+  column: ResultColumn,
+  { values, database }: MappingOptions,
+): string | null {
+  const { type, scale = 0 } = column
+  const mapping = numericMappingOf(values)
+  if (type !== 'NUMERIC' || mapping === 'none' || scale >= 0) return null
+
+  if (scale === UNSET_SCALE) {
+    // pgJDBC reports precision 0 and scale 0.
+    return database.target.kind === 'postgres'
+      ? `has no declared precision and is a Decimal here. With numeric.mapping=${mapping} the original reads it as INT8, which drops a fraction and fails above 127. Cast it to numeric(PRECISION, SCALE).`
+      : null
+  }
+
+  const original = numericTypeOf({ ...column, scale: 0 }, values)
+  if (mapping === 'precision_only' || original === numericTypeOf(column, values)) return null
+  return `has a negative scale, which the original ignores, so it reads the column as ${original}`
+}
+
 function numericTypeOf(
   { precision = 0, scale = 0 }: ResultColumn,
   values: SourceValues,
 ): ValueType {
-  const fallback = values['numeric.precision.mapping'] ? 'precision_only' : 'none'
-  const mapping = values['numeric.mapping']?.toLowerCase() ?? fallback
+  const mapping = numericMappingOf(values)
   const fits = precision <= MAX_INTEGER_DIGITS
   if (mapping === 'none' || scale === UNSET_SCALE) return 'DECIMAL'
   if (mapping === 'precision_only' && scale !== 0) return 'DECIMAL'
@@ -114,13 +170,8 @@ function numericTypeOf(
   return digits > 2 ? 'INT16' : 'INT8'
 }
 
-function converterOf(
-  type: ValueType,
-  column: ResultColumn,
-  values: SourceValues,
-  database: Database,
-): Converter {
-  const { dialect, calendar } = database
+function converterOf(type: ValueType, column: ResultColumn, options: ColumnOptions): Converter {
+  const { dialect, calendar } = options.database
   switch (type) {
     case 'BOOLEAN':
       return [new Schema(type), decodeBoolean]
@@ -150,12 +201,17 @@ function converterOf(
         timeSchema(),
         (cell) => {
           const { epochMs } = dialect.readTimestamp(cell, calendar)
-          // The time zone may move a time to another day. PostgreSQL also allows 24:00.
-          return new Instant(epochMs === 86_400_000 ? epochMs : splitDays(epochMs)[1])
+          // PostgreSQL and Connect both allow 24:00.
+          if (epochMs >= 0 && epochMs <= DAY_MS) return new Instant(epochMs)
+
+          options.differs(
+            "has a time that falls on another day in UTC. It wraps around here, but converters reject the original's value. Check db.timezone, or cast the column to text.",
+          )
+          return new Instant(splitDays(epochMs)[1])
         },
       ]
     case 'TIMESTAMP':
-      return timestampConverter(values['timestamp.granularity'].toLowerCase(), database)
+      return timestampConverter(options)
     default:
       return [new Schema(type), (cell) => parseInt64(cell) ?? reject(cell, type)]
   }
@@ -188,21 +244,47 @@ function decimalConverter({ precision = 0, scale: declared = 0 }: ResultColumn):
   return [decimalSchema(scale, { parameters }), decode]
 }
 
-function timestampConverter(granularity: string, { dialect, calendar }: Database): Converter {
-  const read = (cell: Cell): Timestamp => dialect.readTimestamp(cell, calendar)
+function timestampConverter({ values, database, differs }: ColumnOptions): Converter {
+  const { dialect, calendar } = database
+  const granularity = values['timestamp.granularity'].toLowerCase()
   if (granularity === 'connect_logical') {
-    return [timestampSchema(), (cell) => INFINITIES.get(cell) ?? new Instant(read(cell).epochMs)]
-  }
-  const isMicros = granularity.startsWith('micros')
-  const count = isMicros ? epochMicrosOf : epochNanosOf
-  if (granularity.endsWith('_long')) {
     return [
-      new Schema('INT64'),
-      (cell) => parseInt64(count(read(cell))) ?? reject(cell, granularity),
+      timestampSchema(),
+      (cell) => INFINITIES.get(cell) ?? new Instant(dialect.readTimestamp(cell, calendar).epochMs),
     ]
   }
-  if (!granularity.includes('iso'))
-    return [new Schema('STRING'), (cell) => String(count(read(cell)))]
+
+  const isMicros = granularity.startsWith('micros')
+  const isProleptic = values['date.calendar.system'].toUpperCase() !== 'LEGACY'
+  const read = (cell: Cell): Timestamp => {
+    const timestamp = dialect.readTimestamp(cell, calendar)
+    if (isProleptic && timestamp.nanos % 1_000_000 !== 0) {
+      differs(
+        'has microseconds, which the original drops with date.calendar.system=PROLEPTIC_GREGORIAN',
+      )
+    }
+    return timestamp
+  }
+  const count = (cell: Cell): bigint => {
+    const timestamp = read(cell)
+    if (timestamp.epochMs % 1000 < 0) {
+      differs(
+        'has a timestamp with a fraction before 1970, which the original reads one second late',
+      )
+    }
+    return isMicros ? epochMicrosOf(timestamp) : epochNanosOf(timestamp)
+  }
+  const overflow = (cell: Cell): never => {
+    differs(
+      `has a timestamp outside the range of ${granularity}, for which the original delivers a wrong number`,
+    )
+    return reject(cell, granularity)
+  }
+  if (granularity.endsWith('_long')) {
+    return [new Schema('INT64'), (cell) => parseInt64(count(cell)) ?? overflow(cell)]
+  }
+  if (!granularity.includes('iso')) return [new Schema('STRING'), (cell) => String(count(cell))]
+
   const decode: Decode = (cell) => {
     const local = calendar.localTimeOf(read(cell))
     return `${dateTextOf(local)}T${isMicros ? local.time.slice(0, -3) : local.time}`

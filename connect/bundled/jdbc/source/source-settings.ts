@@ -219,7 +219,8 @@ export const sourceSettings = new ConnectorSettings({
     ...connectionProblems(values, properties),
     ...combinationProblems(values),
   ],
-  rejectedByOriginal: tableSelectionProblems,
+  rejectedByOriginal: (values) =>
+    queryOf(values) === '' ? tableSelectionProblems(values) : queryProblems(values),
   warn: (values) =>
     values['hstore.handling.mode'].toLowerCase() !== 'none' && !values['sql.complex.types.enable']
       ? ['hstore.handling.mode has no effect without sql.complex.types.enable=true']
@@ -228,7 +229,11 @@ export const sourceSettings = new ConnectorSettings({
 
 /** Empty if the connector copies tables. */
 export function queryOf(values: SourceValues): string {
-  return values['query.masked'] === '' ? values.query : values['query.masked']
+  return values[querySettingOf(values)]
+}
+
+export function querySettingOf(values: SourceValues): 'query' | 'query.masked' {
+  return values['query.masked'] === '' ? 'query' : 'query.masked'
 }
 
 /** Splits `PATTERN:COLUMN` or `PATTERN:[COLUMN|COLUMN]`. */
@@ -254,9 +259,14 @@ function mappingProblem(name: string, text: string, form: string): CheckResult {
     : invalidValue(name, text, `Expected PATTERN:${form}`)
 }
 
+function queryProblems(values: SourceValues): readonly SettingProblem[] {
+  const name = querySettingOf(values)
+  const message = `${name} must start with SELECT. Move a WITH clause into a subquery.`
+  return /^\s*(?:SELECT\b|\$\{)/i.test(values[name]) ? [] : [{ name, message }]
+}
+
 /** The original has an older and a newer group of settings, and needs exactly one of them. */
 function tableSelectionProblems(values: SourceValues): readonly SettingProblem[] {
-  if (queryOf(values) !== '') return []
   const isSet = (name: keyof SourceValues): boolean => String(values[name]) !== ''
   const older = (
     [...NAME_FILTERS, 'incrementing.column.name', 'timestamp.column.name'] as const

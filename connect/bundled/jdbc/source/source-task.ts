@@ -6,6 +6,7 @@ import type {
   SourceTask,
   SourceTaskContext,
 } from '../../../api/plugin-types.ts'
+import { isError } from '../../../../src/base/errors.ts'
 import { Database, describeError, QueryTimeoutError } from '../database.ts'
 import type { Session, TableId } from '../dialect.ts'
 import { findOffsetColumns } from './offset-columns.ts'
@@ -16,6 +17,8 @@ import { queryOf, sourceSettings, type SourceValues } from './source-settings.ts
 const MAX_WAIT_MS = 1000
 /** Keeps a failing query from looping when `poll.interval.ms` is 0. */
 const MIN_RETRY_MS = 100
+/** Connector/J throws SQLNonTransientException for these, and pgJDBC never does. */
+const PERMANENT_MYSQL_STATES = /^(?:23|42)/
 
 interface Scheduled {
   readonly query: PolledQuery
@@ -47,9 +50,12 @@ export class JdbcSourceTask implements SourceTask {
       const session = await this.#connect()
       if (tables.length === 0 && properties['tables.fetched'] === 'true') throw noTables(values)
       for (const table of queryOf(values) === '' ? tables : [null]) {
-        const columns = await findOffsetColumns(table, values, database.dialect, session)
-        const query = new PolledQuery({ table, columns, values, database, context })
-        await query.restoreOffset(session)
+        const input = { table, values, database, context }
+        const query = new PolledQuery({
+          ...input,
+          columns: await findOffsetColumns(input, session),
+        })
+        await query.restoreOffset(session, context)
         this.#queue.push({ query, dueMs: 0, failures: 0, hasSucceeded: false })
       }
     } catch (error) {
@@ -108,7 +114,10 @@ export class JdbcSourceTask implements SourceTask {
     const isTransient = this.#database.isTransient(error)
     const isRetriable = isTransient || (failed.hasSucceeded && !(error instanceof ConnectError))
     const limit = this.#values['query.retry.attempts']
+    if (!isTransient && !(error instanceof ConnectError))
+      this.#compareRetries(message, error, isRetriable)
     if (!isRetriable || (limit > 0 && failed.failures >= limit)) throw new ConnectError(message)
+
     if (couldNotConnect) {
       rejectDifference(
         this.#context,
@@ -117,6 +126,23 @@ export class JdbcSourceTask implements SourceTask {
     }
     this.#context.warn(`${message}. Retrying.`)
     this.#requeue(failed, Math.max(this.#values['poll.interval.ms'], MIN_RETRY_MS))
+  }
+
+  /** The original retries every SQL error that its driver does not mark as permanent. */
+  #compareRetries(message: string, error: unknown, isRetriable: boolean): void {
+    const state = isError(error) && 'sqlState' in error ? String(error.sqlState) : ''
+    const isPermanent = PERMANENT_MYSQL_STATES.test(state)
+    if (isRetriable && isPermanent) {
+      rejectDifference(this.#context, `${message}. The task retries here, but the original fails.`)
+    }
+
+    const retriesForever = !isPermanent && this.#values['query.retry.attempts'] <= 0
+    if (!isRetriable && retriesForever && this.#context.strict === true) {
+      rejectDifference(
+        this.#context,
+        `${message}. The task fails here. Unless its validation rejects the query, the original stays RUNNING and repeats the error.`,
+      )
+    }
   }
 
   #requeue(first: Scheduled, delayMs: number): void {

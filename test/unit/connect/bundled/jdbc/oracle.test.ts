@@ -117,9 +117,8 @@ describe('Oracle', () => {
     expect(executed.at(-1)).toBe(
       `SELECT "ID","N",TO_CHAR(CAST("AT" AS TIMESTAMP(9)), ${FORMAT}),NULL,"X" FROM (SELECT * FROM t\n) WHERE ROWNUM > 0`,
     )
-    const struct = new RowMapping('T', cursor.columns, values, database).structOf(
-      (await cursor.read())[0]!,
-    )
+    const options = { description: 'T', values, database, context: { warn: () => {} } }
+    const struct = new RowMapping('T', cursor.columns, options).structOf((await cursor.read())[0]!)
     expect(struct.schema.fields.map(({ name }) => struct.get(name))).toEqual([
       9007199254740993n,
       new Decimal(5n * 10n ** 126n, 127),
