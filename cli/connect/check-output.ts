@@ -50,16 +50,23 @@ function titleOf({ name, file, line }: ConnectorResult): string {
 }
 
 function formatConnector(connector: ConnectorResult): string {
-  const { verdict, findings, records } = connector
+  const { verdict, findings, records, recordKinds, needsServer } = connector
   const traces = records.flatMap((steps, index) => [
-    `  record ${index + 1}`,
+    `  record ${index + 1}: ${steps[0]?.kind}`,
     ...steps.flatMap((step, at) =>
       formatStep(step, steps.slice(0, at).findLast(({ record }) => record)?.record),
     ),
   ])
+  const origin = records.length === 0 ? ' (generated; see --record)' : ''
+  const coverage = [
+    ...(recordKinds.length > 0 ? [`  checked records: ${recordKinds.join(', ')}${origin}`] : []),
+    ...(needsServer.length > 0 ? [`  needs a server: ${needsServer.join('; ')}`] : []),
+  ]
+
   const lines = [
     `${verdict.toUpperCase()} ${titleOf(connector)}`,
     ...findings.map((each) => `  ${formatFinding(each)}`),
+    ...(verdict === 'failed' ? [] : coverage),
     ...traces,
   ]
   return lines.map(escapeControls).join('\n')
@@ -71,10 +78,13 @@ function formatFinding({ file, line, severity, message }: Finding): string {
 
 /** Shows only the parts of the record that the step changed. */
 function formatStep(
-  { stage, name, outcome, record, message }: TraceStep,
+  { stage, name, outcome, record, writes, message }: TraceStep,
   before: RecordView | undefined,
 ): readonly string[] {
   const title = `    ${stage} ${name}`
+  if (writes !== undefined) {
+    return [title, ...writes.flatMap((write) => formatPart(write.name, write.text.split('\n')))]
+  }
   if (record === undefined)
     return [`${title}: ${outcome}${message === undefined ? '' : `: ${message}`}`]
   const earlier = before === undefined ? new Map<string, string>() : partsOf(before)
@@ -83,8 +93,12 @@ function formatStep(
     ([part, text]) =>
       text !== (earlier.get(part) ?? '') && (text !== '' || !part.endsWith('schema')),
   )
-  const lines = changed.map(([part, text]) => `      ${part.padEnd(12)} ${text || 'none'}`)
+  const lines = changed.flatMap(([part, text]) => formatPart(part, [text || 'none']))
   return lines.length === 0 ? [`${title}: no change`] : [title, ...lines]
+}
+
+function formatPart(name: string, lines: readonly string[]): readonly string[] {
+  return lines.map((line, index) => `      ${(index === 0 ? name : '').padEnd(12)} ${line}`)
 }
 
 function partsOf({

@@ -443,6 +443,8 @@ export interface TransformPlugin extends PluginBase {
   create(properties: Properties, context?: TransformContext): Transform
   /** Whether a setting that is not in `config` is valid. The worker warns about the others. */
   knowsSetting?(name: string): boolean
+  /** @internal For `connect check`: why the transform passes this record on unchanged, or null. */
+  readonly whyIgnored?: (record: ConnectRecord) => string | null
 }
 
 export interface PredicatePlugin extends PluginBase {

@@ -1,7 +1,7 @@
 // A preview runs a connector's own record code without a server, a driver or a file.
 import type { SchemaAndValue } from './data/value.ts'
 import type { Json } from '../../src/base/exact-json.ts'
-import type { PluginContext, SinkRecord, SourceRecord } from './plugin-types.ts'
+import type { PluginContext, Properties, SinkRecord, SourceRecord } from './plugin-types.ts'
 
 /**
  * `fails`: a task fails, or delivers nothing. `exposes`: data is published that a setting should
@@ -14,6 +14,8 @@ export interface Claim {
   /** Equal for connectors that conflict, as in "the slot debezium on db:5432". Has no secrets. */
   readonly resource: string
   readonly setting: string
+  /** Claims with the same use can share the resource. */
+  readonly use?: string
   readonly harm: Harm
   /** What happens if the resource is shared. */
   readonly consequence: string
@@ -42,6 +44,8 @@ export interface PreviewInput {
 
 /** A row, a document or a line in the external system. */
 export interface PreviewSample {
+  /** The check made the row up, so a source may add the columns that its settings name. */
+  readonly isGenerated?: boolean
   /** The topic of an input, or one that the user named. */
   readonly topic: string
   readonly timestampMs: number
@@ -50,6 +54,8 @@ export interface PreviewSample {
   readonly value: SchemaAndValue
   /** The key and the value as the user wrote them, without their schemas. */
   readonly json: { readonly key: Json; readonly value: Json }
+  /** For a source that copies text or bytes: the whole JSON, or a string without its quotes. */
+  readonly bytes?: { readonly key: Buffer | null; readonly value: Buffer | null }
 }
 
 export interface PreviewRecord {
@@ -58,7 +64,7 @@ export interface PreviewRecord {
   readonly record: SourceRecord
   /** The setting that turns this kind off, such as `tombstones.on.delete=false`. */
   readonly disabledBy?: string
-  /** Many systems never cause this kind, as with a truncate, so its failure is only a warning. */
+  /** Many systems never cause this kind, as with a truncate, so its failure is not an error. */
   readonly isRare?: boolean
 }
 
@@ -83,6 +89,8 @@ export interface PreviewWrite {
 }
 
 export interface SinkPreview extends Preview {
+  /** The sink reads fields or headers that no setting names, so a generated row proves nothing. */
+  readonly needsSample?: boolean
   /**
    * Returns what the sink would write, which is nothing if it ignores the record. It throws the
    * task's error, as a `ToleratedError` if the task would continue. Later calls still work.
@@ -92,3 +100,10 @@ export interface SinkPreview extends Preview {
 
 /** The sink cannot write a record, and skips it or sends it to the dead letter queue. */
 export class ToleratedError extends Error {}
+
+/** Whether a sink's task would have an errant record reporter. */
+export function reportsErrantRecords(properties: Properties): boolean {
+  const topic = properties['errors.deadletterqueue.topic.name'] ?? ''
+  const logsErrors = properties['errors.log.enable']?.trim().toLowerCase() === 'true'
+  return topic.trim() !== '' || logsErrors
+}

@@ -45,6 +45,13 @@ export const fileStreamSinkPlugin: SinkConnectorPlugin = {
     }
   },
   createTask: () => new FileStreamSinkTask(),
+  preview: (_properties, context) => {
+    const reportLoss = (message: string): void => context.warn(message)
+    return Promise.resolve({
+      needsServer: ['access to the file on the worker'],
+      write: (record) => [{ name: 'line', text: valueText(record, { reportLoss }) }],
+    })
+  },
 }
 
 class FileStreamSinkTask implements SinkTask {

@@ -16,6 +16,7 @@ import { CONNECT_VERSION } from '../api/connect-version.ts'
 import { LineSplitter } from './line-splitter.ts'
 import { openOwned } from './owned-file.ts'
 import { StandardInput } from './standard-input.ts'
+import type { SourcePreview } from '../api/preview.ts'
 
 const WAIT_MS = 1000
 const CHUNK_BYTES = 65_536
@@ -62,6 +63,41 @@ export const fileStreamSourcePlugin: SourceConnectorPlugin = {
     }
   },
   createTask: () => new FileStreamSourceTask(),
+  preview: (properties) => Promise.resolve(createPreview(properties)),
+}
+
+function createPreview(properties: Properties): SourcePreview {
+  const topic = fileStreamSourcePlugin.config.parse(properties).string('topic')
+  return {
+    needsServer: ['access to the file on the worker'],
+    inputs: () => [{ topic, isAssumed: false }],
+    emit: (sample) => {
+      const line = String(sample.bytes?.value)
+      const record = lineRecord(topic, line, sample.timestampMs, {}, null)
+      return sample.topic === topic ? [{ kind: 'line', record }] : []
+    },
+  }
+}
+
+function lineRecord(
+  topic: string,
+  line: string,
+  timestampMs: number,
+  sourcePartition: SourceRecord['sourcePartition'],
+  position: number | null,
+): SourceRecord {
+  return {
+    sourcePartition,
+    sourceOffset: { position },
+    topic,
+    kafkaPartition: null,
+    keySchema: null,
+    key: null,
+    valueSchema: STRING_SCHEMA,
+    value: line,
+    timestampMs,
+    headers: [],
+  }
 }
 
 function fileOf(properties: Properties): string {
@@ -130,18 +166,8 @@ class FileStreamSourceTask implements SourceTask {
       if (position === 0 && line.startsWith('\uFEFF')) {
         context.warn(`${source} starts with a byte order mark, which stays in the first record`)
       }
-      records.push({
-        sourcePartition: this.#partition,
-        sourceOffset: { position: this.#file === null ? null : this.#splitter.position },
-        topic: this.#topic,
-        kafkaPartition: null,
-        keySchema: null,
-        key: null,
-        valueSchema: STRING_SCHEMA,
-        value: line,
-        timestampMs: nowMs,
-        headers: [],
-      })
+      const next = this.#file === null ? null : this.#splitter.position
+      records.push(lineRecord(this.#topic, line, nowMs, this.#partition, next))
     }
   }
 

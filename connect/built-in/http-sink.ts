@@ -1,5 +1,6 @@
 import type { Config } from '../../src/base/config-def.ts'
 import type {
+  PluginContext,
   Properties,
   SinkConnectorPlugin,
   SinkRecord,
@@ -14,6 +15,13 @@ import { HttpSinkClient, RejectedRequestError } from './http-sink-client.ts'
 import { HTTP_SINK_CONFIG } from './http-sink-config.ts'
 import { expandUrl } from './http-sink-url.ts'
 import { valueText } from './sink-text.ts'
+import {
+  reportsErrantRecords,
+  ToleratedError,
+  type PreviewContext,
+  type PreviewWrite,
+  type SinkPreview,
+} from '../api/preview.ts'
 
 /**
  * Sends records to an HTTP server, at least once and in order within each partition. A rejected
@@ -34,7 +42,11 @@ export const httpSinkPlugin: SinkConnectorPlugin = {
     }
   },
   createTask: () => new HttpSinkTask(),
+  preview: (properties, context) => Promise.resolve(createPreview(properties, context)),
 }
+
+type SenderContext = Pick<SinkTaskContext, 'errantRecords' | 'reportLoss'>
+type Client = Pick<HttpSinkClient, 'send'>
 
 /** A record with its destination and serialized value; a tombstone has no bytes. */
 interface Entry {
@@ -48,13 +60,13 @@ class HttpSinkTask implements SinkTask {
   #sender: BatchSender | null = null
 
   start(properties: Properties, context: SinkTaskContext): void {
-    const config = HTTP_SINK_CONFIG.parse(properties)
-    const deletes = config.string('behavior.on.null.values') === 'delete'
-    if (deletes && !config.string('http.api.url').includes('${key}')) {
-      context.warn('http.api.url has no ${key}, so every tombstone sends DELETE to the same URL')
-    }
+    const config = readConfig(properties, context)
     const signal = AbortSignal.any([context.signal, this.#killed.signal])
-    this.#sender = new BatchSender(config, { ...context, signal })
+    this.#sender = new BatchSender(
+      config,
+      context,
+      new HttpSinkClient(config, { ...context, signal }),
+    )
   }
 
   async put(records: readonly SinkRecord[]): Promise<void> {
@@ -70,18 +82,54 @@ class HttpSinkTask implements SinkTask {
   }
 }
 
+function readConfig(properties: Properties, context: PluginContext): Config {
+  const config = HTTP_SINK_CONFIG.parse(properties)
+  const deletes = config.string('behavior.on.null.values') === 'delete'
+  if (deletes && !config.string('http.api.url').includes('${key}')) {
+    context.warn('http.api.url has no ${key}, so every tombstone sends DELETE to the same URL')
+  }
+  return config
+}
+
+function createPreview(properties: Properties, context: PreviewContext): SinkPreview {
+  const writes: PreviewWrite[] = []
+  const client: Client = {
+    send: ({ method, url, body }) => {
+      writes.push({ name: 'request', text: `${method} ${url}` })
+      if (body !== null) writes.push({ name: 'body', text: String(body) })
+      return Promise.resolve()
+    },
+  }
+
+  const report = (_record: SinkRecord, error: Error): never => {
+    throw properties['errors.tolerance']?.trim() === 'all'
+      ? new ToleratedError(error.message)
+      : error
+  }
+  const errantRecords = reportsErrantRecords(properties) ? { report } : null
+  const sender = new BatchSender(readConfig(properties, context), { errantRecords }, client)
+
+  return {
+    needsServer: ["the server's responses"],
+    write: async (record) => {
+      await sender.send([record])
+      return writes.splice(0)
+    },
+  }
+}
+
 class BatchSender {
   readonly #writer = new JsonWriter({ hasNumericDecimals: true, replacesNull: true })
   readonly #config: Config
-  readonly #context: SinkTaskContext
-  readonly #client: HttpSinkClient
+  readonly #context: SenderContext
+  readonly #client: Client
   readonly #isJson: boolean
   readonly #maxRecords: number
 
-  constructor(config: Config, context: SinkTaskContext) {
+  constructor(config: Config, context: SenderContext, client: Client) {
     this.#config = config
     this.#context = context
-    this.#client = new HttpSinkClient(config, context)
+    this.#client = client
     this.#isJson = config.string('request.body.format') === 'json'
     this.#maxRecords = config.int('batch.max.size')
   }

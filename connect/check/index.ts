@@ -11,19 +11,18 @@ import type { AnyPlugin, Properties } from '../api/plugin-types.ts'
 import { loadPlugins } from '../main/plugin-path.ts'
 import { prepareConnector, type CheckedConnector } from './checked-connector.ts'
 import { Findings, type Finding, type FindingOptions } from './findings.ts'
-import { checkMismatches } from './mismatches.ts'
+import { checkRecords, type RecordResult } from './check-records.ts'
 import { createOfflineWorker, requireRelevant, type OfflineWorker } from './offline-worker.ts'
-import type { TraceStep } from './record-trace.ts'
 import type { SampleRecord } from './sample-records.ts'
 import { checkNames } from './setting-names.ts'
-import { findLinks } from './topic-links.ts'
-import { traceSamples } from './trace-samples.ts'
 import { validate } from './validation.ts'
 
 export type { Finding } from './findings.ts'
-export type { TraceStep } from './record-trace.ts'
+export type { TraceStep } from './trace-types.ts'
 export type { DataView, RecordView } from './record-views.ts'
 export { parseSamples } from './sample-records.ts'
+
+const NO_RECORDS: RecordResult = { records: [], recordKinds: [], needsServer: [] }
 
 export interface CheckOptions {
   /** The plugins besides Kafka's own and those on `plugin.path`. */
@@ -42,15 +41,13 @@ export interface CheckOptions {
 /** `incomplete`: there is no error, but something was not checked. */
 export type Verdict = 'passed' | 'failed' | 'incomplete'
 
-export interface ConnectorResult {
+export interface ConnectorResult extends RecordResult {
   readonly name: string | null
   readonly class: string | null
   readonly file: string
   readonly line: number
   readonly verdict: Verdict
   readonly findings: readonly Finding[]
-  /** The steps of each sample record that reached the connector. */
-  readonly records: readonly (readonly TraceStep[])[]
 }
 
 export interface CheckReport {
@@ -85,9 +82,8 @@ export async function checkConnectorFiles(
   }
   const prepared = all.flatMap(({ connector }) => connector ?? [])
   reportSharedNames(prepared)
-  const links = findLinks(prepared)
-  checkMismatches(prepared, links)
-  const traces = samples.length === 0 ? null : await traceSamples(prepared, links, samples)
+  const results = await checkRecords(prepared, samples)
+
   const connectors = all.map(({ definition, findings, connector }): ConnectorResult => {
     const { name, config, path, line } = definition
     const found = findings.list()
@@ -95,7 +91,7 @@ export async function checkConnectorFiles(
       ...{ name: name || null, class: config['connector.class']?.trim() ?? null, file: path, line },
       verdict: verdictOf(found),
       findings: found,
-      records: (connector && traces?.get(connector)) ?? [],
+      ...((connector && results.get(connector)) ?? NO_RECORDS),
     }
   })
   const verdict = verdictOf([...general, ...connectors.flatMap(({ findings }) => findings)])

@@ -23,9 +23,10 @@ const FIELDS = new Set(['topic', 'partition', 'timestamp', 'key', 'value', 'head
 const MAX_SAMPLES = 100
 const MAX_DEPTH = 64
 /** 2024-01-01T00:00Z, as in `startConnector`. */
-const DEFAULT_TIMESTAMP_MS = 1_704_067_200_000
+export const DEFAULT_TIMESTAMP_MS = 1_704_067_200_000
 
 export interface SampleRecord {
+  readonly isGenerated?: boolean
   readonly topic: string | null
   readonly partition: number | null
   readonly timestampMs: number
@@ -105,39 +106,9 @@ export function toData(json: Json, name: string): SchemaAndValue {
   return jsonToData(new Schema('STRUCT', { name: `${name}.Envelope`, fields }), event, false)
 }
 
-interface EventOrigin {
-  readonly topic: string
-  readonly timestampMs: number
-  /** Debezium's MongoDB connector writes each document as a JSON string. */
-  readonly hasDocuments: boolean
-}
-
-/** Wraps a row in the change event of an insert. Any other value is returned as it is. */
-export function toChangeEvent(json: Json, { topic, timestampMs, hasDocuments }: EventOrigin): Json {
-  if (!isJsonObject(json) || hasSchema(json) || isChangeEvent(json)) return json
-  const [name = '', schema = '', table = ''] = topic.split('.')
-  const time = {
-    ts_ms: timestampMs,
-    ts_us: timestampMs * 1000,
-    ts_ns: BigInt(timestampMs) * 1_000_000n,
-  }
-  const position = {
-    txId: 1,
-    lsn: 1,
-    server_id: 1,
-    gtid: null,
-    file: 'binlog.000001',
-    pos: 1,
-    row: 0,
-  }
-  const own: JsonObject = hasDocuments
-    ? { collection: table, ord: 1 }
-    : { schema, table, ...position }
-  const source = { name, ...time, snapshot: 'false', db: schema, ...own }
-  const state: JsonObject = hasDocuments
-    ? { after: jsonText(json), updateDescription: null }
-    : { after: json }
-  return { before: null, ...state, source, op: 'c', ...time }
+/** The data of a JsonConverter envelope, or any other JSON as it is. */
+export function payloadOf(json: Json): Json {
+  return isJsonObject(json) && hasSchema(json) ? (json.payload ?? null) : json
 }
 
 /** Every event of Debezium's MongoDB connector has a key, which its transforms depend on. */
@@ -157,8 +128,8 @@ function hasSchema(json: JsonObject): boolean {
   return Object.keys(json).sort().join() === 'payload,schema'
 }
 
-function isChangeEvent(json: JsonObject): boolean {
-  return typeof json.op === 'string' && ('before' in json || 'after' in json)
+export function isChangeEvent(json: Json): boolean {
+  return isJsonObject(json) && typeof json.op === 'string' && ('before' in json || 'after' in json)
 }
 
 /** Returns one schema for all the values. */

@@ -45,12 +45,7 @@ export class MirrorHeartbeatTask implements SourceTask {
     const { values, context } = present(this.#started, 'the started task')
     await context.sleep(present(heartbeatIntervalMs(values), 'the heartbeat interval'))
     if (context.signal.aborted) return null
-    const { 'source.cluster.alias': source, 'target.cluster.alias': target } = values
-    const nowMs = context.nowMs()
-    const partition = { sourceClusterAlias: source, targetClusterAlias: target }
-    return [
-      internalRecord(HEARTBEATS_TOPIC, partition, encodeHeartbeat(source, target, nowMs), nowMs),
-    ]
+    return [heartbeatRecord(values, context.nowMs())]
   }
 
   stop(): void {
@@ -58,6 +53,12 @@ export class MirrorHeartbeatTask implements SourceTask {
   }
 }
 
-function heartbeatIntervalMs(values: HeartbeatValues): number | null {
+export function heartbeatRecord(values: HeartbeatValues, nowMs: number): SourceRecord {
+  const { 'source.cluster.alias': source, 'target.cluster.alias': target } = values
+  const partition = { sourceClusterAlias: source, targetClusterAlias: target }
+  return internalRecord(HEARTBEATS_TOPIC, partition, encodeHeartbeat(source, target, nowMs), nowMs)
+}
+
+export function heartbeatIntervalMs(values: HeartbeatValues): number | null {
   return intervalMs(values['emit.heartbeats.enabled'], values['emit.heartbeats.interval.seconds'])
 }

@@ -44,6 +44,7 @@ export const mirrorPlugins: readonly SourceConnectorPlugin[] = [
     copiesBytes: true,
     tasks: async () => new (await import('./source/source-connector.ts')).MirrorSourceConnector(),
     loadTask: async () => new (await import('./source/source-task.ts')).MirrorSourceTask(),
+    preview: async (properties) => (await import('./previews.ts')).previewSource(properties),
     exactlyOnceSupport: (properties) => (readsCommitted(properties) ? 'supported' : 'unsupported'),
     alterOffsets: offsetCheck(['cluster', 'topic', 'partition'], true),
   }),
@@ -55,6 +56,7 @@ export const mirrorPlugins: readonly SourceConnectorPlugin[] = [
       new (await import('./checkpoint/checkpoint-connector.ts')).MirrorCheckpointConnector(),
     loadTask: async () =>
       new (await import('./checkpoint/checkpoint-task.ts')).MirrorCheckpointTask(),
+    preview: async (properties) => (await import('./previews.ts')).previewCheckpoint(properties),
     alterOffsets: offsetCheck(['group', 'topic', 'partition'], false),
   }),
   lazySourcePlugin({
@@ -63,6 +65,7 @@ export const mirrorPlugins: readonly SourceConnectorPlugin[] = [
     copiesBytes: true,
     tasks: async () => new (await import('./heartbeat.ts')).MirrorHeartbeatConnector(),
     loadTask: async () => new (await import('./heartbeat.ts')).MirrorHeartbeatTask(),
+    preview: async (properties) => (await import('./previews.ts')).previewHeartbeat(properties),
     alterOffsets: offsetCheck(['sourceClusterAlias', 'targetClusterAlias'], false),
   }),
 ]

@@ -6,7 +6,7 @@ import type {
   SinkRecord,
   SinkTaskContext,
 } from '../../api/plugin-types.ts'
-import { ToleratedError } from '../../api/preview.ts'
+import { reportsErrantRecords, ToleratedError } from '../../api/preview.ts'
 
 type ReportingContext = PluginContext & Pick<SinkTaskContext, 'errantRecords'>
 
@@ -84,9 +84,7 @@ export class PreviewBadRecords extends BadRecords {
   }
 
   override get areReported(): boolean {
-    const topic = this.#properties['errors.deadletterqueue.topic.name'] ?? ''
-    const logsErrors = this.#properties['errors.log.enable']?.trim().toLowerCase() === 'true'
-    return topic.trim() !== '' || logsErrors
+    return reportsErrantRecords(this.#properties)
   }
 
   override report(_record: SinkRecord, error: Error): never {

@@ -22,6 +22,7 @@ import {
   type RecordGenerator,
 } from './datagen-records.ts'
 import { NumberedTasksConnector } from '../../built-in/numbered-tasks.ts'
+import type { SourcePreview } from '../../api/preview.ts'
 
 const PACKAGE = 'io.confluent.kafka.connect.datagen'
 const IDLE_MS = 1000
@@ -88,6 +89,7 @@ export const datagenSourcePlugin: SourceConnectorPlugin = {
   config: CONFIG,
   create: () => new DatagenConnector(),
   createTask: () => new DatagenTask(),
+  preview: createPreview,
 }
 
 class DatagenConnector extends NumberedTasksConnector {
@@ -151,28 +153,55 @@ class DatagenTask implements SourceTask {
     const state = { iteration: this.#iteration, nowMs: context.nowMs(), counters: this.#counters }
     const value = generator.generate(inputFor(randomInt, state))
     this.#iteration += 1
-    return [this.#record(running, value)]
+    return [toRecord(running, value, this.#offset())]
   }
 
   stop(): void {
     this.#running = null
   }
 
-  #record({ config, keyField }: RunningTask, value: Struct): SourceRecord {
+  #offset(): SourceRecord['sourceOffset'] {
     const sourceOffset: Record<string, number> = { 'current.iteration': this.#iteration }
     // An `iteration` in an array, map or union does not advance once per record.
     for (const [index, count] of this.#counters.entries()) {
       if (count !== this.#iteration) sourceOffset[`counter.${index}`] = count
     }
-    return sourceRecord({
-      sourcePartition: { 'task.id': config.int('id') },
-      sourceOffset,
-      topic: config.string('kafka.topic'),
-      keySchema:
-        keyField === null ? optionalSchema('STRING') : value.schema.field(keyField)?.schema,
-      key: keyField === null ? null : value.getWithoutDefault(keyField),
-      value,
-    })
+    return sourceOffset
+  }
+}
+
+function toRecord(
+  { config, keyField }: Pick<RunningTask, 'config' | 'keyField'>,
+  value: Struct,
+  sourceOffset: SourceRecord['sourceOffset'],
+): SourceRecord {
+  return sourceRecord({
+    sourcePartition: { 'task.id': config.int('id') },
+    sourceOffset,
+    topic: config.string('kafka.topic'),
+    keySchema: keyField === null ? optionalSchema('STRING') : value.schema.field(keyField)?.schema,
+    key: keyField === null ? null : value.getWithoutDefault(keyField),
+    value,
+  })
+}
+
+/** The connector has no input, so a record of its own takes the place of a sample. */
+async function createPreview(properties: Properties): Promise<SourcePreview> {
+  const config = CONFIG.parse(properties)
+  const generator = await loadGenerator(properties)
+  const keyField = keyFieldOf(properties, generator)
+  const topic = config.string('kafka.topic')
+
+  return {
+    needsServer: [],
+    inputs: () => [{ topic, isAssumed: false }],
+    emit: (sample) => {
+      if (sample.topic !== topic) return []
+
+      const state = { iteration: 0, nowMs: sample.timestampMs, counters: [] }
+      const value = generator.generate(inputFor(createRandom(0, 0), state))
+      return [{ kind: 'generated data', record: toRecord({ config, keyField }, value, {}) }]
+    },
   }
 }
 

@@ -126,7 +126,7 @@ export class MirrorCheckpointTask extends SessionUser implements SourceTask {
     await checkpointer.catchUp()
     await forEach([...this.#groups], async ([group, progress]) => {
       const checkpoints = await checkpointer.advance(group)
-      records.push(...checkpoints.map((each) => recordOf(checkpointer.topic, each, nowMs)))
+      records.push(...checkpoints.map((each) => checkpointRecord(checkpointer.topic, each, nowMs)))
       progress.readAtMs = nowMs
       progress.unacknowledged += checkpoints.length
       settle(progress)
@@ -138,7 +138,11 @@ function settle(progress: GroupProgress): void {
   if (progress.unacknowledged === 0) progress.checkpointedAtMs = progress.readAtMs
 }
 
-function recordOf(checkpointsTopic: string, checkpoint: Checkpoint, nowMs: number): SourceRecord {
+export function checkpointRecord(
+  checkpointsTopic: string,
+  checkpoint: Checkpoint,
+  nowMs: number,
+): SourceRecord {
   const { group, topic, partition } = checkpoint
   return internalRecord(
     checkpointsTopic,

@@ -37,7 +37,13 @@ export class MirroredPartition implements TopicPartition {
   }
 
   convert(
-    { offset, key, value, timestampMs, headers }: ConsumerRecord,
+    {
+      offset,
+      key,
+      value,
+      timestampMs,
+      headers,
+    }: Pick<ConsumerRecord, 'offset' | 'key' | 'value' | 'timestampMs' | 'headers'>,
     nowMs: number,
   ): SourceRecord {
     this.position = offset + 1

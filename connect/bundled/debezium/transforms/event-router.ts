@@ -26,7 +26,7 @@ import {
   type Placement,
 } from './event-router-settings.ts'
 import { JsonExpander } from './json-expander.ts'
-import { debeziumTransformPlugin } from './transform-plugin.ts'
+import { changeEventTransformPlugin } from './transform-plugin.ts'
 
 interface Column {
   readonly schema: Schema
@@ -43,7 +43,7 @@ const MISSING = 'table.field.additional.missing'
 const OLDER_MISSING = 'table.fields.additional.error.on.missing'
 const KEY = 'table.field.event.key'
 
-export const eventRouterPlugin = debeziumTransformPlugin(
+export const eventRouterPlugin = changeEventTransformPlugin(
   'outbox.EventRouter',
   eventRouterSettings,
   (values, context, properties) => new EventRouter(values, context, properties),

@@ -24,7 +24,7 @@ import {
   type DeleteHandling,
   type ExtractStateValues,
 } from './extract-state-settings.ts'
-import { debeziumTransformPlugin } from './transform-plugin.ts'
+import { changeEventTransformPlugin } from './transform-plugin.ts'
 
 /** The output for one envelope schema. */
 interface Layout {
@@ -36,7 +36,7 @@ interface Layout {
 /** The header of `operation.header`. */
 const OLDER_HEADER = '__debezium-operation'
 
-export const extractNewRecordStatePlugin = debeziumTransformPlugin(
+export const extractNewRecordStatePlugin = changeEventTransformPlugin(
   'ExtractNewRecordState',
   extractStateSettings,
   (values) => new ExtractNewRecordState(values),

@@ -2,6 +2,7 @@ import type { SettingOptions, ValuesOf } from '../../../api/defined-config.ts'
 import { CONNECT_VERSION } from '../../../api/connect-version.ts'
 import { warnOnce } from '../../../api/differences.ts'
 import type {
+  ConnectRecord,
   Properties,
   Transform,
   TransformContext,
@@ -9,6 +10,7 @@ import type {
 } from '../../../api/plugin-types.ts'
 import { regexProblem } from '../../../api/regex-problem.ts'
 import type { ConnectorSettings, SettingTable } from '../../../api/connector-settings.ts'
+import { envelopeOf } from './change-events.ts'
 
 const QUIET: TransformContext = { warn: () => undefined }
 
@@ -42,4 +44,22 @@ export function debeziumTransformPlugin<Table extends SettingTable>(
 /** Validates an optional setting that is a Java regular expression. */
 export function checkRegex(name: string): SettingOptions['check'] {
   return (value) => (value === null ? null : regexProblem(name, value))
+}
+
+/** For a transform that passes on every record that is not a change event. */
+export function changeEventTransformPlugin<Table extends SettingTable>(
+  ...definition: Parameters<typeof debeziumTransformPlugin<Table>>
+): TransformPlugin {
+  return Object.assign(debeziumTransformPlugin(...definition), { whyIgnored })
+}
+
+function whyIgnored(record: ConnectRecord): string | null {
+  const { value, valueSchema } = record
+  if (value === null || envelopeOf(record) !== null) return null
+
+  const rule = 'changes only Debezium change events that have a schema, but'
+  if (valueSchema === null) return `${rule} the value is schemaless`
+  return valueSchema.name === 'Envelope'
+    ? `${rule} the schema name has lost its package; with Protobuf, set enhanced.protobuf.schema.support=true`
+    : `${rule} the value is not a change event`
 }

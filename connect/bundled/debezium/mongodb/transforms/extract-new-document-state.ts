@@ -25,13 +25,13 @@ import {
   requireField,
   requireStruct,
 } from '../../transforms/change-events.ts'
-import { debeziumTransformPlugin } from '../../transforms/transform-plugin.ts'
+import { changeEventTransformPlugin } from '../../transforms/transform-plugin.ts'
 import { DocumentConverter } from './document-converter.ts'
 import { documentStateSettings, type DocumentStateValues } from './transform-settings.ts'
 
 const NAME = 'ExtractNewDocumentState'
 
-export const extractNewDocumentStatePlugin = debeziumTransformPlugin(
+export const extractNewDocumentStatePlugin = changeEventTransformPlugin(
   `io.debezium.connector.mongodb.transforms.${NAME}`,
   documentStateSettings,
   (values) => new ExtractNewDocumentState(values),

@@ -13,7 +13,7 @@ import {
   requireField,
 } from '../../transforms/change-events.ts'
 import { eventRouterPlugin } from '../../transforms/event-router.ts'
-import { debeziumTransformPlugin } from '../../transforms/transform-plugin.ts'
+import { changeEventTransformPlugin } from '../../transforms/transform-plugin.ts'
 import { layOutJson } from '../json-layout.ts'
 import { DocumentConverter } from './document-converter.ts'
 import { outboxSettings, type OutboxValues } from './transform-settings.ts'
@@ -23,7 +23,7 @@ const TIMESTAMP = 'collection.field.event.timestamp'
 const EXPAND = 'collection.expand.json.payload'
 const EPOCH_MS = semanticSchema('INT64', 'time.Timestamp')
 
-export const mongoEventRouterPlugin = debeziumTransformPlugin(
+export const mongoEventRouterPlugin = changeEventTransformPlugin(
   `io.debezium.connector.mongodb.transforms.outbox.${NAME}`,
   outboxSettings,
   (values, context) => new MongoEventRouter(values, context),

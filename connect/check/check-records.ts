@@ -1,0 +1,170 @@
+// Checks the connectors as one pipeline, by running records through their own code.
+import type { CheckedConnector } from './checked-connector.ts'
+import { DEFAULT_TOPIC } from './fallback-preview.ts'
+import { isOpaque, judgeGenerated, type GeneratedRun } from './generated-problems.ts'
+import { BARE_ROW } from './generated-rows.ts'
+import { checkFilters } from './idle-filters.ts'
+import { Pipeline, type Entry } from './pipeline.ts'
+import { hasPlaceholder } from './placeholders.ts'
+import { problemsOf, reportObservations, type Observation } from './record-findings.ts'
+import { listServerNeeds, reportGaps, reportUnreadSource } from './record-gaps.ts'
+import { scopeOf, searchRows } from './row-search.ts'
+import type { SampleRecord } from './sample-records.ts'
+import { runSamples, SAMPLE_SCOPE, type SampleRun } from './sample-runs.ts'
+import { checkClaims } from './shared-resources.ts'
+import { topicsOf } from './sink-topics.ts'
+import type { Trace, TraceStep } from './trace-types.ts'
+
+export interface RecordResult {
+  /** The steps of each sample that reached the connector, and then of the records that it causes. */
+  readonly records: readonly (readonly TraceStep[])[]
+  /** The kinds of record that reached the connector, from samples or from generated rows. */
+  readonly recordKinds: readonly string[]
+  /** What the check could not verify without a server. */
+  readonly needsServer: readonly string[]
+}
+
+export async function checkRecords(
+  connectors: readonly CheckedConnector[],
+  samples: readonly SampleRecord[],
+): Promise<ReadonlyMap<CheckedConnector, RecordResult>> {
+  const sources = connectors.filter(({ plugin }) => plugin.kind === 'source')
+  const sinks = connectors.filter(({ plugin }) => plugin.kind === 'sink')
+  const pipeline = new Pipeline(sinks)
+
+  const fromSources = await searchSources(pipeline, sources, sinks, samples)
+  const generated = [...fromSources, ...(await searchSinks(pipeline, sinks, fromSources))]
+  const sampleRuns = await runSamples(pipeline, connectors, samples, fromSources)
+  reportObservations(await observe(pipeline, generated, sampleRuns))
+
+  const unsampled = generated.filter(({ entry }) => runsAt(sampleRuns, entry).length === 0)
+  const sampledTraces = groupTraces(sampleRuns)
+  const otherTraces = groupTraces(unsampled.map(({ best }) => best))
+  const scopes = new Set([SAMPLE_SCOPE, ...unsampled.map(({ best }) => scopeOf(best.row))])
+
+  const results = new Map<CheckedConnector, RecordResult>()
+  for (const connector of connectors) {
+    const runs = fromSources.filter(({ entry }) => entry.connector === connector)
+    const sampled = sampledTraces.get(connector) ?? []
+    const traces = [...sampled, ...(otherTraces.get(connector) ?? [])]
+    const isSource = connector.plugin.kind === 'source'
+    const inputs = isSource ? runs.map(({ entry }) => entry) : topicsOf(connector)
+    const knowsTopics = inputs.every(({ topic, isAssumed }) => !isAssumed && !hasPlaceholder(topic))
+
+    checkFilters(connector, traces, knowsTopics)
+    reportGaps(pipeline, connector, samples.length === 0 ? null : sampled)
+    if (isSource && sinks.length > 0) reportUnreadSource(pipeline, connector, runs, sampled)
+
+    results.set(connector, {
+      records: await showTraces(sampled),
+      recordKinds: [...new Set(traces.map(({ kind }) => kind))],
+      needsServer: listServerNeeds(connector, pipeline.tasksOf(connector, scopes)),
+    })
+  }
+
+  checkClaims(connectors.flatMap((each) => pipeline.tasksOf(each, scopes)))
+  pipeline.close()
+  return results
+}
+
+async function searchSources(
+  pipeline: Pipeline,
+  sources: readonly CheckedConnector[],
+  sinks: readonly CheckedConnector[],
+  samples: readonly SampleRecord[],
+): Promise<readonly GeneratedRun[]> {
+  const named = [...sinks.flatMap(topicsOf), ...samples].flatMap(({ topic }) => topic ?? [])
+  const topics = [...new Set(named)]
+
+  const runs: GeneratedRun[] = []
+  for (const connector of sources) {
+    const task = await pipeline.taskOf(connector, scopeOf(BARE_ROW))
+    if (task === null) continue
+
+    for (const input of task.source.inputs(topics)) {
+      const entry = { ...input, connector }
+      runs.push({ entry, isRealistic: task.hasPreview, ...(await searchRows(pipeline, entry)) })
+    }
+  }
+  return runs
+}
+
+/** Covers the topics of the sinks whose content no source has shown. */
+async function searchSinks(
+  pipeline: Pipeline,
+  sinks: readonly CheckedConnector[],
+  fromSources: readonly GeneratedRun[],
+): Promise<readonly GeneratedRun[]> {
+  const realistic = fromSources.filter(({ isRealistic }) => isRealistic)
+  const received = groupTraces(realistic.map(({ best }) => best))
+
+  const runs: GeneratedRun[] = []
+  for (const connector of sinks) {
+    const known = (received.get(connector) ?? [])
+      .filter((trace) => !isOpaque(trace))
+      .map(({ written }) => written?.stored.topic)
+    const inputs = topicsOf(connector)
+
+    for (const input of inputs.length > 0 ? inputs : [{ topic: DEFAULT_TOPIC, isAssumed: true }]) {
+      if (input.isAssumed ? known.length > 0 : known.includes(input.topic)) continue
+
+      const entry = { ...input, connector }
+      runs.push({ entry, isRealistic: true, ...(await searchRows(pipeline, entry)) })
+      known.push(input.topic)
+    }
+  }
+  return runs
+}
+
+async function observe(
+  pipeline: Pipeline,
+  generated: readonly GeneratedRun[],
+  sampleRuns: readonly SampleRun[],
+): Promise<readonly Observation[]> {
+  const observations = sampleRuns
+    .flatMap(({ traces }) => traces)
+    .flatMap((trace) =>
+      problemsOf(trace).map((problem): Observation => ({ trace, problem, evidence: 'sample' })),
+    )
+
+  for (const run of generated) {
+    observations.push(...(await judgeGenerated(pipeline, run, runsAt(sampleRuns, run.entry))))
+  }
+  return observations
+}
+
+/** The traces of the samples that have passed the connector and the topic of an entry. */
+function runsAt(runs: readonly SampleRun[], entry: Entry): readonly (readonly Trace[])[] {
+  const isAtEntry = (trace: Trace, run: SampleRun): boolean => {
+    if (trace.connector !== entry.connector) return false
+    if (entry.connector.plugin.kind === 'source') return run.entry.topic === entry.topic
+    return entry.isAssumed || (trace.written?.stored.topic ?? run.entry.topic) === entry.topic
+  }
+
+  return runs
+    .filter((run) => run.traces.some((trace) => isAtEntry(trace, run)))
+    .map(({ traces }) => traces)
+}
+
+function groupTraces(
+  runs: readonly { readonly traces: readonly Trace[] }[],
+): ReadonlyMap<CheckedConnector, readonly Trace[]> {
+  return Map.groupBy(
+    runs.flatMap(({ traces }) => traces),
+    ({ connector }) => connector,
+  )
+}
+
+/** The samples come first, so that they keep their positions in a JSON report. */
+async function showTraces(traces: readonly Trace[]): Promise<RecordResult['records']> {
+  const records: TraceStep[][] = []
+  for (const trace of traces.toSorted((a, b) => Number(b.isMain) - Number(a.isMain))) {
+    const steps: TraceStep[] = []
+    for (const { view, record: _record, alias: _alias, ...step } of trace.steps) {
+      const kind = steps.length === 0 ? { kind: trace.kind } : {}
+      steps.push({ ...step, ...kind, ...(view && { record: await view() }) })
+    }
+    records.push(steps)
+  }
+  return records
+}

@@ -1,0 +1,79 @@
+// Finds the conversions that succeed, but do not preserve the data.
+import { Struct } from '../api/data/struct.ts'
+import type { ConnectRecord } from '../api/plugin-types.ts'
+import type { Converter, ConverterName } from './checked-connector.ts'
+import { describeConverter, formatOf, SIDES } from './converter-formats.ts'
+import type { OfflineTask } from './offline-task.ts'
+import type { Written } from './trace-types.ts'
+
+/** `record` is what the source's converters have accepted. */
+export function checkWriting(task: OfflineTask, record: ConnectRecord): void {
+  const { connector } = task
+  const copiesBytes = connector.plugin.kind === 'source' && connector.plugin.copiesBytes === true
+
+  for (const side of SIDES) {
+    const converter = connector.converters[`${side}.converter`]
+    const { setting } = converter
+    const format = formatOf(converter)
+    const name = `${setting}: ${describeConverter(connector, converter)}`
+    const isBytes = Buffer.isBuffer(record[side])
+
+    if (copiesBytes && isBytes && format !== 'bytes' && format !== 'unknown') {
+      task.report(
+        'corrupts',
+        setting,
+        `${name} changes the data; only ByteArrayConverter copies it`,
+      )
+    } else if (format === 'string' && (isBytes || record[side] instanceof Struct)) {
+      const message = `${name} writes Java's text of an object, such as Struct{id=1}`
+      task.report('doubtful', setting, message)
+    }
+  }
+}
+
+/** `written` is what the sink's converters have accepted. */
+export function checkReading(task: OfflineTask, written: Written): void {
+  for (const side of SIDES.filter((each) => written.stored[each] !== null)) {
+    const setting = `${side}.converter` as const
+    const writer = written.source.converters[setting]
+    const reader = task.connector.converters[setting]
+    const change = findChange(writer, reader)
+    if (change === null && !differInRegistry(writer, reader)) continue
+
+    // Many sinks do not use the key.
+    const harm = change !== null && side === 'value' ? 'corrupts' : 'doubtful'
+    const pair = `${describeWriter(written, setting)}, and this sink reads it with ${describeConverter(task.connector, reader)}`
+    const result = change ?? 'their schema.registry.url differs'
+    task.report(harm, setting, `${setting}: ${pair}: ${result}`)
+  }
+}
+
+export function describeWriter({ source, stored }: Written, setting: ConverterName): string {
+  const { name, path, line, lines } = source.definition
+  const converter = describeConverter(source, source.converters[setting])
+  const topic = source.redactor.redact(stored.topic)
+  return `"${name || path}" (${path}:${lines.get(setting) ?? line}) writes the topic ${topic} with ${converter}`
+}
+
+function findChange(writer: Converter, reader: Converter): string | null {
+  const from = formatOf(writer)
+  const to = formatOf(reader)
+
+  if (from === 'json-envelope' && to === 'json') {
+    return 'the sink gets the fields "schema" and "payload" instead of the data'
+  }
+  if (to === 'string' && (from === 'registry' || from === 'number')) {
+    return 'the sink gets binary data as a string'
+  }
+  const isOpaque = from === 'bytes' || from === 'unknown'
+  const isMisread = to === 'number' && !isOpaque && writer.plugin !== reader.plugin
+  return isMisread ? 'the sink reads the bytes as another type' : null
+}
+
+function differInRegistry(writer: Converter, reader: Converter): boolean {
+  const urlOf = ({ settings }: Converter): string | undefined =>
+    settings['schema.registry.url']?.trim().replace(/\/$/, '')
+
+  const useRegistry = formatOf(writer) === 'registry' && formatOf(reader) === 'registry'
+  return useRegistry && urlOf(writer) !== urlOf(reader)
+}

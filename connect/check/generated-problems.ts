@@ -1,0 +1,129 @@
+// Decides what a problem of a generated row says about the user's records.
+import { formatOf } from './converter-formats.ts'
+import { fieldNamesOf, toSample } from './generated-rows.ts'
+import type { Entry, Pipeline } from './pipeline.ts'
+import { mentionedIn, problemsOf, type Observation } from './record-findings.ts'
+import { compareAt, scopeOf, type SearchResult } from './row-search.ts'
+import type { Problem, Trace } from './trace-types.ts'
+
+/** The index of the step in which a sink's converters run. */
+const SINK_CONVERTERS = 1
+
+export interface GeneratedRun extends SearchResult {
+  readonly entry: Entry
+  /** Whether the entry's records are like the real ones, apart from their fields. */
+  readonly isRealistic: boolean
+}
+
+/** `sampleRuns` are those of the user's samples at the same entry, which are better evidence. */
+export async function judgeGenerated(
+  pipeline: Pipeline,
+  run: GeneratedRun,
+  sampleRuns: readonly (readonly Trace[])[],
+): Promise<readonly Observation[]> {
+  const { entry, best, others, isRealistic } = run
+  const runs = [...(others ?? []).map(({ traces }) => traces), ...sampleRuns]
+
+  const observations: Observation[] = []
+  for (const trace of best.traces) {
+    const task = await pipeline.taskOf(trace.connector, scopeOf(best.row))
+    const needsSample = task?.sink?.needsSample === true
+
+    for (const problem of problemsOf(trace)) {
+      if ((!isRealistic || isOpaque(trace)) && !concernsFormats(trace, problem)) continue
+      if (runs.some((each) => compareAt(trace, problem, each) === 'passes')) continue
+
+      const isInSink = trace.steps[problem.step]?.stage === 'connector'
+      const evidence = needsSample && isInSink ? 'one row' : evidenceOf(run, trace, problem)
+      if (evidence === 'every row' || sampleRuns.length === 0) {
+        observations.push({ trace, problem, evidence })
+      }
+    }
+  }
+
+  const [main] = best.traces
+  if (entry.connector.plugin.kind === 'sink' || main?.written !== null) return observations
+  return [...observations, ...(await compareFormats(pipeline, run))]
+}
+
+/** Whether a sink's source passes bytes on, so that the real format of the topic is not known. */
+export function isOpaque({ connector, written }: Trace): boolean {
+  if (connector.plugin.kind === 'source' || written === null) return false
+  return formatOf(written.source.converters['value.converter']) === 'bytes'
+}
+
+function evidenceOf(
+  { best, others }: SearchResult,
+  trace: Trace,
+  problem: Problem,
+): Observation['evidence'] {
+  const { connector, steps, isMain } = trace
+  const retyped = others?.filter(({ isRetyped }) => isRetyped)
+  const varies = retyped?.some(({ traces }) => compareAt(trace, problem, traces) === 'differs')
+  if (varies !== false && !concernsFormats(trace, problem)) return 'one row'
+
+  // The settings do not tell which fields the user's own code reads.
+  const { userPlugins } = connector.worker
+  const hasOwnCode = [...connector.transforms, ...Object.values(connector.converters)].some(
+    ({ plugin }) => plugin !== null && userPlugins.includes(plugin),
+  )
+  if (hasOwnCode) return 'one row'
+
+  if (isInSinkConverter(trace, problem)) {
+    // Without a source, the converter has rejected its own output.
+    if (trace.written === null) return 'one row'
+    return hasUnknownContent(trace, problem) ? 'most rows' : 'every row'
+  }
+
+  // Generated rows have no field that is nested more than once.
+  const main = best.traces.find((each) => each.connector === connector && each.isMain)
+  const hasPassed =
+    !isMain && main !== undefined && (main.steps[problem.step]?.outcome ?? 'failed') !== 'failed'
+  const hasFailed = steps[problem.step]?.outcome === 'failed'
+  if (hasPassed || !hasFailed) return 'every row'
+  if (!isMain) return 'one row'
+
+  const isGuessedEvent = best.row.form !== 'row' && steps[problem.step]?.stage === 'transform'
+  if (isGuessedEvent) return 'one row'
+  if (mentionedIn(problem, fieldNamesOf(connector)) === undefined) return 'every row'
+  return connector.plugin.kind === 'sink' && trace.written === null ? 'one row' : 'most rows'
+}
+
+/** A row that stops at a source's transform can still show whether the converters agree. */
+async function compareFormats(
+  pipeline: Pipeline,
+  { entry, best }: GeneratedRun,
+): Promise<readonly Observation[]> {
+  const options = { scope: `bypassed ${scopeOf(best.row)}`, bypassesFailures: true }
+  const traces = await pipeline.run(entry, toSample(best.row), options)
+
+  return traces.flatMap((trace) =>
+    problemsOf(trace)
+      .filter((problem) => trace.isMain && concernsFormats(trace, problem))
+      .map((problem): Observation => ({ trace, problem, evidence: 'every row' })),
+  )
+}
+
+/** Whether the converters of a source and a sink disagree, whatever the data is. */
+function concernsFormats(trace: Trace, problem: Problem): boolean {
+  return (
+    isInSinkConverter(trace, problem) &&
+    trace.written !== null &&
+    !hasUnknownContent(trace, problem)
+  )
+}
+
+function isInSinkConverter({ connector }: Trace, { step }: Problem): boolean {
+  return connector.plugin.kind === 'sink' && step === SINK_CONVERTERS
+}
+
+/** Bytes can hold any format, and a string any JSON. */
+function hasUnknownContent({ connector, written }: Trace, { setting }: Problem): boolean {
+  if (written === null || (setting !== 'key.converter' && setting !== 'value.converter'))
+    return false
+
+  const from = formatOf(written.source.converters[setting])
+  const data = written.record[setting === 'key.converter' ? 'key' : 'value']
+  const readsJson = formatOf(connector.converters[setting]).startsWith('json')
+  return from === 'bytes' || (from === 'string' && typeof data === 'string' && readsJson)
+}

@@ -1,0 +1,130 @@
+// Reports the transforms and predicates that select nothing, or drop everything.
+import { isDeepStrictEqual } from 'node:util'
+import type { ConnectRecord } from '../api/plugin-types.ts'
+import { simpleName } from '../plugins/plugins.ts'
+import type { Aliased, CheckedConnector } from './checked-connector.ts'
+import { hasPlaceholder } from './placeholders.ts'
+import { predicateOf } from './record-trace.ts'
+import { viewRecord } from './record-views.ts'
+import type { Step, Trace } from './trace-types.ts'
+
+const MAX_LISTED_TOPICS = 3
+
+/** One record at one transform. */
+interface Visit {
+  readonly trace: Trace
+  readonly before: ConnectRecord
+  readonly step: Step
+}
+
+/** `knowsTopics`: the traces cover every topic of the connector. */
+export function checkFilters(
+  connector: CheckedConnector,
+  traces: readonly Trace[],
+  knowsTopics: boolean,
+): void {
+  let areTopicsFixed = knowsTopics
+  for (const transform of connector.transforms) {
+    const visits = traces.flatMap((trace) => visitOf(trace, transform) ?? [])
+    const isCutShort = traces.some((trace) => trace.isMain && stopsBy(trace, transform))
+    const isUnknown = Object.values(transform.settings).some(hasPlaceholder)
+    if (visits.length === 0 || isCutShort || isUnknown) return
+
+    if (areTopicsFixed) checkTopicPatterns(connector, transform, visits)
+    checkFields(connector, transform, visits)
+    checkDrops(connector, transform, visits, areTopicsFixed)
+
+    // Other routers choose the topic from the data.
+    if (nameOf(transform) !== 'RegexRouter' && visits.some(changesTopic)) areTopicsFixed = false
+  }
+}
+
+function checkTopicPatterns(
+  connector: CheckedConnector,
+  transform: Aliased,
+  visits: readonly Visit[],
+): void {
+  const { findings, redactor } = connector
+  const topics = [...new Set(visits.map(({ before }) => before.topic))]
+  const listed = topics.slice(0, MAX_LISTED_TOPICS).join(', ')
+  const more = topics.length > MAX_LISTED_TOPICS ? ' and others' : ''
+  const report = (setting: string): void => {
+    const message = `${setting} matches none of the topics that reach it (${listed}${more}); a pattern must match the whole name`
+    findings.add('doubtful', setting, redactor.redact(message))
+  }
+
+  const predicate = predicateOf(connector, transform)
+  const applied = visits.filter(({ step }) => step.outcome !== 'skipped')
+  if (predicate !== undefined && nameOf(predicate) === 'TopicNameMatches') {
+    const isNegated = transform.settings.negate?.trim().toLowerCase() === 'true'
+    if (applied.length === (isNegated ? visits.length : 0)) report(`${predicate.prefix}pattern`)
+  }
+
+  const isIdle = applied.length > 0 && applied.every(({ before, step }) => step.record === before)
+  if (isIdle && nameOf(transform) === 'RegexRouter') report(`${transform.prefix}regex`)
+  if (isIdle && 'topic.regex' in transform.settings) report(`${transform.prefix}topic.regex`)
+}
+
+/** These transforms ignore a field that a record lacks, such as a column inside a change event. */
+function checkFields(
+  { findings }: CheckedConnector,
+  transform: Aliased,
+  visits: readonly Visit[],
+): void {
+  const names = { MaskField: ['fields'], ReplaceField: ['exclude', 'blacklist', 'renames'] }
+  const name = nameOf(transform)
+  if (name !== 'MaskField' && name !== 'ReplaceField') return
+
+  const setting = names[name].find((each) => (transform.settings[each] ?? '').trim() !== '')
+  const applied = visits.filter(
+    ({ before, step }) => step.outcome === 'ok' && before.value !== null,
+  )
+  if (setting === undefined || applied.length === 0 || applied.some(changesData)) return
+
+  const message = `${transform.prefix}${setting} changes none of the checked records; ${name} reads only top-level fields`
+  findings.add('doubtful', transform.prefix + setting, message)
+}
+
+function checkDrops(
+  connector: CheckedConnector,
+  transform: Aliased,
+  visits: readonly Visit[],
+  areTopicsFixed: boolean,
+): void {
+  const predicate = predicateOf(connector, transform)
+  const test = predicate === undefined ? null : nameOf(predicate)
+  const isCertain =
+    test === null || test === 'RecordIsTombstone' || (test === 'TopicNameMatches' && areTopicsFixed)
+  const data = visits.filter(({ trace, before }) => trace.isMain && before.value !== null)
+  if (nameOf(transform) !== 'Filter' || !isCertain || data.length === 0) return
+
+  if (data.every(({ step }) => step.outcome === 'dropped')) {
+    const message = `the transform ${transform.alias} (Filter) drops every record that has data`
+    connector.findings.add('doubtful', transform.setting, message)
+  }
+}
+
+function visitOf(trace: Trace, { alias }: Aliased): Visit | null {
+  const index = trace.steps.findIndex((each) => each.alias === alias)
+  const step = trace.steps[index]
+  const before = trace.steps[index - 1]?.record
+  return step === undefined || before === undefined ? null : { trace, before, step }
+}
+
+/** Whether the record fails before it has passed the transform. */
+function stopsBy(trace: Trace, transform: Aliased): boolean {
+  const step = visitOf(trace, transform)?.step ?? trace.steps.at(-1)
+  return step?.outcome === 'failed' || step?.outcome === 'unchecked'
+}
+
+function changesTopic({ before, step: { record = before } }: Visit): boolean {
+  return record.topic !== before.topic
+}
+
+function changesData({ before, step: { record = before } }: Visit): boolean {
+  return !isDeepStrictEqual(viewRecord(before), viewRecord(record))
+}
+
+function nameOf({ plugin }: Aliased): string {
+  return simpleName(plugin?.className ?? '').replace(/\$.*/, '')
+}

@@ -1,0 +1,98 @@
+// The parts of a task that need no server: its converters, its transforms and its preview.
+import { messageOf } from '../../src/base/errors.ts'
+import type { Properties } from '../api/plugin-types.ts'
+import type { PreviewContext, SinkPreview, SourcePreview } from '../api/preview.ts'
+import { problemFromError } from '../api/problem-kind.ts'
+import { pluginMode } from '../config/worker-config.ts'
+import { closeConverters, type TaskPlugins } from '../runtime/task-plugins.ts'
+import type { CheckedConnector } from './checked-connector.ts'
+import { createFallbackPreview } from './fallback-preview.ts'
+import { createOfflinePlugins } from './offline-plugins.ts'
+import { findSubstitute, hasPlaceholder } from './placeholders.ts'
+import { reportSettingProblem } from './record-findings.ts'
+import { reportError } from './reported-errors.ts'
+import type { Problem, RecordKind, Trace } from './trace-types.ts'
+
+export class OfflineTask {
+  readonly connector: CheckedConnector
+  readonly plugins: TaskPlugins
+  source: SourcePreview
+  sink: SinkPreview | null = null
+  /** Whether the connector's own record code runs. */
+  hasPreview = false
+  /** Receives the problems. Until there is a trace, they concern the settings. */
+  #trace: Trace | null = null
+
+  /** `registry` names an in-memory registry. Throws if a converter or transform cannot be created. */
+  constructor(connector: CheckedConnector, registry: string) {
+    const warn = (message: string): void => {
+      // Validation has reported the warnings about settings.
+      if (this.#trace !== null) this.report('doubtful', null, message)
+    }
+
+    this.connector = connector
+    this.plugins = createOfflinePlugins(connector, {}, { registry, warn, omitsNotices: true })
+    this.source = createFallbackPreview(connector)
+  }
+
+  async loadPreview(): Promise<void> {
+    const { plugin, worker, definition } = this.connector
+    if (plugin.preview === undefined) return
+
+    const properties = withSubstitutes(this.connector)
+    const context: PreviewContext = {
+      ...pluginMode(worker.config),
+      connector: definition.name,
+      omitsNotices: true,
+      warn: (message) => this.report('doubtful', null, message),
+      report: (harm, setting, message) => this.report(harm, setting, message),
+    }
+
+    try {
+      if (plugin.kind === 'source') this.source = await plugin.preview(properties, context)
+      else this.sink = await plugin.preview(properties, context)
+      this.hasPreview = true
+    } catch (error) {
+      reportStartFailure(this.connector, error)
+    }
+  }
+
+  startTrace(kind: RecordKind): Trace {
+    this.#trace = { ...kind, connector: this.connector, steps: [], problems: [], written: null }
+    return this.#trace
+  }
+
+  /** The problem belongs to the step that is running. */
+  report(harm: Problem['harm'], setting: string | null, text: string): void {
+    const message = this.connector.redactor.redact(text)
+    if (this.#trace === null) reportSettingProblem(this.connector, harm, setting, message)
+    else this.#trace.problems.push({ step: this.#trace.steps.length, harm, setting, message })
+  }
+
+  close(): void {
+    closeConverters(this.plugins)
+    for (const { instance } of this.plugins.transforms) instance.close?.()
+  }
+}
+
+/** Replaces the unresolved values that the plugin would reject, such as a port. */
+function withSubstitutes({ plugin, properties }: CheckedConnector): Properties {
+  const { config } = plugin
+  const entries = Object.entries(properties).map(([name, text]) => {
+    const isRejected =
+      hasPlaceholder(text) && config.keys.has(name) && config.problemWith(name, text) !== null
+    return [name, isRejected ? (findSubstitute(config, name) ?? text) : text] as const
+  })
+  return Object.fromEntries(entries)
+}
+
+function reportStartFailure(connector: CheckedConnector, error: unknown): void {
+  const { findings, redactor } = connector
+  if (findings.has(({ kind }) => kind === 'invalid' || kind === 'task-fails')) return
+
+  // A setting that could not be checked may be the cause.
+  if (findings.has(({ kind }) => kind === 'unchecked')) {
+    const reason = redactor.redact(messageOf(error))
+    findings.add('note', null, `the connector's record code was not run: ${reason}`)
+  } else reportError(connector, 'task-fails', null, problemFromError(error))
+}

@@ -1,0 +1,148 @@
+// Runs a sample from a source through the sinks that read its topics, or through one sink.
+import { messageOf } from '../../src/base/errors.ts'
+import type { PreviewInput, PreviewRecord } from '../api/preview.ts'
+import type { CheckedConnector } from './checked-connector.ts'
+import { emitUnchanged } from './fallback-preview.ts'
+import { OfflineTask } from './offline-task.ts'
+import { RecordTracer } from './record-trace.ts'
+import { serializeSample, toPreviewSample, withSampleMetadata } from './sample-input.ts'
+import type { SampleRecord } from './sample-records.ts'
+import { subscriptionOf } from './sink-topics.ts'
+import type { RecordKind, Trace, Written } from './trace-types.ts'
+
+/** Where a sample enters: an input of a source, or a topic of a sink. */
+export interface Entry extends PreviewInput {
+  readonly connector: CheckedConnector
+}
+
+export interface RunOptions {
+  /**
+   * Runs in one scope share their tasks and their registry, so a later record meets the schemas and
+   * tables that an earlier one has created.
+   */
+  readonly scope: string
+  /** A source's transform that fails passes the record on unchanged. */
+  readonly bypassesFailures?: boolean
+}
+
+interface Scope {
+  readonly registry: string
+  readonly tasks: Map<CheckedConnector, OfflineTask | null>
+}
+
+/** In-memory registries last until the process exits, so each scope needs a new name. */
+let registries = 0
+
+export class Pipeline {
+  /** Why the converters or transforms of a connector could not be created. */
+  readonly failures = new Map<CheckedConnector, string>()
+  readonly #subscriptions: ReadonlyMap<CheckedConnector, (topic: string) => boolean>
+  readonly #scopes = new Map<string, Scope>()
+
+  constructor(sinks: readonly CheckedConnector[]) {
+    this.#subscriptions = new Map(sinks.map((sink) => [sink, subscriptionOf(sink)]))
+  }
+
+  readersOf(topic: string): readonly CheckedConnector[] {
+    return [...this.#subscriptions].filter(([, reads]) => reads(topic)).map(([sink]) => sink)
+  }
+
+  /** Resolves to null if the connector has an entry in `failures`. */
+  async taskOf(connector: CheckedConnector, scope: string): Promise<OfflineTask | null> {
+    const { registry, tasks } = this.#scope(scope)
+    if (tasks.has(connector)) return tasks.get(connector) ?? null
+
+    let task: OfflineTask | null = null
+    try {
+      task = new OfflineTask(connector, registry)
+    } catch (error) {
+      this.failures.set(connector, connector.redactor.redact(messageOf(error)))
+    }
+
+    tasks.set(connector, task)
+    await task?.loadPreview()
+    return task
+  }
+
+  tasksOf(connector: CheckedConnector, scopes: Iterable<string>): readonly OfflineTask[] {
+    return [...scopes].flatMap((scope) => this.#scopes.get(scope)?.tasks.get(connector) ?? [])
+  }
+
+  /** Rejects if the sample is not valid Connect data, or if a sink's converter cannot write it. */
+  async run(entry: Entry, sample: SampleRecord, options: RunOptions): Promise<readonly Trace[]> {
+    const task = await this.taskOf(entry.connector, options.scope)
+    if (task === null) return []
+    if (entry.connector.plugin.kind === 'source') {
+      return await this.#runSource(task, entry.topic, sample, options)
+    }
+
+    const kind = sample.value === null ? 'tombstone' : 'data'
+    const tracer = new RecordTracer(task, { kind, isMain: true })
+    await tracer.throughSink(await serializeSample(task, sample, entry.topic), null)
+    return [tracer.trace]
+  }
+
+  close(): void {
+    for (const { tasks } of this.#scopes.values()) for (const task of tasks.values()) task?.close()
+  }
+
+  async #runSource(
+    task: OfflineTask,
+    topic: string,
+    sample: SampleRecord,
+    { scope, bypassesFailures = false }: RunOptions,
+  ): Promise<readonly Trace[]> {
+    const input = toPreviewSample(task.connector, sample, topic)
+    const reading = new RecordTracer(task, { kind: 'data', isMain: true })
+    let emitted: readonly PreviewRecord[]
+    try {
+      emitted = input.isEmitted
+        ? [emitUnchanged(task.connector, input)]
+        : await task.source.emit(input)
+    } catch (error) {
+      reading.failInConnector(error)
+      return [reading.trace]
+    }
+
+    const traces: Trace[] = []
+    for (const [index, { record, ...described }] of emitted.entries()) {
+      const kind = { ...described, isMain: index === 0 }
+      const tracer = new RecordTracer(task, kind)
+      const { trace } = tracer
+      if (kind.isMain) trace.problems.push(...reading.trace.problems)
+
+      await tracer.throughSource(withSampleMetadata(record, sample), bypassesFailures)
+      traces.push(trace)
+      if (trace.written === null) continue
+
+      // The producer sets a missing timestamp.
+      const { stored } = trace.written
+      const timestampMs = stored.timestampMs ?? sample.timestampMs
+      const written = { ...trace.written, stored: { ...stored, timestampMs } }
+      traces.push(...(await this.#runSinks(written, kind, scope)))
+    }
+    return traces
+  }
+
+  async #runSinks(written: Written, kind: RecordKind, scope: string): Promise<readonly Trace[]> {
+    const traces: Trace[] = []
+    for (const sink of this.readersOf(written.stored.topic)) {
+      const task = await this.taskOf(sink, scope)
+      if (task === null) continue
+
+      const tracer = new RecordTracer(task, kind)
+      await tracer.throughSink(written.stored, written)
+      traces.push(tracer.trace)
+    }
+    return traces
+  }
+
+  #scope(name: string): Scope {
+    const scope = this.#scopes.get(name) ?? {
+      registry: `connect-check-${++registries}`,
+      tasks: new Map(),
+    }
+    this.#scopes.set(name, scope)
+    return scope
+  }
+}

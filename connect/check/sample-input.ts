@@ -1,0 +1,92 @@
+// Turns a sample into the input of a source or a sink.
+import type { SourceRecord } from '../api/plugin-types.ts'
+import type { PreviewSample } from '../api/preview.ts'
+import type { CheckedConnector } from './checked-connector.ts'
+import { formatOf, type Side } from './converter-formats.ts'
+import type { OfflineTask } from './offline-task.ts'
+import type { StoredRecord } from './record-views.ts'
+import {
+  isChangeEvent,
+  payloadOf,
+  toBytes,
+  toData,
+  toDocumentKey,
+  type SampleRecord,
+} from './sample-records.ts'
+import { isStandIn } from './stand-ins.ts'
+
+export interface SourceInput extends PreviewSample {
+  /** The sample is not a row but a finished record: a tombstone or a change event. */
+  readonly isEmitted: boolean
+}
+
+/** Throws `DataError`. */
+export function toPreviewSample(
+  { plugin }: CheckedConnector,
+  sample: SampleRecord,
+  topic: string,
+): SourceInput {
+  const value = payloadOf(sample.value)
+  const isEvent =
+    !sample.isGenerated && plugin.className.startsWith('io.debezium.') && isChangeEvent(value)
+  const isEmitted = value === null || isEvent
+  const isOfDocument = isEmitted && plugin.className.startsWith('io.debezium.connector.mongodb.')
+  const key = isOfDocument ? toDocumentKey(sample) : sample.key
+
+  return {
+    topic,
+    isEmitted,
+    isGenerated: sample.isGenerated,
+    timestampMs: sample.timestampMs,
+    key: toData(key, schemaName(topic, 'key')),
+    value: toData(sample.value, schemaName(topic, 'value')),
+    json: { key: payloadOf(key), value },
+    bytes: { key: toBytes(key, false), value: toBytes(sample.value, false) },
+  }
+}
+
+/** Adds the partition and the headers that the user gave. */
+export function withSampleMetadata(record: SourceRecord, sample: SampleRecord): SourceRecord {
+  if (sample.partition === null && sample.headers.length === 0) return record
+
+  const headers = sample.headers.map(([key, json]) => ({ key, ...toData(json, 'Header') }))
+  return {
+    ...record,
+    kafkaPartition: sample.partition ?? record.kafkaPartition,
+    headers: [...record.headers, ...headers],
+  }
+}
+
+/** Resolves to the sample as a producer would write it for this sink. Rejects if it is invalid. */
+export async function serializeSample(
+  { connector, plugins }: OfflineTask,
+  sample: SampleRecord,
+  topic: string,
+): Promise<StoredRecord> {
+  const bytesOf = async (side: Side): Promise<Buffer | null> => {
+    const converter = connector.converters[`${side}.converter`]
+    const format = formatOf(converter)
+    // A user's JSON is the content of the topic, with or without the schema that the sink expects.
+    const isJson = format === 'json' || (format === 'json-envelope' && !sample.isGenerated)
+    const isText = isJson || format === 'string' || format === 'bytes'
+    if (isText || converter.plugin === null || isStandIn(converter.plugin)) {
+      return toBytes(sample[side], isJson)
+    }
+
+    const isNumber = format === 'number'
+    const json = isNumber && sample.isGenerated ? 1 : sample[side]
+    const { schema, value } = toData(json, schemaName(topic, side))
+    // An inferred INT64 would not suit the other number converters.
+    const { instance } = plugins[`${side}Converter`]
+    return await instance.fromConnectData(topic, isNumber ? null : schema, value)
+  }
+
+  const headers = sample.headers.map(([key, json]) => ({ key, value: toBytes(json, false) }))
+  return { ...sample, topic, key: await bytesOf('key'), value: await bytesOf('value'), headers }
+}
+
+/** A name that Avro and Protobuf accept. */
+function schemaName(topic: string, side: Side): string {
+  const name = topic.replaceAll(/[^\w.]/g, '_').replaceAll(/(?<=^|\.)(?=[\d.]|$)/g, '_')
+  return side === 'key' ? `${name}.Key` : name
+}

@@ -1,0 +1,59 @@
+import type { ConnectRecord } from '../api/plugin-types.ts'
+import type { Harm, PreviewRecord, PreviewWrite } from '../api/preview.ts'
+import type { CheckedConnector } from './checked-connector.ts'
+import type { RecordView, StoredRecord } from './record-views.ts'
+
+/** A step as a report shows it. */
+export interface TraceStep {
+  readonly stage: 'input' | 'converter' | 'transform' | 'connector'
+  /** The alias and class of a transform, or the classes of the converters. */
+  readonly name: string
+  /** `skipped`: a predicate bypassed the transform. Only that and `ok` are followed by a step. */
+  readonly outcome: 'ok' | 'skipped' | 'dropped' | 'failed' | 'unchecked'
+  /** In the first step: the kind of record, such as `insert` or `heartbeat`. */
+  readonly kind?: string
+  /** The record after the step, if the outcome is `ok`. */
+  readonly record?: RecordView
+  /** In a sink's last step: what the connector would write. */
+  readonly writes?: readonly PreviewWrite[]
+  readonly message?: string
+}
+
+/** A step with its data. Most steps are never shown, so their views are built on demand. */
+export interface Step extends Omit<TraceStep, 'record' | 'kind'> {
+  readonly record?: ConnectRecord
+  readonly view?: () => RecordView | Promise<RecordView>
+  /** The alias of a transform. */
+  readonly alias?: string
+}
+
+export interface Problem {
+  /** The index of the step that showed it. */
+  readonly step: number
+  /** `tolerated`: the record is lost or dead-lettered. `corrupts`: the task does not notice. */
+  readonly harm: Harm | 'tolerated' | 'corrupts'
+  readonly setting: string | null
+  readonly message: string
+}
+
+export interface RecordKind extends Omit<PreviewRecord, 'record'> {
+  /** Whether this is the sample's own record, instead of one such as its tombstone. */
+  readonly isMain: boolean
+}
+
+/** A record that a source has written to a topic. */
+export interface Written {
+  readonly source: CheckedConnector
+  /** As the converters received it. */
+  readonly record: ConnectRecord
+  readonly stored: StoredRecord
+}
+
+/** The path of one record through one connector. */
+export interface Trace extends RecordKind {
+  readonly connector: CheckedConnector
+  readonly steps: Step[]
+  readonly problems: Problem[]
+  /** The output of a source, or the input of a sink that has a source. */
+  written: Written | null
+}
