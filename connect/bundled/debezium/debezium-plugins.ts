@@ -30,6 +30,8 @@ export const debeziumMysqlPlugin: SourceConnectorPlugin = lazySourcePlugin({
   settings: mysqlSettings,
   tasks: 'one',
   loadTask: async () => (await import('./mysql/mysql-session.ts')).createMysqlTask(),
+  preview: async (properties, context) =>
+    (await import('./mysql/mysql-preview.ts')).createMysqlPreview(properties, context),
   exactlyOnceSupport: () => 'supported',
   alterOffsets: (_properties, offsets) => {
     for (const { offset } of offsets) {
@@ -47,6 +49,8 @@ export const debeziumPostgresPlugin = lazySourcePlugin({
   settings: POSTGRES_SETTINGS,
   tasks: 'one',
   loadTask: async () => (await import('./postgres/postgres-task.ts')).createPostgresTask(),
+  preview: async (properties, context) =>
+    (await import('./postgres/postgres-preview.ts')).createPostgresPreview(properties, context),
   exactlyOnceSupport: () => 'supported',
   alterOffsets: (properties, offsets) => {
     checkAlteredOffsets(POSTGRES_SETTINGS.read(properties)['topic.prefix'], offsets)

@@ -1,6 +1,7 @@
 import { afterAll, beforeAll, describe } from 'vitest'
 import { startMysql } from '../../../fixture/launch/servers/database-servers.ts'
 import { WorkerPair } from '../support/java-debezium.ts'
+import { testPreview } from '../support/preview-comparison.ts'
 import { COMPARES_ALL, compareSignalsWithJava } from '../support/signal-comparison.ts'
 import { createMysql } from '../support/signal-database.ts'
 import { startConnectCluster, type Setup } from './capture.ts'
@@ -33,6 +34,10 @@ afterAll(async () => {
 testSamples(setup)
 testSnapshotModes(setup)
 testValues(setup)
+testPreview(
+  () => running.k,
+  (name) => createMysql(running.server, name),
+)
 testColumnChanges(setup)
 testPositions(setup)
 testBinlogFormats(setup)

@@ -4,7 +4,9 @@ import { PASSWORD, type ExternalServer } from '../../../fixture/launch/servers/e
 import { defineConfig, type TransformPlugin } from '../../../connect/plugin-api.ts'
 import { startCluster, type Cluster } from '../../../fixture/index.ts'
 import { createConnector, waitUntil } from '../../support/fixture/connector-runs.ts'
+import { testPreview } from '../support/preview-comparison.ts'
 import { localize, samplesOf } from '../support/samples.ts'
+import { createPostgres } from '../support/signal-database.ts'
 import { CLASS_NAME, Database, WAIT } from './database.ts'
 import { ABSENT_STANDBY, testSignals } from './signal-cases.ts'
 import { enableTls, STREAMS, TLS_CASES, tlsSettings } from './tls-cases.ts'
@@ -523,6 +525,10 @@ describe.concurrent('while Kafka and PostgreSQL are up', () => {
   })
 })
 
+testPreview(
+  () => k,
+  (name) => createPostgres(server, name),
+)
 testSignals(
   () => k,
   () => server,

@@ -87,6 +87,8 @@ const NO_HEADERS: readonly Header[] = []
 export class ChangeEmitter {
   readonly queue: RecordQueue
   readonly partition: SourceMap
+  /** Creates the ID of a run or a notification. */
+  readonly createId: () => string
   /** The `__debezium.context` headers. */
   readonly headers: readonly Header[]
   /**
@@ -111,7 +113,13 @@ export class ChangeEmitter {
   #nowNanos = 0n
 
   /** `connector` is `postgresql`, `mysql` or `mongodb`. */
-  constructor(connector: string, values: CaptureValues, context: SourceTaskContext) {
+  constructor(
+    connector: string,
+    values: CaptureValues,
+    context: SourceTaskContext,
+    createId: () => string = randomUUID,
+  ) {
+    this.createId = createId
     this.#values = values
     this.#context = context
     this.#skipped = new Set(values['skipped.operations'].map((op) => op.toLowerCase()))
@@ -128,7 +136,7 @@ export class ChangeEmitter {
       connectorLogicalName: values['topic.prefix'],
       taskId: String(context.task),
       connectorName: connector,
-      runId: randomUUID(),
+      runId: createId(),
     })
     this.headers = (values['extended.headers.enabled'] ? entries : []).map(([name, value]) => ({
       key: `__debezium.context.${name}`,

@@ -75,15 +75,32 @@ export class ColumnRules {
   }
 }
 
+/** A setting that truncates, masks or hashes columns. */
+interface RuleSetting {
+  readonly name: string
+  /** The name without its salt, for messages. */
+  readonly setting: string
+  readonly list: string
+  readonly isMask: boolean
+}
+
+export function columnRulesOf(properties: Properties): readonly RuleSetting[] {
+  return Object.entries(properties)
+    .filter(([name]) => /^column\.(?:truncate|mask)\./.test(name))
+    .map(([name, list]) => ({
+      name,
+      setting: name.replace(/(?<=\.salt\.).*/, '[hidden]'),
+      list,
+      isMask: name.startsWith('column.mask.'),
+    }))
+}
+
 /** A malformed rule must not be ignored, because it would publish the values that it should hide. */
 export function columnRuleProblems(properties: Properties): readonly SettingProblem[] {
-  return Object.entries(properties).flatMap(([name, list]) => {
-    if (!/^column\.(?:truncate|mask)\./.test(name)) return []
+  return columnRulesOf(properties).flatMap(({ name, setting, list }) => {
     const problem = toProblem(ruleNameProblem(name) ?? patternListProblem(list))
     if (problem === null) return []
-
-    const shown = name.replace(/(?<=\.salt\.).*/, '[hidden]')
-    return [{ name, kind: problem.kind, message: `${shown} is invalid. ${problem.message}` }]
+    return [{ name, kind: problem.kind, message: `${setting} is invalid. ${problem.message}` }]
   })
 }
 

@@ -11,6 +11,11 @@ export function splitPatterns(list: string | null): readonly string[] {
   return patterns.map((each) => each.replaceAll('\\,', ',').trim()).filter((each) => each !== '')
 }
 
+/** The inverse of `splitPatterns`. */
+export function joinPatterns(patterns: readonly string[]): string {
+  return patterns.map((pattern) => pattern.replaceAll(',', '\\,')).join()
+}
+
 /** Matches whole names, ignoring case. An empty list matches nothing. */
 export function matchesAny(list: string | null): NameFilter {
   const patterns = splitPatterns(list).map((source) => new JavaPattern(`(?i)${source}`))

@@ -93,7 +93,7 @@ function isoTimestamp({ days, micros }: DateTime, digits = 0): string {
   return `${isoDate(days)}T${isoTime(micros, digits)}Z`
 }
 
-function isoDate(days: number): string {
+export function isoDate(days: number): string {
   const { year, month, day } = civilFromDays(days)
   const sign = year < 0 ? '-' : year > 9999 ? '+' : ''
   return `${sign}${pad(Math.abs(year), 4)}-${pad(month, 2)}-${pad(day, 2)}`

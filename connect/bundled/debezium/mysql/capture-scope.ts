@@ -6,8 +6,13 @@ import {
 } from '../../../api/data/schema.ts'
 import { followsOriginal, rejectDifference } from '../../../api/differences.ts'
 import type { Properties, SourceTaskContext } from '../../../api/plugin-types.ts'
-import { TableCompiler, type CapturedTable } from '../common/captured-table.ts'
+import {
+  TableCompiler,
+  type CapturedTable,
+  type TableDefinition,
+} from '../common/captured-table.ts'
 import { SourceBlock } from '../common/envelope.ts'
+import { FilterChecker } from '../common/filter-checker.ts'
 import { checkGuardrail } from '../common/guardrail.ts'
 import { nameFilter, type NameFilter } from '../common/name-filters.ts'
 import { ORIGINAL } from '../common/original-validation.ts'
@@ -27,6 +32,7 @@ export class CaptureScope {
   readonly context: SourceTaskContext
   readonly source: SourceBlock
   readonly compiler: TableCompiler
+  readonly filters: FilterChecker
   /** It is captured regardless of the include and exclude lists. */
   readonly signalTable: readonly [string, string] | null
   readonly #includesDatabase: NameFilter
@@ -50,10 +56,16 @@ export class CaptureScope {
     })
     this.compiler = new TableCompiler(values, properties, this.source.schema, context)
     this.#converters = new ColumnConverters(properties, context)
-    this.#includesDatabase = nameFilter(
-      values['database.include.list'],
-      values['database.exclude.list'],
+
+    const { 'database.include.list': include, 'database.exclude.list': exclude } = values
+    this.#includesDatabase = nameFilter(include, exclude)
+    this.filters = new FilterChecker(
+      { noun: 'database', include, exclude },
+      values,
+      properties,
+      context,
     )
+    this.filters.checkSettings()
   }
 
   captures({ database, name }: TableName): boolean {
@@ -99,10 +111,20 @@ export class CaptureScope {
   compile(table: Table): CapturedTable<Cell> {
     let compiled = this.#compiled.get(table)
     if (compiled !== undefined) return compiled
-    const published = this.asPublished(table)
-    const definition = this.#converters.apply(published, definitionOf(published, this.values))
-    this.#compiled.set(table, (compiled = this.compiler.compile(definition)))
+    this.#compiled.set(table, (compiled = this.compileDefinition(this.describe(table))))
     this.#sources.set(compiled, table)
+    return compiled
+  }
+
+  /** Maps the column types, and applies `converters`. */
+  describe(table: Table): TableDefinition<Cell> {
+    const published = this.asPublished(table)
+    return this.#converters.apply(published, definitionOf(published, this.values))
+  }
+
+  compileDefinition(definition: TableDefinition<Cell>): CapturedTable<Cell> {
+    const compiled = this.compiler.compile(definition)
+    this.filters.checkTable(compiled, this.compiler.keyColumnsOf(definition))
     return compiled
   }
 

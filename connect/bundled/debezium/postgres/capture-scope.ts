@@ -7,11 +7,17 @@ import {
   type TableDefinition,
 } from '../common/captured-table.ts'
 import { SourceBlock } from '../common/envelope.ts'
+import { FilterChecker } from '../common/filter-checker.ts'
 import { nameFilter, type NameFilter } from '../common/name-filters.ts'
 import { ORIGINAL } from '../common/original-validation.ts'
 import { readSettings, type SharedValues } from '../common/shared-settings.ts'
 import { signalTableOf } from '../signals/signal-settings.ts'
-import { differentModes, POSTGRES_SETTINGS, type PostgresValues } from './postgres-settings.ts'
+import {
+  differentModes,
+  identityRules,
+  POSTGRES_SETTINGS,
+  type PostgresValues,
+} from './postgres-settings.ts'
 
 const SYSTEM_SCHEMAS = /^(?:pg_.*|information_schema)$/
 /** PostGIS's table of coordinate systems, which Debezium never captures. */
@@ -24,6 +30,7 @@ export class CaptureScope {
   readonly context: SourceTaskContext
   readonly source: SourceBlock
   readonly tables: TableCompiler
+  readonly filters: FilterChecker
   /** Stops `snapshot.mode=always` from repeating its snapshot after a reconnect. */
   hasTakenSnapshot = false
   /** It is captured regardless of the include and exclude lists. */
@@ -31,10 +38,8 @@ export class CaptureScope {
   readonly #includesSchema: NameFilter
   readonly #warnings = new Set<string>()
 
-  constructor(properties: Properties, context: SourceTaskContext) {
-    const values = readSettings(POSTGRES_SETTINGS, properties)
+  constructor(values: PostgresValues, properties: Properties, context: SourceTaskContext) {
     const number = optionalSchema('INT64')
-    for (const message of differentModes(values)) rejectDifference(context, message)
     this.values = values
     this.shared = { ...values, 'include.schema.comments': false }
     this.context = context
@@ -49,7 +54,26 @@ export class CaptureScope {
       origin_lsn: number,
     })
     this.tables = new TableCompiler(this.shared, properties, this.source.schema, context)
-    this.#includesSchema = nameFilter(values['schema.include.list'], values['schema.exclude.list'])
+
+    const { 'schema.include.list': include, 'schema.exclude.list': exclude } = values
+    const identities = identityRules(values['replica.identity.autoset.values']) ?? []
+    this.#includesSchema = nameFilter(include, exclude)
+    this.filters = new FilterChecker(
+      { noun: 'schema', include, exclude },
+      this.shared,
+      properties,
+      context,
+    )
+    this.filters.checkSettings({
+      'replica.identity.autoset.values': identities.map(({ tablePattern }) => tablePattern),
+    })
+  }
+
+  /** Unlike a preview, a task depends on the modes that only Debezium has. */
+  static forTask(properties: Properties, context: SourceTaskContext): CaptureScope {
+    const values = readSettings(POSTGRES_SETTINGS, properties)
+    for (const message of differentModes(values)) rejectDifference(context, message)
+    return new CaptureScope(values, properties, context)
   }
 
   includes({ namespace, name }: Pick<TableDefinition<string>, 'namespace' | 'name'>): boolean {
@@ -71,7 +95,10 @@ export class CaptureScope {
         `Table ${table.namespace}.${table.name} has columns whose names differ only in case. They are captured here, but ${ORIGINAL} fails.`,
       )
     }
-    return this.tables.compile(table)
+
+    const captured = this.tables.compile(table)
+    this.filters.checkTable(captured, this.tables.keyColumnsOf(table))
+    return captured
   }
 
   warnOnce(message: string): void {

@@ -37,6 +37,9 @@ interface StreamedTable {
   readonly enums: readonly { readonly index: number; readonly labels: ReadonlySet<unknown> }[]
 }
 
+type RelationCatalog = Pick<Catalog, 'describeRelation' | 'refreshLabels'>
+type SignalReceiver = Pick<Signals, 'tableId' | 'receiveRow'>
+
 const OPERATIONS = { INSERT: 'c', UPDATE: 'u', DELETE: 'd' } as const
 const MAX_RECENT_TRANSACTIONS = 1024
 const PREFIX = 'io.debezium.connector.postgresql.'
@@ -50,9 +53,9 @@ export class ChangeStream {
   /** The IDs of the latest transactions, which queries may not see yet. */
   readonly recentTxIds: number[] = []
   readonly #scope: CaptureScope
-  readonly #catalog: Catalog
+  readonly #catalog: RelationCatalog
   readonly #emitter: ChangeEmitter
-  readonly #signals: Signals
+  readonly #signals: SignalReceiver
   readonly #includesPrefix: NameFilter
   readonly #content: ColumnType<Buffer>
   readonly #messageBlock: Schema
@@ -71,9 +74,9 @@ export class ChangeStream {
 
   constructor(
     scope: CaptureScope,
-    catalog: Catalog,
+    catalog: RelationCatalog,
     emitter: ChangeEmitter,
-    signals: Signals,
+    signals: SignalReceiver,
     start: StreamStart,
   ) {
     const { values, source, context } = scope
@@ -123,9 +126,10 @@ export class ChangeStream {
     captured: CapturedTable<string>,
     after: Row<string>,
     marker: SnapshotMarker,
+    txId: number | null = this.#txId,
   ): void {
     const { source, values, context } = this.#scope
-    const position = marker === 'incremental' ? [null, null] : [this.#txId, this.#lastLsn]
+    const position = marker === 'incremental' ? [null, null] : [txId, this.#lastLsn]
     const own = [table.namespace, table.name, ...position, null, null, null]
     const sequence = `${this.#sequencePrefix}${this.#lastLsn}"]`
     const epochMicros = Math.floor(context.nowMs()) * 1000

@@ -159,6 +159,11 @@ const FIXED_TYPES: ReadonlyMap<string, TextType> = new Map([
   ['sparsevec', { schema: SPARSE_VECTOR, convert: sparseVector, zero: sparseVector('{}/0') }],
 ])
 
+/** The `atttypmod` of `numeric(precision, scale)`. */
+export function numericModifier(precision: number, scale: number): number {
+  return ((precision << 16) | (scale & 0x7ff)) + HEADER
+}
+
 /** Returns the length and the scale of a column, as the JDBC driver reports them to Debezium. */
 export function sizeOf(type: PostgresType): readonly [number, number] {
   const { name, modifier, element } = type

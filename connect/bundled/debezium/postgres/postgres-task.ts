@@ -56,7 +56,7 @@ class StreamEndedError extends ConnectError {}
 export function createPostgresTask(): SourceTask {
   return new CaptureTask((properties, context) => {
     requireDrivers('The PostgreSQL connector', ['pg'])
-    const scope = new CaptureScope(properties, context)
+    const scope = CaptureScope.forTask(properties, context)
     const reader = new PostgresRowReader(scope.values)
     return {
       connector: 'postgresql',

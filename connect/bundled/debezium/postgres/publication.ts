@@ -3,9 +3,9 @@ import { ConnectError } from '../../../api/errors.ts'
 import { messageOf } from '../../../../src/base/errors.ts'
 import { hasDriverCode } from '../../common/driver-errors.ts'
 import { quotePostgresName } from '../../databases/postgres.ts'
-import { matchesAny } from '../common/name-filters.ts'
-import { quoteTable, selectRows, type TableEntry } from './catalog.ts'
-import { identityRules, type PostgresValues } from './postgres-settings.ts'
+import { joinPatterns, matchesAny } from '../common/name-filters.ts'
+import { idOf, quoteTable, selectRows, type TableEntry, type TableName } from './catalog.ts'
+import { identityRules, type IdentityRule, type PostgresValues } from './postgres-settings.ts'
 
 interface Publication {
   readonly isForAllTables: boolean
@@ -135,23 +135,33 @@ function publicationOptions(values: PostgresValues): string {
     : publish
 }
 
+/** The returned function throws `ConnectError` for a table that several rules match. */
+export function identityRuleFinder(
+  values: PostgresValues,
+): (table: TableName) => IdentityRule | undefined {
+  const rules = (identityRules(values['replica.identity.autoset.values']) ?? []).map((rule) => ({
+    ...rule,
+    matches: matchesAny(joinPatterns([rule.tablePattern])),
+  }))
+
+  return (table) => {
+    const id = idOf(table)
+    const [rule, other] = rules.filter(({ matches }) => matches(id))
+    if (other === undefined) return rule
+    throw new ConnectError(`More than one entry of replica.identity.autoset.values matches ${id}`)
+  }
+}
+
 /** Applies `replica.identity.autoset.values`. */
 export async function setReplicaIdentities(
   client: Client,
   values: PostgresValues,
   captured: readonly TableEntry[],
 ): Promise<void> {
-  const rules = (identityRules(values['replica.identity.autoset.values']) ?? []).map((rule) => ({
-    ...rule,
-    matches: matchesAny(rule.tablePattern.replaceAll(',', '\\,')),
-  }))
+  const ruleOf = identityRuleFinder(values)
   for (const table of captured) {
-    const id = `${table.namespace}.${table.name}`
-    const [rule, other] = rules.filter(({ matches }) => matches(id))
+    const rule = ruleOf(table)
     if (rule === undefined) continue
-    if (other !== undefined) {
-      throw new ConnectError(`More than one entry of replica.identity.autoset.values matches ${id}`)
-    }
     const { identity, index } = rule
     if (identity[0] === table.identity.toUpperCase() && index === table.identityIndex) continue
     const clause = index === null ? identity : `USING INDEX ${quotePostgresName(index)}`

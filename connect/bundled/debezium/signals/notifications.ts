@@ -1,4 +1,3 @@
-import { randomUUID } from 'node:crypto'
 import { INT64_SCHEMA, Schema, STRING_SCHEMA, structSchema } from '../../../api/data/schema.ts'
 import { structOf } from '../../../api/data/struct.ts'
 import type { SourceTaskContext } from '../../../api/plugin-types.ts'
@@ -37,12 +36,12 @@ export class Notifications {
   }
 
   incremental(type: string, id: string | null, details: Details = {}): void {
-    this.#send('Incremental Snapshot', type, id ?? randomUUID(), details)
+    this.#send('Incremental Snapshot', type, id ?? this.#emitter.createId(), details)
   }
 
   /** Debezium also reports a blocking snapshot as an initial one. */
   initial(type: string, details: Details = {}): void {
-    this.#send('Initial Snapshot', type, randomUUID(), details)
+    this.#send('Initial Snapshot', type, this.#emitter.createId(), details)
   }
 
   /** Reports the start and the end of an initial or blocking snapshot. */

@@ -29,7 +29,7 @@ function compile(
   columns: Record<string, string> = {},
   attributes: Partial<PostgresColumn> = {},
 ) {
-  const scope = new CaptureScope({ ...SETTINGS, ...settings }, context)
+  const scope = CaptureScope.forTask({ ...SETTINGS, ...settings }, context)
   const types = new ColumnTypes(scope.values, 2, context)
   const all = Object.entries({ id: 'int4', ...columns }).map(([name, typeName]) => ({
     name,
