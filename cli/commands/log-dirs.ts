@@ -6,7 +6,8 @@ import { requireInt } from '../java-values.ts'
 import type { KafkaTool, ToolIo } from '../kafka-tool.ts'
 import { flag, option, type ParsedOptions } from '../options/option-parser.ts'
 import { requireOptions } from '../options/option-rules.ts'
-import { javaClassOf, withCallName, ToolError } from '../tool-errors.ts'
+import { exceptionClassOf } from '../../src/client/exception-classes.ts'
+import { withCallName, ToolError } from '../tool-errors.ts'
 
 export const logDirsTool: KafkaTool = {
   name: 'log-dirs',
@@ -93,7 +94,7 @@ function logDirJson(
       offsetLag: replica.offsetLag,
       isFuture: replica.isFuture,
     })),
-    error: error === null ? null : javaClassOf(error),
+    error: error === null ? null : exceptionClassOf(error.code),
     logDir: path,
   }
 }

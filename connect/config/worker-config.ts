@@ -1,7 +1,7 @@
 import { ConfigDef, validateText, type Config } from '../../src/base/config-def.ts'
 import { invalidValue, trimValue } from '../../src/base/config-value.ts'
 import { ConfigError } from '../../src/base/errors.ts'
-import { didYouMean } from '../../src/base/nearest-name.ts'
+import { didYouMean, nearestName } from '../../src/base/nearest-name.ts'
 import { findUnsupported, listedNames, settingRowOf } from '../../src/base/setting-support.ts'
 import { clientConfigDefs } from '../../src/client/index.ts'
 import type { PluginContext, PluginMode, Properties } from '../api/plugin-types.ts'
@@ -29,6 +29,7 @@ const TOPIC_PREFIXES = ['config.storage.', 'offset.storage.', 'status.storage.']
 /** Internal data is always JSON without schemas, as in Kafka since 2.0. */
 const REMOVED_PREFIXES = ['internal.key.converter', 'internal.value.converter']
 const STANDALONE_FILE = 'offset.storage.file.filename'
+const CONFIG_PARTITIONS = 'config.storage.partitions'
 
 /** A worker's validated settings. */
 export interface WorkerConfig {
@@ -60,11 +61,13 @@ export function pluginContext(worker: WorkerConfig, log: WorkerLogger): PluginCo
 /** Throws `ConfigError` for invalid settings, and warns about unknown or ignored ones. */
 export function parseStandaloneConfig(properties: Properties, log: WorkerLogger): WorkerConfig {
   const worker = parse(STANDALONE_CONFIG, properties)
-  warnAboutUnusedSettings(properties, STANDALONE_CONFIG, log, (name) =>
-    DISTRIBUTED_ONLY.has(name) || startsWithAny(name, [...TOPIC_PREFIXES, 'inter.worker.'])
+  warnAboutUnusedSettings(properties, STANDALONE_CONFIG, log, (name) => {
+    const isMisspelled = name.startsWith('offset.') && nearestName(name, [STANDALONE_FILE]) !== null
+    const hasPrefix = startsWithAny(name, [...TOPIC_PREFIXES, 'inter.worker.'])
+    return DISTRIBUTED_ONLY.has(name) || (hasPrefix && !isMisspelled)
       ? 'is for distributed workers and has no effect'
-      : null,
-  )
+      : null
+  })
   return worker
 }
 
@@ -80,8 +83,8 @@ export function parseDistributedConfig(properties: Properties, log: WorkerLogger
   }
   warnAboutUnusedSettings(properties, DISTRIBUTED_CONFIG, log, (name) => {
     if (name === STANDALONE_FILE) return 'is for standalone workers and has no effect'
-    if (name === 'config.storage.partitions') {
-      return 'has no effect: the config topic has one partition'
+    if (name === CONFIG_PARTITIONS) {
+      return 'has no effect: the config topic always has one partition'
     }
     if (name.endsWith('.storage.cleanup.policy')) {
       return 'has no effect: internal topics are always compacted'
@@ -150,11 +153,11 @@ function warnAboutUnusedSettings(
       continue
     }
     const reason = explain(name)
-    if (reason === '') continue
-    const suggestion = didYouMean(base, known)
-    if (reason !== null && (suggestion === '' || DISTRIBUTED_ONLY.has(name))) {
-      log.emit('setting.ignored', 'warn', `${name} ${reason}`)
-    } else log.emit('setting.unknown', 'warn', `unknown worker setting "${name}"${suggestion}`)
+    if (reason === null) {
+      // Without the ignored names, a typo in one would lead to the setting of another topic.
+      const suggestion = didYouMean(base, [...known, CONFIG_PARTITIONS, STANDALONE_FILE])
+      log.emit('setting.unknown', 'warn', `unknown worker setting "${name}"${suggestion}`)
+    } else if (reason !== '') log.emit('setting.ignored', 'warn', `${name} ${reason}`)
   }
 }
 

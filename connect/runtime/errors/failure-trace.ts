@@ -4,7 +4,9 @@ import {
   KafketteError,
   messageOf,
   TimeoutError,
+  TlsError,
 } from '../../../src/base/errors.ts'
+import { exceptionClassOf } from '../../../src/client/exception-classes.ts'
 import { KafkaError } from '../../../src/client/kafka-error.ts'
 import { ConnectError, DataError, RetriableConnectError } from '../../api/errors.ts'
 
@@ -34,11 +36,7 @@ export function stacksOf(error: unknown): string {
 
 /** Returns the equivalent Java exception class, which scripts match on, or the error's name. */
 export function javaClassOf(error: unknown): string {
-  if (error instanceof KafkaError) {
-    const words = error.code.toLowerCase().split('_')
-    const name = words.map((word) => `${word.charAt(0).toUpperCase()}${word.slice(1)}`).join('')
-    return `org.apache.kafka.common.errors.${name}Exception`
-  }
+  if (error instanceof KafkaError || error instanceof TlsError) return exceptionClassOf(error.code)
   if (error instanceof DataError) return 'org.apache.kafka.connect.errors.DataException'
   if (error instanceof RetriableConnectError) {
     return 'org.apache.kafka.connect.errors.RetriableException'

@@ -8,6 +8,7 @@ import {
 import { checkConverters, createTaskPlugins } from '../../../../connect/runtime/task-plugins.ts'
 import { Plugins } from '../../../../connect/plugins/plugins.ts'
 import {
+  parseDistributedConfig,
   parseStandaloneConfig,
   type WorkerConfig,
 } from '../../../../connect/config/worker-config.ts'
@@ -88,6 +89,19 @@ describe('the settings of a worker', () => {
     expect(warn('group.id', 'g')).toContain('for distributed workers')
     expect(warn('config.storage.topic', 'c')).toContain('for distributed workers')
     expect(warn('internal.key.converter', JSON_CONVERTER)).toContain('always JSON without schemas')
+    expect(warn('offset.storage.filename', 'f')).toContain('"offset.storage.file.filename"?')
+  })
+
+  it.each([
+    ['config.storage.partitions', 'the config topic always has one partition'],
+    ['confg.storage.partitions', '(did you mean "config.storage.partitions"?)'],
+    ['status.storage.cleanup.policy', 'internal topics are always compacted'],
+    ['offset.storage.file.filename', 'is for standalone workers'],
+  ])('do not suggest the setting of another topic for %s', (name, text) => {
+    const topics = ['config', 'offset', 'status'].map((kind) => [`${kind}.storage.topic`, kind])
+    const worker = { ...KAFKAS_WORKER, ...Object.fromEntries(topics), 'group.id': 'g', [name]: '1' }
+    const messages = messagesOf((log) => parseDistributedConfig(worker, log))
+    expect(messages.filter((each) => each.includes(name))).toEqual([expect.stringContaining(text)])
   })
 
   it('reject invalid values with a one-line message that names the setting', () => {
