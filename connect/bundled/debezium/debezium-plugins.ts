@@ -62,6 +62,8 @@ export const debeziumJdbcSinkPlugin = lazySinkPlugin({
   className: 'io.debezium.connector.jdbc.JdbcSinkConnector',
   taskClassName: 'io.debezium.connector.jdbc.JdbcSinkConnectorTask',
   settings: debeziumJdbcSettings,
+  preview: async (properties, context) =>
+    (await import('./jdbc/sink-preview.ts')).createDebeziumJdbcPreview(properties, context),
   tasks: 'max',
   loadTask: async () => new (await import('./jdbc/sink-task.ts')).DebeziumJdbcSinkTask(),
 })

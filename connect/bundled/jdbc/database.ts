@@ -69,6 +69,29 @@ export class Database {
     return this.#session
   }
 
+  /** Whether a table name of three parts may start with `name`. */
+  isOwnCatalog(name: string): boolean {
+    return this.target.kind === 'postgres' && name === this.target.login.database
+  }
+
+  /** Whether a plain name needs quotes. It is not known for Oracle. */
+  async isReserved(name: string): Promise<boolean> {
+    if (this.target.kind === 'oracle') return false
+    return (await this.errorOf(`SELECT 1 FROM (SELECT 1 AS one) AS ${name}`)) !== null
+  }
+
+  /** Runs a statement outside a transaction. Returns null if it succeeds, and rejects on an outage. */
+  async errorOf(sql: string): Promise<unknown> {
+    const session = await this.session()
+    try {
+      await session.execute(sql)
+      return null
+    } catch (error) {
+      if (this.isTransient(error)) throw error
+      return error
+    }
+  }
+
   isTransient(error: unknown): boolean {
     // `ConnectionError` means that the child process of a SQLite session has ended.
     const isLost = error instanceof QueryTimeoutError || error instanceof ConnectionError

@@ -35,6 +35,8 @@ export interface TableColumn {
 export interface TableDefinition {
   readonly type: string
   readonly columns: readonly TableColumn[]
+  /** Only PostgreSQL and MySQL report this. */
+  readonly hasForeignKey?: boolean
 }
 
 /** How the values of a column, or the elements of an array, are read. */
@@ -104,7 +106,7 @@ export interface Session {
   openCursor(sql: string, batchRows: number): Promise<Cursor>
   execute(sql: string): Promise<void>
   begin(): Promise<void>
-  /** Has the effect of one statement per row, in order. */
+  /** Has the effect of one statement per row, in order. Must be called in a transaction. */
   write(statement: WriteStatement, rows: readonly (readonly Parameter[])[]): Promise<void>
 }
 

@@ -19,6 +19,8 @@ export interface PostgresTarget {
   readonly mayPrepare: boolean
   /** `stringtype=unspecified`: the original's driver sends strings without a type. */
   readonly hasUntypedStrings: boolean
+  /** `reWriteBatchedInserts`: the original's driver merges the inserts of a batch. */
+  readonly rewritesInserts: boolean
 }
 
 export interface MysqlTarget {
@@ -251,7 +253,7 @@ function parsePostgres(location: string, parameters: Parameters): PostgresTarget
   const verified = trustsAll === true ? 'require' : 'verify-full'
   const timeoutSeconds = parameters.integer('connectTimeout') ?? parameters.integer('loginTimeout')
   const hasUntypedStrings = parameters.text('stringtype')?.toLowerCase() === 'unspecified'
-  parameters.accept('reWriteBatchedInserts', 'true')
+  const rewritesInserts = parameters.text('reWriteBatchedInserts')?.toLowerCase() === 'true'
   parameters.accept('channelBinding', /^(?:disable|prefer)$/)
   parameters.accept('gssEncMode', /^(?:disable|allow|prefer)$/)
   const named = { search_path: 'currentSchema', application_name: 'ApplicationName' }
@@ -277,6 +279,7 @@ function parsePostgres(location: string, parameters: Parameters): PostgresTarget
     login,
     mayPrepare,
     hasUntypedStrings,
+    rewritesInserts,
     settings: [...options, ...settings],
   }
 }

@@ -1,22 +1,22 @@
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.*;
-import io.debezium.connector.jdbc.JdbcSinkConnectorTask;
 import java.io.File;
+import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
 import java.util.*;
 import org.apache.kafka.common.record.TimestampType;
 import org.apache.kafka.connect.data.SchemaAndValue;
 import org.apache.kafka.connect.header.ConnectHeaders;
 import org.apache.kafka.connect.json.JsonConverter;
-import org.apache.kafka.connect.sink.SinkRecord;
+import org.apache.kafka.connect.sink.*;
 import org.apache.kafka.connect.storage.SimpleHeaderConverter;
 
-/** Runs the cases in one JSON file on Debezium's sink task, and writes their errors to another. */
+/** Runs the cases in one JSON file on a JDBC sink task, and writes their errors to another. */
 public class SinkDriver {
   static final ObjectMapper JSON = new ObjectMapper();
   static final JsonConverter CONVERTER = new JsonConverter();
   /** Hibernate starts slowly, so consecutive cases with the same settings share a task. */
-  static JdbcSinkConnectorTask task;
+  static SinkTask task;
   static JsonNode taskSettings;
 
   public static void main(String[] args) throws Exception {
@@ -24,7 +24,7 @@ public class SinkDriver {
     var errors = new ArrayList<String>();
     for (JsonNode sinkCase : JSON.readTree(new File(args[0]))) {
       try {
-        run(sinkCase);
+        run(sinkCase, Class.forName(args[2]));
         errors.add(null);
       } catch (Throwable error) {
         while (error.getCause() != null) error = error.getCause();
@@ -35,19 +35,23 @@ public class SinkDriver {
     System.exit(0);
   }
 
-  static void run(JsonNode sinkCase) throws Throwable {
+  static void run(JsonNode sinkCase, Class<?> taskClass) throws Throwable {
     JsonNode settings = sinkCase.get("settings");
     if (!settings.equals(taskSettings)) {
       if (task != null) task.stop();
       taskSettings = null;
-      task = new JdbcSinkConnectorTask();
+      task = (SinkTask) taskClass.getConstructor().newInstance();
+      task.initialize((SinkTaskContext) Proxy.newProxyInstance(taskClass.getClassLoader(),
+          new Class<?>[] {SinkTaskContext.class}, (proxy, method, arguments) -> null));
       task.start(JSON.convertValue(settings, new TypeReference<Map<String, String>>() {}));
       taskSettings = settings;
     }
-    // The task stores an error, and throws it from every later call.
-    var stored = JdbcSinkConnectorTask.class.getDeclaredField("previousPutException");
-    stored.setAccessible(true);
-    stored.set(task, null);
+    // Debezium's task stores an error, and throws it from every later call.
+    for (var stored : taskClass.getDeclaredFields()) {
+      if (!stored.getName().equals("previousPutException")) continue;
+      stored.setAccessible(true);
+      stored.set(task, null);
+    }
     long offset = 0;
     for (JsonNode batch : sinkCase.get("batches")) {
       var records = new ArrayList<SinkRecord>();

@@ -63,7 +63,7 @@ export interface Outcome {
 }
 
 /** Returns each case's error, or null. */
-type Runner = (cases: readonly SinkCase[]) => Promise<(string | null)[]>
+export type Runner = (cases: readonly SinkCase[]) => Promise<(string | null)[]>
 
 /** Uses the databases `debezium_sink` and `other_sink`, or a schema with the second name. */
 export async function runCases(server: TestDatabase, cases: readonly SinkCase[], run: Runner) {
@@ -92,7 +92,12 @@ export async function runCases(server: TestDatabase, cases: readonly SinkCase[],
   return { outcomes: Object.fromEntries(outcomes), errors }
 }
 
-export const runOnJava: Runner = async (cases) => {
+/** `pluginJars` is a directory. It is needed for any sink but Debezium's. */
+export async function runOnJava(
+  cases: readonly SinkCase[],
+  { taskClassName } = debeziumJdbcSinkPlugin,
+  pluginJars?: string,
+): ReturnType<Runner> {
   const directory = createServerDirectory('debezium-jdbc')
   await using _ = { [Symbol.asyncDispose]: () => rm(directory, { recursive: true }) }
   const [input, output] = [join(directory, 'cases.json'), join(directory, 'errors.json')]
@@ -100,14 +105,19 @@ export const runOnJava: Runner = async (cases) => {
   const { java, jars } = await ApacheKafka.find()
   const flags = ['-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1', '-Duser.timezone=UTC']
   const quiet = '-Dorg.slf4j.simpleLogger.defaultLogLevel=off'
-  const classPath = `${jars}/*:${await debeziumJdbcJars()}/*`
-  const driver = [join(import.meta.dirname, 'SinkDriver.java'), input, output]
+  const classPath = `${jars}/*:${pluginJars ?? (await debeziumJdbcJars())}/*`
+  const driver = [join(import.meta.dirname, 'SinkDriver.java'), input, output, taskClassName!]
   await new LaunchedProcess([java, ...flags, quiet, '-cp', classPath, ...driver]).succeeded()
   return JSON.parse(await readFile(output, 'utf8')) as (string | null)[]
 }
 
-export const runOnKafkette: Runner = async (cases) => {
+export async function runOnKafkette(
+  cases: readonly SinkCase[],
+  plugin = debeziumJdbcSinkPlugin,
+  strict = false,
+): ReturnType<Runner> {
   const context = {
+    strict,
     signal: new AbortController().signal,
     nowMs: Date.now,
     sleep: (ms: number) => setTimeout(ms),
@@ -121,7 +131,7 @@ export const runOnKafkette: Runner = async (cases) => {
       if (task === undefined || JSON.stringify(settings) !== taskSettings) {
         await task?.stop()
         taskSettings = ''
-        task = debeziumJdbcSinkPlugin.createTask()
+        task = plugin.createTask()
         await task.start(settings, context)
         taskSettings = JSON.stringify(settings)
       }
@@ -185,7 +195,7 @@ async function readTables(db: TestDatabase) {
   ])
 }
 
-function mysqlCell(name: string, type: string): string {
+export function mysqlCell(name: string, type: string): string {
   if (/^(?:\w*blob|\w*binary|bit|geometry|point|vector)/.test(type)) return `QUOTE(HEX(${name}))`
   // A FLOAT is printed with only six digits.
   const value = type.startsWith('float') ? `CAST(${name} AS DOUBLE)` : name

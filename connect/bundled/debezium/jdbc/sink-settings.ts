@@ -9,7 +9,7 @@ import { regexProblem } from '../../../api/regex-problem.ts'
 import { invalidValue } from '../../../../src/base/config-value.ts'
 import { ConfigError } from '../../../../src/base/errors.ts'
 import { findTimeZone } from '../../common/time-zone.ts'
-import { CONNECTION_SETTINGS } from '../../jdbc/connection-settings.ts'
+import { CONNECTION_SETTINGS, type ConnectionValues } from '../../jdbc/connection-settings.ts'
 import { parseJdbcUrl } from '../../jdbc/jdbc-url.ts'
 
 export const PASSTHROUGH_STRATEGY = 'io.debezium.sink.naming.PassthroughCollectionNamingStrategy'
@@ -200,8 +200,21 @@ export function flavorOf(values: SinkValues): 'postgresql' | 'mysql' | 'mariadb'
   return scheme !== undefined && (flavor === 'mysql' || flavor === 'mariadb') ? flavor : null
 }
 
+export function connectionValuesOf(values: SinkValues): ConnectionValues {
+  return {
+    ...values,
+    'connection.user': values['connection.username'],
+    'connection.attempts': 1,
+    'connection.backoff.ms': 0,
+    'dialect.name': '',
+    'db.timezone': connectionZoneOf(values),
+    'date.calendar.system': 'PROLEPTIC_GREGORIAN',
+    'quote.sql.identifiers': 'ALWAYS',
+  }
+}
+
 /** The zone in which MySQL's driver writes instants. Throws `ConfigError` for an invalid URL. */
-export function connectionZoneOf(values: SinkValues): string {
+function connectionZoneOf(values: SinkValues): string {
   const target = parseJdbcUrl(values['connection.url'], [], 'UTC')
   const zone = (target.kind === 'mysql' ? target.timeZone : null) ?? 'UTC'
   if (zone === 'LOCAL' || findTimeZone(zone) !== null) return zone

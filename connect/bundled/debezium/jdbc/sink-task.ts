@@ -14,8 +14,8 @@ import { Database, QueryTimeoutError } from '../../jdbc/database.ts'
 import type { Session } from '../../jdbc/dialect.ts'
 import { ChangeBuffer } from './change-buffer.ts'
 import { ChangeReader, type Change, type KeyedChange } from './change-reader.ts'
-import { connectionZoneOf, debeziumJdbcSettings, type SinkValues } from './sink-settings.ts'
-import { TargetTables } from './target-tables.ts'
+import { connectionValuesOf, debeziumJdbcSettings, type SinkValues } from './sink-settings.ts'
+import { describeWriteFailure, TargetTables } from './target-tables.ts'
 
 /** The original retries these on MySQL and MariaDB, but no conflict on PostgreSQL. */
 const LOCK_CODES = ['ER_LOCK_DEADLOCK', 'ER_LOCK_WAIT_TIMEOUT']
@@ -117,21 +117,15 @@ export class DebeziumJdbcSinkTask implements SinkTask {
     if (first === undefined) return
     await this.#retry(first.table, async (session) => {
       const { statement, rows } = this.#tables.batchOf(buffer.table, first, changes)
-      const commit = async (): Promise<void> => {
-        await session.begin()
-        try {
-          await session.write(statement, rows)
-        } catch (error) {
-          await session.execute('ROLLBACK').catch(() => this.#database?.disconnect())
-          throw error
-        }
-        await session.execute('COMMIT')
+
+      await session.begin()
+      try {
+        await session.write(statement, rows)
+      } catch (error) {
+        await session.execute('ROLLBACK').catch(() => this.#database?.disconnect())
+        throw error
       }
-      // PostgreSQL found equal keys in one statement. The session now writes the rows one by one.
-      await commit().catch((error: unknown) => {
-        if (!hasDriverCode(error, '21000')) throw error
-        return commit()
-      })
+      await session.execute('COMMIT')
     })
   }
 
@@ -145,7 +139,7 @@ export class DebeziumJdbcSinkTask implements SinkTask {
         if (isLost) database.disconnect()
         const mayReconnect = this.#values['connection.restart.on.errors']
         const isRetriable = isLost ? mayReconnect : hasDriverCode(error, ...LOCK_CODES)
-        const message = `Cannot write to the table ${table}: ${messageOf(error)}`
+        const message = describeWriteFailure(table, error)
         if (isLost && !mayReconnect) {
           throw new ConnectError(`${message}. To retry, set connection.restart.on.errors=true.`)
         }
@@ -170,22 +164,10 @@ export class DebeziumJdbcSinkTask implements SinkTask {
 
 function openDatabase(values: SinkValues): Database {
   const password = values['connection.password']
-  return new Database(
-    {
-      ...values,
-      'connection.user': values['connection.username'],
-      'connection.attempts': 1,
-      'connection.backoff.ms': 0,
-      'dialect.name': '',
-      'db.timezone': connectionZoneOf(values),
-      'date.calendar.system': 'PROLEPTIC_GREGORIAN',
-      'quote.sql.identifiers': 'ALWAYS',
-    },
-    {
-      'connection.user': values['connection.username'],
-      ...(password !== null && password !== '' && { 'connection.password': password }),
-    },
-  )
+  return new Database(connectionValuesOf(values), {
+    'connection.user': values['connection.username'],
+    ...(password !== null && password !== '' && { 'connection.password': password }),
+  })
 }
 
 function isConnectionFailure(error: unknown): boolean {

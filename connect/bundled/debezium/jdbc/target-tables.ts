@@ -2,7 +2,8 @@
 import type { Field } from '../../../api/data/schema.ts'
 import { warnOnce } from '../../../api/differences.ts'
 import { DataError } from '../../../api/errors.ts'
-import type { TaskContext } from '../../../api/plugin-types.ts'
+import type { PluginContext, TaskContext } from '../../../api/plugin-types.ts'
+import { messageOf } from '../../../../src/base/errors.ts'
 import { findTimeZone, UTC } from '../../common/time-zone.ts'
 import { selectAll, type Database } from '../../jdbc/database.ts'
 import type {
@@ -24,6 +25,8 @@ import { TemporalValues } from './temporal-values.ts'
 /** Hibernate quotes every other name, even with `quote.identifiers=false`. */
 const PLAIN_NAME = /^[\p{L}_][\p{L}\p{Nd}_]*$/u
 
+type TableContext = PluginContext & Pick<TaskContext, 'nowMs'>
+
 export interface TargetTable {
   /** As it is written in SQL. */
   readonly sqlName: string
@@ -39,13 +42,13 @@ export interface Batch {
 export class TargetTables {
   readonly #values: SinkValues
   readonly #database: Database
-  readonly #context: TaskContext
+  readonly #context: TableContext
   readonly #types: TypeMapping
   readonly #isPostgres: boolean
   /** Where each table was last found. */
   readonly #locations = new Map<string, TableId>()
 
-  constructor(values: SinkValues, database: Database, context: TaskContext) {
+  constructor(values: SinkValues, database: Database, context: TableContext) {
     this.#values = values
     this.#database = database
     this.#context = context
@@ -106,7 +109,7 @@ export class TargetTables {
       throw new DataError('An update needs a field that is not part of the key')
     }
     const fields = kind === 'delete' ? keys : [...keys, ...values]
-    const types = fields.map((field) => this.#typeOf(field, false))
+    const types = fields.map((field) => this.typeOf(field, false))
     const rows = changes.map((change) =>
       valuesOf(change).map((value, index) => {
         const { bind } = types[index] as ColumnType
@@ -115,7 +118,7 @@ export class TargetTables {
       }),
     )
     const columns = fields.map((field, index): WrittenColumn => {
-      const name = this.#columnNameOf(field)
+      const name = this.columnNameOf(field)
       const typeName = table.columns.get(name)
       if (typeName === undefined) throw this.#missingColumn([field], 'this record cannot add it')
       const isAlwaysNull = rows.every((row) => row[index] === null)
@@ -124,7 +127,9 @@ export class TargetTables {
         typeName,
         isAlwaysNull,
       )
-      return { name: this.#identifier(name), type: 'STRING', typeName, expression }
+      // Only a float's notation depends on this type.
+      const type = field.schema.type.startsWith('FLOAT') ? 'FLOAT64' : 'STRING'
+      return { name: this.#identifier(name), type, typeName, expression }
     })
     const [keyColumns, valueColumns] = [columns.slice(0, keys.length), columns.slice(keys.length)]
     return {
@@ -145,7 +150,7 @@ export class TargetTables {
     const definitions = [...keys, ...values].map((field) => {
       const isKey = keys.includes(field)
       const isOptional = field.schema.isOptional && !isKey
-      return this.#definitionOf(this.#columnNameOf(field), field, isKey, isOptional)
+      return this.#definitionOf(this.columnNameOf(field), field, isKey, isOptional)
     })
     const keyNames = keys.map((field) => this.#identifier(sourceNameOf(field)))
     if (keys.length > 0) definitions.push(`PRIMARY KEY (${keyNames.join(', ')})`)
@@ -201,16 +206,16 @@ export class TargetTables {
     if (row === null) return []
     const isKafka = this.#values['primary.key.mode'].toLowerCase() === 'kafka'
     const fields = isKafka ? layout.keys : [...layout.keys, ...layout.values]
-    return fields.filter((field) => !columns.has(this.#columnNameOf(field)))
+    return fields.filter((field) => !columns.has(this.columnNameOf(field)))
   }
 
   #missingColumn(fields: readonly Field[], reason: string): DataError {
-    const names = fields.map((field) => this.#columnNameOf(field)).join(', ')
+    const names = fields.map((field) => this.columnNameOf(field)).join(', ')
     return new DataError(`It has no column ${names}, and ${reason}`)
   }
 
   #definitionOf(name: string, field: Field, isKey: boolean, isOptional: boolean): string {
-    const type = this.#typeOf(field, isKey)
+    const type = this.typeOf(field, isKey)
     const sql = forField(field, type.sql)
     const { defaultValue } = field.schema
     const initial = defaultValue === null ? null : forField(field, () => type.literal(defaultValue))
@@ -224,14 +229,14 @@ export class TargetTables {
     return `${this.#identifier(name)} ${sql} ${constraint}`
   }
 
-  #typeOf({ name, schema }: Field, isKey: boolean): ColumnType {
+  typeOf({ name, schema }: Field, isKey: boolean): ColumnType {
     const type = this.#types.typeOf(schema, isKey)
     if (type !== null) return type
     const kind = schema.name === null ? schema.type : `${schema.type} (${schema.name})`
     throw new DataError(`The field ${name} has the type ${kind}, for which there is no column type`)
   }
 
-  #columnNameOf(field: Field): string {
+  columnNameOf(field: Field): string {
     const name = sourceNameOf(field)
     return this.#values['quote.identifiers'] ? name : name.toLowerCase()
   }
@@ -245,6 +250,10 @@ export class TargetTables {
     }
     return !isQuoted && PLAIN_NAME.test(name) ? name : this.#database.dialect.quote(name)
   }
+}
+
+export function describeWriteFailure(table: string, error: unknown): string {
+  return `Cannot write to the table ${table}: ${messageOf(error)}`
 }
 
 function forField<T>({ name }: Field, convert: () => T): T {

@@ -49,10 +49,10 @@ export const COUNTED_TYPES = new Map<string | null, CountedType>([
 export class TemporalValues {
   readonly #database: Database
   readonly #zone: TimeZone
-  readonly #context: TaskContext
+  readonly #context: Pick<TaskContext, 'nowMs'>
   readonly #utc: SqlCalendar
 
-  constructor(database: Database, zone: TimeZone, context: TaskContext) {
+  constructor(database: Database, zone: TimeZone, context: Pick<TaskContext, 'nowMs'>) {
     this.#database = database
     this.#zone = zone
     this.#context = context

@@ -30,12 +30,13 @@ const DATA_CODES = [
   'ER_NO_PARTITION_FOR_GIVEN_VALUE',
 ]
 /**
- * Strict mode rejects values that do not fit, as the JDBC drivers request. The write timeout lets a
- * result wait while Kafka is unavailable or the task is paused. Without autocommit, every poll would
- * read the snapshot of the first one.
+ * Strict mode rejects values that do not fit, as the JDBC drivers request. Their STRICT_TRANS_TABLES
+ * would cover only the first row of a statement in a MyISAM table. The write timeout lets a result
+ * wait while Kafka is unavailable or the task is paused. Without autocommit, every poll would read
+ * the snapshot of the first one.
  */
 const SESSION_SETUP = `SET SESSION net_write_timeout = 3600, autocommit = 1,
-  sql_mode = CONCAT_WS(',', NULLIF(@@sql_mode, ''), 'STRICT_TRANS_TABLES')`
+  sql_mode = CONCAT_WS(',', NULLIF(@@sql_mode, ''), 'STRICT_ALL_TABLES')`
 const COLUMN_TYPES: Readonly<Record<Exclude<ValueType, 'DECIMAL' | 'TIMESTAMP'>, string>> = {
   INT8: 'TINYINT',
   INT16: 'SMALLINT',

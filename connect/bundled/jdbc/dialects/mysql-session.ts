@@ -1,5 +1,6 @@
 import type { Connection as CoreConnection } from 'mysql2'
 import type { Connection, FieldPacket } from 'mysql2/promise'
+import { javaDouble } from '../../../../src/base/java-double.ts'
 import { DataError } from '../../../api/errors.ts'
 import type {
   Cell,
@@ -71,7 +72,8 @@ export class MysqlSession implements Session {
   async describe({ schema, name }: TableId): Promise<TableDefinition | null> {
     const where = `WHERE table_schema = ${mysqlLiteral(schema)} AND table_name = ${mysqlLiteral(name)}`
     const [table] = await this.#select(
-      `SELECT ${TABLE_TYPE} FROM information_schema.tables ${where}`,
+      `SELECT ${TABLE_TYPE}, EXISTS (SELECT 1 FROM information_schema.table_constraints ${where}
+        AND constraint_type = 'FOREIGN KEY') FROM information_schema.tables ${where}`,
     )
     if (table === undefined) return null
     const rows = await this.#select(
@@ -84,7 +86,7 @@ export class MysqlSession implements Session {
       isOptional: isNullable === 'YES',
       isAutoIncrement: extra.includes('auto_increment'),
     }))
-    return { type: table[0] ?? '', columns }
+    return { type: table[0] ?? '', columns, hasForeignKey: table[1] === '1' }
   }
 
   /** Whole seconds, so that no row is skipped in a column without fractions. */
@@ -116,24 +118,12 @@ export class MysqlSession implements Session {
   }
 
   async write(statement: WriteStatement, rows: readonly (readonly Parameter[])[]): Promise<void> {
-    const { kind, keys, values } = statement
-    if (kind === 'update' || (kind === 'delete' && keys.length === 0)) {
-      for (const row of rows) {
-        await this.execute(
-          changeRowSql(statement, (column, index) =>
-            applyExpression(column, mysqlLiteral(row[index] ?? null)),
-          ),
-        )
-      }
-      return
-    }
-    const [prefix, suffix] = aroundRows(statement)
     let running: Promise<void> | undefined
     try {
       // The server runs one statement while the next one is built.
-      for (const list of tupleListsOf([...keys, ...values], rows)) {
+      for (const sql of mysqlWriteSql(statement, rows)) {
         await running
-        running = this.execute(prefix + list + suffix)
+        running = this.execute(sql)
       }
     } finally {
       await running
@@ -163,6 +153,36 @@ export function mysqlLiteral(value: Parameter): string {
   return Buffer.isBuffer(value) ? `_binary X'${value.toString('hex')}'` : String(value)
 }
 
+/**
+ * MySQL applies the rows of an INSERT in order, each with its constraints and triggers. A DELETE of
+ * several rows would visit them in the order of an index.
+ */
+export function* mysqlWriteSql(
+  statement: WriteStatement,
+  rows: readonly (readonly Parameter[])[],
+): Generator<string> {
+  const { kind, keys, values } = statement
+  if (kind === 'update' || kind === 'delete') {
+    for (const row of rows) {
+      yield changeRowSql(statement, (column, index) => valueSql(column, row[index] ?? null))
+    }
+    return
+  }
+
+  const changes = listOf(values.length === 0 ? keys : values, (name) => `${name} = VALUES(${name})`)
+  const prefix = `INSERT ${intoSql(statement)}`
+  const suffix = kind === 'upsert' ? ` ON DUPLICATE KEY UPDATE ${changes}` : ''
+  for (const list of tupleListsOf([...keys, ...values], rows)) yield prefix + list + suffix
+}
+
+/** MySQL takes a literal's type from its notation, so a float is written as Java writes it. */
+function valueSql(column: WrittenColumn | undefined, value: Parameter): string {
+  const isFloat = column?.type === 'FLOAT64' || column?.type === 'FLOAT32'
+  const literal =
+    isFloat && Number.isFinite(value) ? javaDouble(Number(value)) : mysqlLiteral(value)
+  return applyExpression(column, literal)
+}
+
 function* tupleListsOf(
   columns: readonly WrittenColumn[],
   rows: readonly (readonly Parameter[])[],
@@ -171,8 +191,7 @@ function* tupleListsOf(
   for (const row of rows) {
     let tuple = '('
     for (let index = 0; index < row.length; index++) {
-      const literal = mysqlLiteral(row[index] ?? null)
-      tuple += (index === 0 ? '' : ',') + applyExpression(columns[index], literal)
+      tuple += (index === 0 ? '' : ',') + valueSql(columns[index], row[index] ?? null)
     }
     if (list !== '' && list.length + tuple.length > STATEMENT_CHARS) {
       yield list
@@ -181,16 +200,6 @@ function* tupleListsOf(
     list += list === '' ? `${tuple})` : `,${tuple})`
   }
   yield list
-}
-
-function aroundRows(statement: WriteStatement): readonly [prefix: string, suffix: string] {
-  const { kind, table, keys, values } = statement
-  if (kind === 'delete') return [`DELETE FROM ${table} WHERE (${listOf(keys)}) IN (`, ')']
-  const changes = listOf(values.length === 0 ? keys : values, (name) => `${name} = VALUES(${name})`)
-  return [
-    `INSERT ${intoSql(statement)}`,
-    kind === 'upsert' ? ` ON DUPLICATE KEY UPDATE ${changes}` : '',
-  ]
 }
 
 /** Pauses the connection whenever it holds a full batch. */

@@ -35,7 +35,7 @@ export function createOracleBatch(
 ): OracleBatch {
   // Oracle binds by the position in the SQL text, whatever the placeholders are called.
   const order: (readonly [column: WrittenColumn, indexInRow: number])[] = []
-  const sql = writeSql(statement, (column, index) =>
+  const sql = oracleWriteSql(statement, (column, index) =>
     convertSql(`:${order.push([column, index])}`, column.type),
   )
   const binds = rows.map((row) => order.map(([{ type }, index]) => bind(row[index] ?? null, type)))
@@ -68,7 +68,7 @@ function bind(value: Parameter, type: ValueType): Bound {
   return type.startsWith('FLOAT') ? Number(value) : String(value)
 }
 
-function writeSql(
+export function oracleWriteSql(
   statement: WriteStatement,
   placeholderOf: (column: WrittenColumn, indexInRow: number) => string,
 ): string {

@@ -1,35 +1,20 @@
 import type { Client, FieldDef } from 'pg'
-import { Decimal } from '../../../api/data/logical.ts'
-import { hasDriverCode } from '../../common/driver-errors.ts'
-import {
-  type Cursor,
-  type ListedTable,
-  type Parameter,
-  type ResultColumn,
-  type Session,
-  type TableDefinition,
-  type TableId,
-  type WriteStatement,
-  type WrittenColumn,
+import type {
+  Cursor,
+  ListedTable,
+  Parameter,
+  ResultColumn,
+  Session,
+  TableDefinition,
+  TableId,
+  WriteStatement,
 } from '../dialect.ts'
 import type { SqlCalendar, Timestamp } from '../sql-calendar.ts'
-import { applyExpression, changeRowSql, intoSql, isParameterList, listOf } from './common-sql.ts'
 import { resultTypeOf } from './postgres-types.ts'
+import { PostgresWriter } from './postgres-writer.ts'
 
 type TextRow = (string | null)[]
-type Rows = readonly (readonly Parameter[])[]
 
-interface BatchQuery {
-  readonly rowCount: number
-  readonly text: string
-  name?: string
-}
-
-const STATEMENT_ROWS = 250
-/** Prepared statements keep their memory on the server until the session ends. */
-const MAX_PREPARED = 32
-/** The protocol allows 65,535, but some proxies read the count as a signed integer. */
-const MAX_PARAMETERS = 32_767
 const TABLE_TYPE = `CASE c.relkind WHEN 'r' THEN 'TABLE' WHEN 'p' THEN 'PARTITIONED TABLE'
   WHEN 'v' THEN 'VIEW' WHEN 'm' THEN 'MATERIALIZED VIEW' ELSE 'FOREIGN TABLE' END`
 const TABLES = `pg_catalog.pg_class c JOIN pg_catalog.pg_namespace n
@@ -37,7 +22,8 @@ const TABLES = `pg_catalog.pg_class c JOIN pg_catalog.pg_namespace n
 const LIST_TABLES = `SELECT n.nspname, c.relname, ${TABLE_TYPE} FROM ${TABLES}
   WHERE n.nspname !~ '^pg_' AND n.nspname <> 'information_schema' ORDER BY 1, 2`
 const DESCRIBE_TABLE = `SELECT ${TABLE_TYPE}, a.attname, t.typname, a.attnotnull OR t.typnotnull,
-    a.attidentity <> '' OR pg_get_expr(d.adbin, d.adrelid) LIKE 'nextval(%'
+    a.attidentity <> '' OR pg_get_expr(d.adbin, d.adrelid) LIKE 'nextval(%',
+    EXISTS (SELECT 1 FROM pg_catalog.pg_constraint WHERE conrelid = c.oid AND contype = 'f')
   FROM ${TABLES}
   JOIN pg_catalog.pg_attribute a ON a.attrelid = c.oid AND a.attnum > 0 AND NOT a.attisdropped
   JOIN pg_catalog.pg_type t ON t.oid = a.atttypid
@@ -54,13 +40,10 @@ export class PostgresSession implements Session {
   readonly schema: string | null
   readonly #client: Client
   readonly #calendar: SqlCalendar
-  readonly #fullQueries = new WeakMap<WriteStatement, BatchQuery>()
-  #preparedLeft: number
-  /** Tables whose keys can be equal although their text differs, as with citext. */
-  readonly #writtenRowByRow = new Set<string>()
+  readonly #writer: PostgresWriter
 
   constructor(client: Client, schema: string | null, calendar: SqlCalendar, mayPrepare: boolean) {
-    this.#preparedLeft = mayPrepare ? MAX_PREPARED : 0
+    this.#writer = new PostgresWriter(client, mayPrepare)
     this.#client = client
     this.schema = schema
     this.#calendar = calendar
@@ -83,7 +66,10 @@ export class PostgresSession implements Session {
       isOptional: isRequired !== 't',
       isAutoIncrement: isSerial === 't',
     }))
-    return rows.length === 0 ? null : { type: rows[0]?.[0] ?? '', columns }
+
+    const [first] = rows
+    if (first === undefined) return null
+    return { type: first[0] ?? '', columns, hasForeignKey: first.at(-1) === 't' }
   }
 
   async currentTime(): Promise<Timestamp> {
@@ -115,39 +101,8 @@ export class PostgresSession implements Session {
     await this.execute('BEGIN')
   }
 
-  /** The statements are pipelined, so the server runs one while the driver encodes the next. */
-  async write(statement: WriteStatement, rows: Rows): Promise<void> {
-    const width = statement.keys.length + statement.values.length
-    const isRowByRow = this.#writtenRowByRow.has(statement.table)
-    const maxRows = isRowByRow ? 1 : Math.min(STATEMENT_ROWS, Math.floor(MAX_PARAMETERS / width))
-    const results: Promise<unknown>[] = []
-    for (let start = 0; start < rows.length;) {
-      const end = endOfBatch(statement, rows, start, Math.min(start + maxRows, rows.length))
-      const values: unknown[] = []
-      for (const row of rows.slice(start, end)) for (const value of row) values.push(bind(value))
-      const { text, name } = this.#queryOf(statement, end - start, maxRows)
-      results.push(this.#client.query({ text, name, values }))
-      start = end
-    }
-    try {
-      // The first error is the cause. The later statements fail because it aborted the transaction.
-      await Promise.all(results)
-    } catch (error) {
-      // The statement affected a row twice. The retry avoids that.
-      if (hasDriverCode(error, '21000')) this.#writtenRowByRow.add(statement.table)
-      throw error
-    }
-  }
-
-  /** Only statements of the full size are prepared, because the other sizes rarely repeat. */
-  #queryOf(statement: WriteStatement, rowCount: number, maxRows: number): BatchQuery {
-    let query = this.#fullQueries.get(statement)
-    if (query?.rowCount === rowCount) return query
-    query = { rowCount, text: writeSql(statement, rowCount) }
-    if (rowCount < maxRows) return query
-    if (this.#preparedLeft > 0) query.name = `batch_${this.#preparedLeft--}`
-    this.#fullQueries.set(statement, query)
-    return query
+  async write(statement: WriteStatement, rows: readonly (readonly Parameter[])[]): Promise<void> {
+    await this.#writer.write(statement, rows)
   }
 
   async #describeFields(fields: readonly FieldDef[]): Promise<readonly ResultColumn[]> {
@@ -164,57 +119,4 @@ export class PostgresSession implements Session {
   async #select(text: string, values: unknown[] = []): Promise<TextRow[]> {
     return (await this.#client.query<TextRow>({ text, values, rowMode: 'array' })).rows
   }
-}
-
-/** One statement cannot change a row twice, so a repeated key starts the next batch. */
-function endOfBatch(
-  { kind, keys }: WriteStatement,
-  rows: Rows,
-  start: number,
-  limit: number,
-): number {
-  if (kind === 'insert' || kind === 'delete') return limit
-  const seen = new Set<unknown>()
-  for (let index = start; index < limit; index++) {
-    const row = rows[index] ?? []
-    const isSimple = keys.length === 1 && typeof row[0] !== 'object'
-    let key = isSimple ? row[0] : row.slice(0, keys.length).join('\0')
-    // The column may be a char or a citext. Unlike an upsert, an UPDATE would pick either row.
-    if (kind === 'update' && typeof key === 'string') key = key.toLowerCase().replaceAll(' ', '')
-    if (seen.has(key)) return index
-    seen.add(key)
-  }
-  return limit
-}
-
-function bind(value: Parameter): unknown {
-  if (typeof value !== 'object' || value === null) return value
-  if (value instanceof Decimal) return value.toString()
-  return isParameterList(value) ? value.map(bind) : value
-}
-
-function writeSql(statement: WriteStatement, rowCount: number): string {
-  const { kind, table, keys, values } = statement
-  const columns = [...keys, ...values]
-  let parameter = 0
-  const next = (column: WrittenColumn): string => applyExpression(column, `$${++parameter}`)
-  if (keys.length === 0 && (kind === 'update' || kind === 'delete')) {
-    return changeRowSql(statement, next)
-  }
-  const rows = Array.from({ length: rowCount }, () => `(${columns.map(next).join()})`).join()
-  if (kind === 'insert') return `INSERT ${intoSql(statement)}${rows}`
-  if (kind === 'upsert') {
-    const changes = listOf(values, (name) => `${name} = EXCLUDED.${name}`)
-    const action = values.length === 0 ? 'NOTHING' : `UPDATE SET ${changes}`
-    return `INSERT INTO ${table} AS target (${listOf(columns)}) VALUES ${rows} ON CONFLICT (${listOf(keys)}) DO ${action}`
-  }
-  // A first row of nulls, which matches nothing, gives the parameters the types of the columns.
-  const typed = columns
-    .map(({ name, expression }) => expression?.('NULL') ?? `(NULL::${table}).${name}`)
-    .join()
-  const incoming = `(VALUES (${typed}),${rows}) AS incoming (${listOf(columns)})`
-  const matches = listOf(keys, (name) => `target.${name} = incoming.${name}`, ' AND ')
-  if (kind === 'delete') return `DELETE FROM ${table} AS target USING ${incoming} WHERE ${matches}`
-  const changes = listOf(values, (name) => `${name} = incoming.${name}`)
-  return `UPDATE ${table} AS target SET ${changes} FROM ${incoming} WHERE ${matches}`
 }

@@ -1,4 +1,5 @@
 // Maps Connect schemas to column types, and Connect values to parameters.
+import { shortenFloat } from '../../../../src/base/numbers.ts'
 import {
   DATE_NAME,
   DECIMAL_NAME,
@@ -51,6 +52,8 @@ export interface FieldEncoder {
   readonly unconverted?: ValueType
   /** The column type that `sql.complex.types.enable` gives to a string or its array's elements. */
   readonly complex?: 'hstore' | 'jsonb'
+  /** Why no column can hold the field. An existing column can still get its nulls. */
+  readonly problem?: string
 }
 
 export class FieldEncoders {
@@ -67,7 +70,7 @@ export class FieldEncoders {
     this.hasComplexTypes = values['sql.complex.types.enable'] && database.target.kind === 'postgres'
   }
 
-  /** Must precede `definitionOf`. Throws `DataError` for a field that no column can hold. */
+  /** Must precede `definitionOf`. */
   async prepare(fields: readonly RecordField[], session: Session): Promise<void> {
     const encoders = fields.map((field) => this.encoderOf(field))
     if (!encoders.some(({ complex }) => complex === 'hstore')) return
@@ -104,7 +107,7 @@ export class FieldEncoders {
         `The field ${name} needs a column of the type hstore${isArray ? '[]' : ''}, but its column has the type ${columnType}`,
       )
     }
-    if (!isArray) return encoder
+    if (!isArray || encoder.problem !== undefined) return encoder
     return {
       type,
       complex,
@@ -116,7 +119,9 @@ export class FieldEncoders {
   definitionOf(field: RecordField): string {
     const { schema, isKey } = field
     const { dialect } = this.#database
-    const { type, encode, complex } = this.encoderOf(field)
+    const { type, encode, complex, problem } = this.encoderOf(field)
+    if (problem !== undefined) throw new DataError(problem)
+
     const epochDigits = this.#isNanos ? 9 : 6
     const column: NewColumn = {
       type,
@@ -179,9 +184,15 @@ export class FieldEncoders {
     }
     if (schema.type === 'STRUCT' || schema.type === 'MAP' || schema.type === 'ARRAY') {
       const transform = name === 'before' || name === 'after' ? 'ExtractNewRecordState' : 'Flatten'
-      throw new DataError(
-        `The field ${name} has the type ${schema.type}, which no column can hold. Use a transform such as ${transform}, or fields.whitelist.`,
-      )
+      const problem = `The field ${name} has the type ${schema.type}, which no column can hold. Use a transform such as ${transform}, or fields.whitelist.`
+      const encode = (): never => {
+        throw new DataError(problem)
+      }
+      return { type: 'STRING', encode, problem }
+    }
+    // A float travels as text, which must not have the extra digits of a double.
+    if (schema.type === 'FLOAT32') {
+      return { type: 'FLOAT32', encode: (value) => shortenFloat(value as number) }
     }
     return {
       type: schema.name === DECIMAL_NAME ? 'DECIMAL' : schema.type,

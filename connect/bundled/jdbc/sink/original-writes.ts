@@ -1,11 +1,14 @@
 // Finds the writes that succeed here and that the database would reject from Confluent's sink.
-import { followsOriginal, strictModeProblem } from '../../../api/differences.ts'
-import { DataError } from '../../../api/errors.ts'
+import { DECIMAL_NAME } from '../../../api/data/logical.ts'
+import type { Schema } from '../../../api/data/schema.ts'
+import { isList } from '../../../api/data/value.ts'
+import { followsOriginal, rejectDifference, strictModeProblem } from '../../../api/differences.ts'
 import type { PluginContext } from '../../../api/plugin-types.ts'
 import { hasDriverCode } from '../../common/driver-errors.ts'
 import type { Database } from '../database.ts'
-import type { Session, ValueType } from '../dialect.ts'
+import type { ValueType } from '../dialect.ts'
 import type { RecordField } from './record-fields.ts'
+import { RejectedRowError } from './write-errors.ts'
 
 /** The parameter types of PostgreSQL's JDBC driver. It sends dates and times without a type. */
 const PARAMETER_TYPES: Partial<Record<ValueType, string>> = {
@@ -20,13 +23,22 @@ const PARAMETER_TYPES: Partial<Record<ValueType, string>> = {
   BYTES: 'bytea',
   DECIMAL: 'numeric',
 }
-/** The original casts its parameter to these column types. */
+/** The original casts a parameter that it assigns to a column of these types. */
 const CAST_TYPES = new Set(['json', 'jsonb', 'uuid'])
-/** A type mismatch in an assignment, and a missing operator. */
-const MISMATCH_STATES = ['42804', '42883']
+/** A type mismatch in an assignment, a missing operator and a missing cast. */
+const MISMATCH_STATES = ['42804', '42883', '42846']
+/** These types would read bytes as their internal representation. */
+const BINARY_ENCODED = /^(?:int|float|numeric|money|bool|date|time|oid|_)/
 
-/** The table or the database rejects a record. The original reports these, and fails on others. */
-export class RejectedRowError extends DataError {}
+/** How a field is sent to its column. */
+export interface Binding {
+  /** The casts after the parameter. Without any, PostgreSQL parses it as the column's type. */
+  readonly casts: string
+  /** Why the original could not write a value to the column, if it could not. */
+  readonly difference: string | null
+}
+
+export const UNTYPED: Binding = { casts: '', difference: null }
 
 export interface TypedColumn {
   /** Quoted. */
@@ -37,6 +49,8 @@ export interface TypedColumn {
   readonly isArray: boolean
   /** Whether the statement compares the column instead of assigning it. */
   readonly isCompared: boolean
+  /** The original finds a column's type only if the field has exactly the column's name. */
+  readonly hasFieldName: boolean
 }
 
 export class OriginalWrites {
@@ -54,62 +68,116 @@ export class OriginalWrites {
     throw new RejectedRowError(strictModeProblem(difference))
   }
 
-  /** Asks PostgreSQL whether it accepts the driver's parameter type. Returns null if it does. */
-  async findTypeMismatch(
-    session: Session,
-    table: string,
-    { name, typeName, type, isArray, isCompared }: TypedColumn,
-  ): Promise<string | null> {
+  /** Gives the parameter the type that pgJDBC gives it, unless PostgreSQL would reject that type. */
+  async bindingOf(table: string, column: TypedColumn): Promise<Binding> {
+    const { name, typeName, type, isArray, isCompared, hasFieldName } = column
     const { target } = this.#database
     const element = PARAMETER_TYPES[type]
-    if (target.kind !== 'postgres' || element === undefined) return null
+    if (target.kind !== 'postgres' || element === undefined) return UNTYPED
+
     const isString = type === 'STRING' && !isArray
-    if (isString && (target.hasUntypedStrings || typeName === 'text')) return null
-    if (typeName === (isArray ? `_${element}` : element) || CAST_TYPES.has(typeName)) {
-      return null
-    }
+    if (isString && (target.hasUntypedStrings || typeName === 'text')) return UNTYPED
+    if (typeName === (isArray ? `_${element}` : element)) return UNTYPED
+
     const parameter = isArray ? `${element}[]` : element
-    const test = `${name} = NULL::${parameter}`
+    const isCast = CAST_TYPES.has(typeName) && hasFieldName && !isCompared
+    const casts = isCast ? `::${parameter}::${typeName}` : `::${parameter}`
+    const test = `${name} = NULL${casts}`
     const sql = isCompared ? `SELECT 1 FROM ${table} WHERE ${test}` : `UPDATE ${table} SET ${test}`
-    const error = await this.#errorOf(session, `EXPLAIN ${sql}`)
-    if (!hasDriverCode(error, ...MISMATCH_STATES)) return null
+    const error = await this.#database.errorOf(`EXPLAIN ${sql}`)
+    if (!hasDriverCode(error, ...MISMATCH_STATES)) return { casts, difference: null }
+
     const advice = isString ? '; add stringtype=unspecified to connection.url' : ''
-    return `The ${typeName} column ${name} of ${table} gets a ${type} field. The original sends it as ${parameter}, which PostgreSQL rejects${advice}`
+    const isMisread = type === 'BYTES' && !isArray && BINARY_ENCODED.test(typeName)
+    return {
+      // As text, the bytes are rejected, and a null is still accepted.
+      casts: isMisread ? `::bytea::text::${this.#database.dialect.quote(typeName)}` : '',
+      difference: `The ${typeName} column ${name} of ${table} ${isCompared ? 'is compared with' : 'gets'} a ${type} field. The original sends it as ${parameter}, which PostgreSQL rejects${advice}`,
+    }
+  }
+
+  /** The original neither escapes the quotes in a name nor expects the database to truncate it. */
+  checkNames(names: readonly string[]): void {
+    const { dialect } = this.#database
+    for (const name of names) {
+      if (dialect.quote(name).length > name.length + 2) {
+        this.reject(`The quote in the name ${name} is escaped here, but not by the original`)
+      }
+      if (dialect.storedName(name, true) !== name) {
+        this.reject(
+          `The database truncates the name ${name}. The shorter name is used here, but the original does not find it`,
+        )
+      }
+    }
   }
 
   /** With `quote.sql.identifiers=never`, the original writes names into its SQL as they are. */
-  async checkUnquoted(session: Session, names: readonly string[]): Promise<void> {
-    const isOracle = this.#database.target.kind === 'oracle'
+  async checkUnquoted(names: readonly string[]): Promise<void> {
     for (const name of names) {
-      const sql = `SELECT 1 FROM (SELECT 1 AS one) AS ${name}`
       const isPlain = /^[\p{L}_][\p{L}\d_$]*$/u.test(name)
-      if (isPlain && (isOracle || (await this.#errorOf(session, sql)) === null)) continue
+      if (isPlain && !(await this.#database.isReserved(name))) continue
       this.reject(
         `The name "${name}" is quoted here. With quote.sql.identifiers=never the original does not quote it, which is a syntax error`,
       )
     }
   }
 
-  /** The original gives MySQL a TEXT column for every string. */
-  checkNewColumns(fields: readonly RecordField[]): void {
+  /** `type` is the type of the new column, or of its elements. */
+  checkNewColumn(field: RecordField, type: ValueType): void {
+    const { name, schema, isKey } = field
     const { target } = this.#database
-    if (target.kind !== 'mysql') return
-    for (const { name, schema, isKey } of fields) {
-      const hasDefault = schema.defaultValue !== null && !target.isMariadb
-      if (schema.type !== 'STRING' || !(isKey || hasDefault)) continue
+    if (target.kind === 'mysql' && type === 'STRING') {
+      if (isKey || (schema.defaultValue !== null && !target.isMariadb)) {
+        this.reject(
+          `The original creates a TEXT column for the string field ${name}, which MySQL rejects ${isKey ? 'as a key' : 'with a default'}; create the table first`,
+        )
+      }
+    }
+    if (
+      target.kind === 'mysql' &&
+      schema.name === DECIMAL_NAME &&
+      Number(schema.parameters?.scale) < 0
+    ) {
       this.reject(
-        `The original creates a TEXT column for the string field ${name}, which MySQL rejects ${isKey ? 'as a key' : 'with a default'}; create the table first`,
+        `The original creates a column with the negative scale of the field ${name}, which MySQL rejects; create the table first`,
+      )
+    }
+    if (schema.defaultValue !== null) this.#checkDefault(field, type)
+  }
+
+  #checkDefault({ name, schema }: RecordField, type: ValueType): void {
+    const problem = this.#defaultProblem(schema, type)
+    if (problem !== null) {
+      this.reject(
+        `The original cannot create a column with the default of the field ${name}, because it ${problem}; create the column first`,
+      )
+      return
+    }
+
+    const escapes = this.#database.target.kind === 'mysql' ? /['\\]/ : /'/
+    if (typeof schema.defaultValue === 'string' && escapes.test(schema.defaultValue)) {
+      rejectDifference(
+        this.#context,
+        `The default of the field ${name} is kept here, but the original does not escape it, so its column gets another default`,
       )
     }
   }
 
-  async #errorOf(session: Session, sql: string): Promise<unknown> {
-    try {
-      await session.execute(sql)
-      return null
-    } catch (error) {
-      if (this.#database.isTransient(error)) throw error
-      return error
+  #defaultProblem(schema: Schema, type: ValueType): string | null {
+    const { defaultValue: value, name } = schema
+    const { target, dialect } = this.#database
+    if (typeof value === 'string' && value.replaceAll("''", '').includes("'")) {
+      return 'does not escape the apostrophe'
     }
+    if (!dialect.hasTemporalTypes) return null
+
+    if (type === 'TIMESTAMP' && typeof value !== 'object') return 'does not convert the number'
+    if (typeof value === 'number' && !Number.isFinite(value))
+      return `writes ${value} without quotes`
+    if (target.kind !== 'postgres') return null
+
+    if (Buffer.isBuffer(value)) return 'writes the bytes as a bit string'
+    if (typeof value === 'boolean' && name !== null) return 'writes the boolean as a number'
+    return isList(value) && value.length === 0 ? 'gives an empty array no type' : null
   }
 }

@@ -1,4 +1,4 @@
-import { warnOnce } from '../../../api/differences.ts'
+import { followsOriginal, warnOnce } from '../../../api/differences.ts'
 import { UNPAIRED_SURROGATE } from '../../../../src/base/data-loss.ts'
 import { ConnectError, DataError, RetriableConnectError } from '../../../api/errors.ts'
 import type {
@@ -9,21 +9,16 @@ import type {
 } from '../../../api/plugin-types.ts'
 import { BadRecords } from '../../common/bad-records.ts'
 import { Database, describeError, QueryTimeoutError } from '../database.ts'
-import type { Parameter, Session, WriteStatement } from '../dialect.ts'
-import { RejectedRowError } from './original-writes.ts'
+import type { Session } from '../dialect.ts'
 import { sinkSettings, type SinkValues } from './sink-settings.ts'
+import { isRecordError, isReportedByOriginal, originalToleranceOf } from './write-errors.ts'
+import { batchesOf, inOriginalOrder, type Write } from './write-order.ts'
 import { WritePlanner, type WritePlan } from './write-planner.ts'
 
-interface Write {
-  readonly record: SinkRecord
-  readonly statement: WriteStatement
-  readonly row: readonly Parameter[]
-}
-
-interface Batch {
-  readonly statement: WriteStatement
-  readonly rows: Write['row'][]
-}
+const ORDER_DIFFERENCE =
+  'Records for several tables are written in their order here. The original writes one table after another in an order of its own, which can violate a foreign key; batch.size=1 prevents that'
+const REPORTING_DIFFERENCE =
+  'This error fails the task here, but the original reports the affected records to the dead letter queue or the error log, and continues as long as it can connect'
 
 type Rejection = readonly [record: SinkRecord, error: Error]
 
@@ -100,9 +95,9 @@ export class JdbcSinkTask implements SinkTask {
         const row = plan.rowOf(record)
         if (row.some(hasSurrogate))
           this.#context.reportLoss?.(`In a row for topic "${record.topic}", ${UNPAIRED_SURROGATE}`)
-        writes.push({ record, statement: plan.statement, row })
+        writes.push({ record, plan, row })
       } catch (error) {
-        if (!(error instanceof DataError)) throw error
+        if (!this.#isBadRecord(error)) throw error
         rejections.push(this.#reject(record, error))
       }
     }
@@ -115,7 +110,7 @@ export class JdbcSinkTask implements SinkTask {
     return await this.#planner.plan(record, session)
   }
 
-  /** If the database keeps rejecting values, this halves the batch until it finds their records. */
+  /** If the database keeps rejecting values, this splits the batch until it finds their records. */
   async #commit(
     writes: readonly Write[],
     session: Session,
@@ -130,38 +125,49 @@ export class JdbcSinkTask implements SinkTask {
     } catch (error) {
       if (this.#database.isTransient(error)) throw error
       await session.execute('ROLLBACK').catch(() => this.#database.disconnect())
-      // A constraint violation may end, for example when another task has written the parent row.
-      const isFinal = this.#retries.other >= this.#values['max.retries']
-      const isBadRecord =
-        error instanceof DataError || (isFinal && this.#database.dialect.classify(error) === 'data')
-      if (!isBadRecord || !this.#badRecords.areTolerated) throw error
+      if (!this.#isBadRecord(error) || !this.#badRecords.areTolerated) throw error
       if (writes.length === 1) {
         rejections.push(this.#reject(first.record, error))
         return
       }
-      const middle = writes.length >> 1
-      for (const half of [writes.slice(0, middle), writes.slice(middle)]) {
-        await this.#commit(half, await this.#database.session(this.#context), rejections)
+
+      // The original tries each record alone, which matters for deferred constraints.
+      const size = this.#context.strict === true ? 1 : Math.ceil(writes.length / 2)
+      for (let start = 0; start < writes.length; start += size) {
+        const part = writes.slice(start, start + size)
+        await this.#commit(part, await this.#database.session(this.#context), rejections)
       }
     }
   }
 
-  /** Keeps the order of each table's records. Consecutive rows with the same statement are a batch. */
-  async #send(writes: readonly Write[], session: Session): Promise<void> {
-    const batchesByTable = new Map<string, Batch[]>()
-    const batchSize = this.#values['batch.size']
-    let last: Batch | undefined
-    for (const { statement, row } of writes) {
-      if (last?.statement !== statement) last = batchesByTable.get(statement.table)?.at(-1)
-      if (last?.statement !== statement || last.rows.length >= batchSize) {
-        last = { statement, rows: [] }
-        const batches = batchesByTable.get(statement.table) ?? []
-        batches.push(last)
-        batchesByTable.set(statement.table, batches)
-      }
-      last.rows.push(row)
+  #isBadRecord(error: unknown): boolean {
+    if (this.#database.isTransient(error) || this.#isStopping) return false
+
+    if (!(error instanceof ConnectError)) {
+      // A constraint violation may end, for example when another task has written the parent row.
+      if (this.#retries.other < this.#values['max.retries']) return false
+      if (this.#database.dialect.classify(error) === 'data') return true
     }
-    for (const { statement, rows } of [...batchesByTable.values()].flat()) {
+    return isRecordError(error, this.#badRecords, this.#context)
+  }
+
+  get #isStopping(): boolean {
+    return this.#context.signal.aborted || this.#closed.signal.aborted
+  }
+
+  #order(writes: readonly Write[]): readonly Write[] {
+    const table = writes[0]?.plan.statement.table
+    if (writes.every(({ plan }) => plan.statement.table === table)) return writes
+    if (this.#context.strict !== true && !writes.some(({ plan }) => plan.hasForeignKey))
+      return writes
+
+    const original = inOriginalOrder(writes, this.#values['batch.size'], this.#database.target)
+    const differs = original.some((write, index) => write !== writes[index])
+    return differs && followsOriginal(this.#context, ORDER_DIFFERENCE) ? original : writes
+  }
+
+  async #send(writes: readonly Write[], session: Session): Promise<void> {
+    for (const { statement, rows } of batchesOf(this.#order(writes), this.#values['batch.size'])) {
       this.#table = `the table ${statement.table}`
       await session.write(statement, rows)
     }
@@ -174,8 +180,7 @@ export class JdbcSinkTask implements SinkTask {
       `Cannot write offset ${offset} of ${originalTopic}-${originalPartition}: ${reason}`,
     )
     if (!this.#badRecords.areTolerated) throw error
-    const isUnusable = cause instanceof DataError && !(cause instanceof RejectedRowError)
-    this.#badRecords.compareWithOriginal(error, isUnusable ? 'fails' : 'reports')
+    this.#badRecords.compareWithOriginal(error, originalToleranceOf(cause))
     return [record, error]
   }
 
@@ -183,14 +188,19 @@ export class JdbcSinkTask implements SinkTask {
     const isTransient = this.#database.isTransient(error)
     if (isTransient) this.#database.disconnect()
     this.#planner.clear()
-    const isStopping = this.#context.signal.aborted || this.#closed.signal.aborted
+
     const isOwn = error instanceof ConnectError
-    if (isOwn && !isTransient && !isStopping) return error
     const reason = describeError(error, this.#values['trim.sensitive.log'])
     const message = isOwn ? reason : `Cannot write to ${this.#table}: ${reason}`
     const kind = isTransient ? 'transient' : 'other'
-    if (!isStopping && this.#retries[kind] >= this.#values['max.retries'])
-      return new ConnectError(message)
+    const isPermanent = isOwn && !isTransient
+    if (!this.#isStopping && (isPermanent || this.#retries[kind] >= this.#values['max.retries'])) {
+      if (!isReportedByOriginal(error, this.#badRecords)) {
+        return isPermanent ? error : new ConnectError(message)
+      }
+      return new ConnectError(`${message.replace(/\.$/, '')}. ${REPORTING_DIFFERENCE}`)
+    }
+
     this.#retries[kind] += 1
     this.#context.timeout(this.#values['retry.backoff.ms'])
     return new RetriableConnectError(message)

@@ -1,10 +1,17 @@
 import { followsOriginal } from '../../../api/differences.ts'
 import type { Schema } from '../../../api/data/schema.ts'
 import { sameSchema } from '../../../api/data/struct.ts'
-import { ConnectError, DataError } from '../../../api/errors.ts'
+import { ConnectError } from '../../../api/errors.ts'
 import type { PluginContext, SinkRecord } from '../../../api/plugin-types.ts'
 import type { Database } from '../database.ts'
-import type { Parameter, Session, TableDefinition, TableId, WriteStatement } from '../dialect.ts'
+import type {
+  Parameter,
+  Session,
+  TableDefinition,
+  TableId,
+  WriteStatement,
+  WrittenColumn,
+} from '../dialect.ts'
 import {
   findColumn,
   plainNameOf,
@@ -13,26 +20,32 @@ import {
   storedNameOf,
 } from '../table-names.ts'
 import { FieldEncoders, type FieldEncoder } from './field-encoders.ts'
-import { OriginalWrites, RejectedRowError } from './original-writes.ts'
+import { OriginalWrites, UNTYPED, type Binding } from './original-writes.ts'
 import { fieldsOf, inTableOrder, type RecordField } from './record-fields.ts'
 import type { SinkValues } from './sink-settings.ts'
+import { RejectedRowError, UnusableTableError } from './write-errors.ts'
 
 const MAX_TOPICS = 1000
 const MAX_PLANS_PER_TOPIC = 16
+/** The original truncates a table's name to this many characters, but PostgreSQL counts bytes. */
+const MAX_TABLE_CHARS = 63
 const PRIMITIVE_ELEMENTS = /^(?:INT|FLOAT|BOOLEAN|STRING)/
 
 /** How the records of one topic with one pair of schemas are written. */
 export interface WritePlan {
+  readonly table: TableId
+  readonly hasForeignKey: boolean
   readonly statement: WriteStatement
   /** Throws `DataError`. */
   rowOf(record: SinkRecord): Parameter[]
 }
 
-interface PlannedColumn extends RecordField, FieldEncoder {
+interface MatchedColumn extends RecordField, FieldEncoder {
   readonly typeName: string
-  /** Why the original could not write a value to the column, if it could not. */
-  readonly difference: string | null
+  readonly hasFieldName: boolean
 }
+
+type PlannedColumn = MatchedColumn & WrittenColumn & Pick<Binding, 'difference'>
 
 interface CachedPlan extends WritePlan {
   readonly keySchema: Schema | null
@@ -82,15 +95,19 @@ export class WritePlanner {
    */
   async plan(record: SinkRecord, session: Session): Promise<WritePlan | null> {
     const fields = fieldsOf(record, this.#values)
-    // An unsupported type is a clearer error than the missing column that it would cause.
     await this.#encoders.prepare(fields, session)
+
     const table = this.#tableOf(record.topic, session)
+    const names = fields.map(({ name }) => name)
     if (this.#values['quote.sql.identifiers'].toLowerCase() === 'never') {
-      await this.#original.checkUnquoted(session, [table.name, ...fields.map(({ name }) => name)])
+      await this.#original.checkUnquoted([table.name, ...names])
     }
+    this.#original.checkNames(names)
+
     const definition = await this.#prepareTable(table, fields, record, session)
     if (definition === null) return null
-    const plan = await this.#compile(table, definition, fields, record, session)
+
+    const plan = await this.#compile(table, definition, fields, record)
     if (this.#plans.size === MAX_TOPICS) this.clear()
     const older = this.#plans.get(record.topic)?.slice(0, MAX_PLANS_PER_TOPIC - 1) ?? []
     this.#plans.set(record.topic, [plan, ...older])
@@ -99,17 +116,21 @@ export class WritePlanner {
 
   #tableOf(topic: string, session: Session): TableId {
     const text = this.#values['table.name.format'].split('${topic}').join(topic)
-    const [name = '', schema = session.schema, catalog, ...rest] = splitTableName(text)
-      .map((part) => this.#stored(part))
-      .reverse()
-    const { target } = this.#database
-    const isOwnCatalog = target.kind === 'postgres' && catalog === target.login.database
-    if (rest.length > 0 || (catalog !== undefined && !isOwnCatalog)) {
-      throw new ConnectError(
-        `The table name ${text} has too many parts. Set table.name.format, or rename the topic with RegexRouter.`,
+    const parts = splitTableName(text).toReversed()
+    const [name = '', schema, catalog, ...rest] = parts.map((part) => this.#stored(part))
+    if (rest.length > 0 || (catalog !== undefined && !this.#database.isOwnCatalog(catalog))) {
+      const original = rest.length > 0 ? ', of which the original uses only the first two' : ''
+      const message = `The table name ${text} has too many parts${original}. Set table.name.format, or rename the topic with RegexRouter.`
+      throw rest.length > 0 ? new ConnectError(message) : new UnusableTableError(message)
+    }
+
+    this.#original.checkNames(parts.map((part) => part.slice(0, MAX_TABLE_CHARS)))
+    if (this.#database.target.kind === 'mysql' && schema !== undefined && session.schema !== null) {
+      this.#original.reject(
+        `The dot in the table name ${text} selects a database here, but the original adds the database of connection.url as a third part, which MySQL rejects. Set table.name.format to a name without a dot`,
       )
     }
-    return { schema, name }
+    return { schema: schema ?? session.schema, name }
   }
 
   async #prepareTable(
@@ -145,7 +166,8 @@ export class WritePlanner {
 
   #createSql(table: TableId, fields: readonly RecordField[], record: SinkRecord): string {
     if (!this.#values['auto.create']) {
-      throw new ConnectError(
+      this.#rejectUnsupported(fields)
+      throw new UnusableTableError(
         `The table ${plainNameOf(table)} does not exist, and auto.create is false`,
       )
     }
@@ -166,13 +188,14 @@ export class WritePlanner {
     const { dialect } = this.#database
     const tableName = plainNameOf(table)
     if (!this.#values['table.types'].some((allowed) => allowed.toUpperCase() === type)) {
-      throw new ConnectError(`${tableName} is a ${type}, which table.types does not include`)
+      throw new UnusableTableError(`${tableName} is a ${type}, which table.types does not include`)
     }
     const missing = fields.filter(
       ({ name }) => findColumn(columns, this.#stored(name)) === undefined,
     )
     if (missing.length === 0) return []
     const reject = (lacking: readonly RecordField[], reason: string): never => {
+      this.#rejectUnsupported(lacking)
       throw new RejectedRowError(
         `The table ${tableName} has no column for ${lacking.map(({ name }) => name).join(', ')}, and ${reason}`,
       )
@@ -184,14 +207,30 @@ export class WritePlanner {
     )
     if (required.length > 0)
       reject(required, 'only an optional field or one with a default can be added')
+    if (type === 'PARTITIONED TABLE') {
+      this.#original.reject(
+        `Columns are added to the partitioned table ${tableName} here, but the original does not alter such a table`,
+      )
+    }
     return dialect.addColumnsSql(quotedNameOf(table, dialect), this.#definitionsOf(missing))
   }
 
+  /** An unsupported type is a clearer error than the missing table or column that it causes. */
+  #rejectUnsupported(fields: readonly RecordField[]): void {
+    for (const field of fields) {
+      const { problem } = this.#encoders.encoderOf(field)
+      if (problem !== undefined) throw new RejectedRowError(problem)
+    }
+  }
+
   #definitionsOf(fields: readonly RecordField[]): readonly string[] {
-    this.#original.checkNewColumns(fields)
-    return fields.map(
+    const definitions = fields.map(
       (field) => `${this.#quoted(field.name)} ${this.#encoders.definitionOf(field)}`,
     )
+    for (const field of fields) {
+      this.#original.checkNewColumn(field, this.#encoders.encoderOf(field).type)
+    }
+    return definitions
   }
 
   async #compile(
@@ -199,7 +238,6 @@ export class WritePlanner {
     definition: TableDefinition,
     fields: readonly RecordField[],
     record: SinkRecord,
-    session: Session,
   ): Promise<CachedPlan> {
     const mode = this.#values['insert.mode'].toLowerCase() as WriteStatement['kind']
     const kind = record.value === null ? 'delete' : mode
@@ -208,11 +246,14 @@ export class WritePlanner {
     for (const field of fields) {
       const isCompared = field.isKey && (kind === 'delete' || kind === 'update')
       const column = this.#columnOf(field, definition)
-      const difference = await this.#differenceOf(column, quotedTable, isCompared, session)
-      columns.push({ ...column, difference })
+      const { casts, difference } = await this.#bindingOf(column, quotedTable, isCompared)
+      const expression = casts === '' ? undefined : (parameter: string): string => parameter + casts
+      columns.push({ ...column, expression, difference })
     }
     if (new Set(columns.map(({ name }) => name)).size < columns.length) {
-      throw new DataError(`Two fields map to the same column of the table ${plainNameOf(table)}`)
+      throw new RejectedRowError(
+        `Two fields map to the same column of the table ${plainNameOf(table)}`,
+      )
     }
     const statement: WriteStatement = {
       kind,
@@ -221,7 +262,7 @@ export class WritePlanner {
       values: columns.filter(({ isKey }) => !isKey),
     }
     if (statement.kind === 'update' && statement.values.length === 0) {
-      throw new DataError('insert.mode=update requires a field that is not part of the key')
+      throw new RejectedRowError('insert.mode=update requires a field that is not part of the key')
     }
     const rowOf = (each: SinkRecord): Parameter[] => {
       const row: Parameter[] = []
@@ -233,10 +274,13 @@ export class WritePlanner {
       }
       return row
     }
-    return { statement, rowOf, keySchema: record.keySchema, valueSchema: record.valueSchema }
+
+    const { keySchema, valueSchema } = record
+    const { hasForeignKey = false } = definition
+    return { table, hasForeignKey, statement, rowOf, keySchema, valueSchema }
   }
 
-  #columnOf(field: RecordField, { columns }: TableDefinition): PlannedColumn {
+  #columnOf(field: RecordField, { columns }: TableDefinition): MatchedColumn {
     const { dialect, target } = this.#database
     const wanted = this.#stored(field.name)
     const { name = '', typeName = '' } = findColumn(columns, wanted) ?? {}
@@ -246,35 +290,42 @@ export class WritePlanner {
       )
     }
     const encoder = this.#encoders.encoderOf(field, typeName)
-    return { ...field, ...encoder, name: dialect.quote(name), typeName, difference: null }
+    return {
+      ...field,
+      ...encoder,
+      name: dialect.quote(name),
+      typeName,
+      hasFieldName: name === field.name,
+    }
   }
 
-  async #differenceOf(
-    column: PlannedColumn,
-    table: string,
-    isCompared: boolean,
-    session: Session,
-  ): Promise<string | null> {
-    const { name, schema, type, typeName, unconverted, complex } = column
+  async #bindingOf(column: MatchedColumn, table: string, isCompared: boolean): Promise<Binding> {
+    const { name, schema, type, typeName, unconverted, complex, problem } = column
+    if (problem !== undefined) return UNTYPED
+
     const { hasComplexTypes } = this.#encoders
     // With complex types, the original casts to these.
     if (hasComplexTypes && (complex === 'hstore' || /^_(?:uuid|jsonb?)$/.test(typeName)))
-      return null
+      return UNTYPED
     if (!hasComplexTypes && schema.type === 'ARRAY' && !PRIMITIVE_ELEMENTS.test(type)) {
-      return `An array of ${type} is written to the column ${name} of ${table} here, but the original writes only arrays of numbers, booleans and strings`
+      const difference = `An array of ${type} is written to the column ${name} of ${table} here, but the original writes only arrays of numbers, booleans and strings`
+      return { ...UNTYPED, difference }
     }
+
     // PostgreSQL can parse the string, if the original sends it without a type.
     const mayBeParsed = unconverted === 'STRING' && this.#database.target.kind === 'postgres'
     if (unconverted !== undefined && !mayBeParsed) {
-      return `A field of the type ${schema.name} is converted for the column ${name} of ${table} here, but the original does not know that type; use the TimestampConverter transform`
+      const difference = `A field of the type ${schema.name} is converted for the column ${name} of ${table} here, but the original does not know that type; use the TimestampConverter transform`
+      return { ...UNTYPED, difference }
     }
+
     const typed = {
       ...column,
       type: unconverted ?? type,
       isArray: schema.type === 'ARRAY',
       isCompared,
     }
-    return await this.#original.findTypeMismatch(session, table, typed)
+    return await this.#original.bindingOf(table, typed)
   }
 
   #stored(name: string): string {
