@@ -18,7 +18,7 @@ const JVM_OPTIONS = [
 ]
 
 export interface Observation {
-  /** `rejected`: by validation. `stalled`: the task is RUNNING, but only repeats an error. */
+  /** `rejected`: by validation. `stalled`: the task is RUNNING, but delivers nothing. */
   readonly outcome: 'running' | 'stalled' | 'failed' | 'rejected'
   /** The trace or the validation error. Only the class of its root cause is recorded. */
   readonly error?: string

@@ -139,15 +139,17 @@ function numericDifferenceOf(
 ): string | null {
   const { type, scale = 0 } = column
   const mapping = numericMappingOf(values)
-  if (type !== 'NUMERIC' || mapping === 'none' || scale >= 0) return null
+  if (type !== 'NUMERIC' || scale >= 0) return null
 
-  if (scale === UNSET_SCALE) {
+  if (database.target.kind === 'postgres') {
+    if (scale !== UNSET_SCALE)
+      return `has scale ${scale}, which the original's driver reads as ${scale + 2048}`
+    if (mapping === 'none') return null
     // pgJDBC reports precision 0 and scale 0.
-    return database.target.kind === 'postgres'
-      ? `has no declared precision and is a Decimal here. With numeric.mapping=${mapping} the original reads it as INT8, which drops a fraction and fails above 127. Cast it to numeric(PRECISION, SCALE).`
-      : null
+    return `has no declared precision and is a Decimal here. With numeric.mapping=${mapping} the original reads it as INT8, which drops a fraction and fails above 127. Cast it to numeric(PRECISION, SCALE).`
   }
 
+  if (scale === UNSET_SCALE) return null
   const original = numericTypeOf({ ...column, scale: 0 }, values)
   if (mapping === 'precision_only' || original === numericTypeOf(column, values)) return null
   return `has a negative scale, which the original ignores, so it reads the column as ${original}`
