@@ -1,6 +1,7 @@
 import { Command } from 'commander'
 import type { CheckFlags } from '../connect/run-check.ts'
-import { addSetting, collect, single } from '../option-values.ts'
+import { addSetting, collect, duration, single } from '../option-values.ts'
+import { javaPluginPathOption } from '../start/cluster-flags.ts'
 
 export function connectCommand(): Command {
   const check = new Command('check')
@@ -26,7 +27,25 @@ export function connectCommand(): Command {
       'load JavaScript plugins, like plugin.path; may be repeated',
       collect,
     )
-    .option('--strict', 'treat unknown, removed and ignored settings as errors (default)')
+    .addOption(javaPluginPathOption('validate'))
+    .option(
+      '--allow-connections',
+      'let Java validators contact servers, with the credentials in the files',
+    )
+    .option(
+      '--java-timeout <duration>',
+      'the time limit for each Java validator (default: 60s)',
+      duration(1),
+    )
+    .option(
+      '--debezium-version <version>',
+      'the version in production, such as 2.7; also shows what an upgrade would break',
+      single('--debezium-version'),
+    )
+    .option(
+      '--strict',
+      'treat unknown, removed and ignored settings as errors, unless they are harmless (default)',
+    )
     .option('--no-strict', 'only warn about them, and accept what a Kafkette worker accepts')
     .option(
       '--allow <setting>',
@@ -50,5 +69,7 @@ const EXAMPLES = `
 Examples:
   kafkette connect check connectors/*.json --worker connect-distributed.properties
   kafkette connect check source.yaml sink.yaml --record '{"key":{"id":1},"value":{"id":1,"name":"Ada"}}'
+  kafkette connect check connectors/*.json --java-plugin-path /opt/kafka/plugins
+  kafkette connect check source.json --debezium-version 1.9
 
 Exit codes: 0 passed, 1 errors found, 2 usage error, 3 no errors, but something was not checked.`

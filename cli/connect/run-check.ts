@@ -1,5 +1,10 @@
 import { existsSync, readFileSync, statSync } from 'node:fs'
-import { checkConnectorFiles, parseSamples } from '../../connect/check/index.ts'
+import {
+  checkConnectorFiles,
+  parseSamples,
+  type CheckOptions,
+  type CheckReport,
+} from '../../connect/check/index.ts'
 import { bundledPlugins } from '../../connect/bundled/index.ts'
 import { ConfigError } from '../../src/base/errors.ts'
 import { jsonText, type Json } from '../../src/base/exact-json.ts'
@@ -7,6 +12,7 @@ import { parsePropertiesText } from '../../src/base/properties-text.ts'
 import { guardExit } from '../guard-exit.ts'
 import { readInputFile } from '../input-file.ts'
 import { writeJUnit } from '../junit-file.ts'
+import type { PluginPaths } from '../start/cluster-flags.ts'
 import { formatCheck, toTestCases } from './check-output.ts'
 
 const EXIT_CODES = { passed: 0, failed: 1, incomplete: 3 }
@@ -16,6 +22,11 @@ export interface CheckFlags {
   readonly worker?: string
   readonly set?: Readonly<Record<string, string>>
   readonly pluginPath?: readonly string[]
+  readonly javaPluginPath?: PluginPaths
+  readonly allowConnections?: boolean
+  /** In milliseconds. */
+  readonly javaTimeout?: number
+  readonly debeziumVersion?: string
   readonly strict?: boolean
   readonly allow?: readonly string[]
   readonly json?: boolean
@@ -31,12 +42,13 @@ export async function runCheck(files: readonly string[], flags: CheckFlags): Pro
     worker:
       worker === undefined ? undefined : parsePropertiesText(readInputFile('--worker', worker)),
     workerOverrides: { ...flags.set, ...(pluginPath && { 'plugin.path': pluginPath.join() }) },
+    debeziumVersion: flags.debeziumVersion,
     allowed: flags.allow,
     samples: record.flatMap((text) =>
       parseSamples(/^\s*[{["]/.test(text) ? text : readInputFile('--record', text)),
     ),
   }
-  const report = await guardExit('check', () => checkConnectorFiles(files, options))
+  const report = await guardExit('check', () => checkWithJars(files, options, flags))
   process.stdout.write(
     `${flags.json === true ? jsonText(report as unknown as Json) : formatCheck(report)}\n`,
   )
@@ -45,6 +57,27 @@ export async function runCheck(files: readonly string[], flags: CheckFlags): Pro
     writeJUnit(junit, formatTestCases('kafkette connect check', toTestCases(report)))
   }
   process.exitCode = EXIT_CODES[report.verdict]
+}
+
+async function checkWithJars(
+  files: readonly string[],
+  options: CheckOptions,
+  { javaPluginPath, allowConnections, javaTimeout }: CheckFlags,
+): Promise<CheckReport> {
+  if (javaPluginPath === undefined) {
+    if (allowConnections) throw new ConfigError('--allow-connections needs --java-plugin-path')
+    if (javaTimeout !== undefined) throw new ConfigError('--java-timeout needs --java-plugin-path')
+    return checkConnectorFiles(files, options)
+  }
+
+  const { lazy } = await import('../../fixture/internal.ts')
+  const { JarValidator } = await lazy.jarValidator()
+  const jars = await JarValidator.open({
+    pluginPath: javaPluginPath,
+    allowsConnections: allowConnections,
+    timeoutMs: javaTimeout,
+  })
+  return checkConnectorFiles(files, { ...options, jars }).finally(() => jars.stop())
 }
 
 /** A stale report must not survive a usage error, but `--junit *.json` must not erase a connector. */

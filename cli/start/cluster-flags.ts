@@ -25,10 +25,10 @@ export function advertisedHostOption(): Option {
 export type PluginPaths = readonly (string | readonly string[])[]
 
 /** Sets `javaPluginPath`. A value such as `classes:lib` is the class path of one plugin. */
-export function javaPluginPathOption(): Option {
+export function javaPluginPathOption(purpose = "run Apache Kafka's Connect worker"): Option {
   return new Option(
     '--java-plugin-path <path>',
-    "run Apache Kafka's Connect worker with this jar, folder of jars or plugins, or classes directory; may be repeated",
+    `${purpose} with this jar, folder of jars or plugins, or classes directory; may be repeated`,
   ).argParser((text, earlier: PluginPaths | undefined): PluginPaths => {
     const parts = text.split(delimiter)
     return [...(earlier ?? []), parts.length > 1 ? parts : text]

@@ -11,9 +11,10 @@ import { connectorSettings } from '../config/connector-settings.ts'
 import type { Plugins } from '../plugins/plugins.ts'
 import { selectConverter } from '../runtime/task-plugins.ts'
 import type { Findings } from './findings.ts'
+import type { JarResult } from './jars/plugin-jars.ts'
 import { resolveOffline, type OfflineWorker } from './offline-worker.ts'
 import { hasPlaceholder, hasTemplateVariable } from './placeholders.ts'
-import { addStandIns, guessConnectorKind, type ClassSetting } from './stand-ins.ts'
+import { addJarPlugins, addStandIns, guessConnectorKind, type ClassSetting } from './stand-ins.ts'
 
 export const CONVERTERS = ['key.converter', 'value.converter', 'header.converter'] as const
 
@@ -41,42 +42,70 @@ export interface Aliased extends Component {
   readonly alias: string
 }
 
-export interface CheckedConnector {
+export interface ResolvedConnector {
   readonly definition: ConnectorDefinition
   readonly worker: OfflineWorker
   readonly findings: Findings
+  /**
+   * With the values of the references that could be resolved. The settings of an older Debezium
+   * are replaced by their current equivalents.
+   */
+  readonly properties: Properties
+  /** Hides the connector's secrets in the message of a plugin. */
+  readonly redactor: Redactor
+  /** A stand-in for each class in the user's jars. */
+  readonly jarPlugins: readonly AnyPlugin[]
+  /** By the setting that names the class. */
+  readonly jars: ReadonlyMap<string, JarResult>
+}
+
+export interface CheckedConnector extends ResolvedConnector {
   readonly plugins: Plugins
   readonly plugin: ConnectorPlugin
-  /** With the values of the references that could be resolved. */
-  readonly properties: Properties
   readonly converters: Readonly<Record<ConverterName, Converter>>
   readonly transforms: readonly Aliased[]
   readonly predicates: readonly Aliased[]
-  /** Hides the connector's secrets in the message of a plugin. */
-  readonly redactor: Redactor
+  /** Collects the classes that reject settings in Kafkette which their jars do not reject. */
+  readonly overruled: Set<string>
 }
 
-/** Returns null, after adding a finding, if `connector.class` does not name a connector. */
-export async function prepareConnector(
+export async function resolveConnector(
   definition: ConnectorDefinition,
   worker: OfflineWorker,
   findings: Findings,
-): Promise<CheckedConnector | null> {
+): Promise<ResolvedConnector> {
   const { config, format } = definition
   // The URL of `PUT /connectors/NAME/config` has the name.
   const submitted = format === 'config' ? { name: 'unnamed', ...config } : config
-  const resolved = await resolveOffline(worker.resolver, submitted)
-  const properties = withoutVersions(resolved, findings)
+  const properties = await resolveOffline(worker.resolver, submitted)
+
+  const redactor = new Redactor()
+  collectSecrets(redactor, worker.plugins, submitted, properties)
+  collectSecrets(redactor, worker.plugins, worker.given, worker.config.properties)
+  return { definition, worker, findings, properties, redactor, jarPlugins: [], jars: new Map() }
+}
+
+/**
+ * Uses stand-ins for the `overruled` classes. Returns null, after adding a finding, if
+ * `connector.class` does not name a connector.
+ */
+export function prepareConnector(
+  resolved: ResolvedConnector,
+  overruled: Set<string> = new Set(),
+): CheckedConnector | null {
+  const { definition, worker, findings } = resolved
+  const classes = classSettings(resolved.properties, worker)
+  const properties = withoutVersions(resolved, classes)
+  const installed = addJarPlugins(worker.plugins, resolved.jarPlugins, overruled)
+  const plugins = addStandIns(installed, classes, findings)
+
   const className = (properties['connector.class'] ?? '').trim()
-  const plugins = addStandIns(worker.plugins, classSettings(properties, worker), findings)
   const plugin = plugins.lookUp(['source', 'sink'], className)
   if (plugin === null) {
     findings.add('invalid', 'connector.class', noConnectorMessage(className, definition))
     return null
   }
-  const redactor = new Redactor()
-  collectSecrets(redactor, plugins, submitted, resolved)
-  collectSecrets(redactor, plugins, worker.given, worker.config.properties)
+
   const converterOf = (setting: ConverterName): Converter => {
     const { className: selected, settings } = selectConverter(worker.config, properties, setting)
     const found = plugins.lookUp(['converter', 'header-converter'], selected)
@@ -91,7 +120,11 @@ export async function prepareConnector(
       return { alias, setting: `${prefix}type`, prefix, plugin: found, settings }
     })
   const connector = {
-    ...{ definition, worker, findings, plugins, plugin, properties, redactor },
+    ...resolved,
+    plugins,
+    plugin,
+    properties,
+    overruled,
     converters: {
       'key.converter': converterOf('key.converter'),
       'value.converter': converterOf('value.converter'),
@@ -115,6 +148,12 @@ export function componentOf(connector: CheckedConnector, name: string): Componen
     .filter(({ prefix }) => name.startsWith(prefix))
     .sort((a, b) => b.prefix.length - a.prefix.length)
   return component
+}
+
+/** The connector itself, and then its converters, transforms and predicates. */
+export function componentsOf(connector: CheckedConnector): readonly Component[] {
+  const { converters, transforms, predicates } = connector
+  return [componentOf(connector, ''), ...Object.values(converters), ...transforms, ...predicates]
 }
 
 export function listOf(text: string | undefined = ''): readonly string[] {
@@ -144,29 +183,45 @@ function aliasesOf(properties: Properties, kind: 'transform' | 'predicate'): rea
   return [...new Set(listOf(properties[`${kind}s`]))].filter((alias) => !hasPlaceholder(alias))
 }
 
-function classSettings(properties: Properties, worker: OfflineWorker): readonly ClassSetting[] {
-  const named = (name: string, kind: ClassSetting['kind']): ClassSetting => ({
+export function classSettings(
+  properties: Properties,
+  worker: OfflineWorker,
+): readonly ClassSetting[] {
+  const named = (name: string, kind: ClassSetting['kind'], prefix: string): ClassSetting => ({
     name,
     kind,
+    prefix,
     className: (properties[name] ?? '').trim(),
+    settings: withPrefix(properties, prefix),
   })
   return [
-    named('connector.class', guessConnectorKind(properties)),
+    named('connector.class', guessConnectorKind(properties), ''),
     ...CONVERTERS.map((name) => {
-      const own = named(name, 'converter')
+      const own = named(name, 'converter', `${name}.`)
       if (own.className !== '') return own
-      return { ...own, className: worker.config.config.string(name), isInherited: true }
+      return { ...own, ...selectConverter(worker.config, properties, name), isInherited: true }
     }),
     ...(['transform', 'predicate'] as const).flatMap((kind) =>
-      aliasesOf(properties, kind).map((alias) => named(`${kind}s.${alias}.type`, kind)),
+      aliasesOf(properties, kind).map((alias) =>
+        named(`${kind}s.${alias}.type`, kind, `${kind}s.${alias}.`),
+      ),
     ),
   ]
 }
 
+export function versionSetting({ prefix }: ClassSetting): string {
+  return `${prefix || 'connector.'}plugin.version`
+}
+
 /** Kafkette's plugins do not have the version numbers of their originals. */
-function withoutVersions(properties: Properties, findings: Findings): Properties {
-  const entries = Object.entries(properties).filter(([name]) => {
+function withoutVersions(
+  { properties, findings, jars }: ResolvedConnector,
+  classes: readonly ClassSetting[],
+): Properties {
+  const checked = classes.filter(({ name }) => jars.has(name)).map(versionSetting)
+  const entries = Object.entries(properties).filter(([name, text]) => {
     if (!VERSION_SETTING.test(name)) return true
+    if (checked.includes(name) && !hasPlaceholder(text)) return false
     findings.add('unchecked', name, `${name}: the plugin versions on the worker are not known`)
     return false
   })

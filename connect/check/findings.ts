@@ -24,6 +24,8 @@ const SEVERITIES = {
   ignored: 'strict',
   unchecked: 'unchecked',
   doubtful: 'warning',
+  /** The configuration works in production, and a later release of a plugin changes that. */
+  upgrade: 'warning',
   note: 'note',
 } as const
 
@@ -52,6 +54,8 @@ interface Details {
   readonly suggestion?: string
   /** False if the finding may be an error in production, so that it must never become a note. */
   readonly isAllowable?: boolean
+  /** The connector does what was intended anyway, so this is no error even in strict mode. */
+  readonly isHarmless?: boolean
 }
 
 /** Collects the findings of one connector or worker. */
@@ -59,6 +63,7 @@ export class Findings {
   readonly #source: LocatedSettings
   readonly #options: FindingOptions
   readonly #all = new Map<string, Finding>()
+  readonly #writtenNames = new Map<string, string>()
 
   constructor(source: LocatedSettings, options: FindingOptions) {
     this.#source = source
@@ -68,17 +73,26 @@ export class Findings {
     }
   }
 
-  add(
-    kind: FindingKind,
-    setting: string | null,
-    message: string,
-    { line = this.#lineOf(setting), suggestion, isAllowable = true }: Details = {},
-  ): void {
-    const severity = this.#severityOf(kind, isAllowable ? setting : null)
+  add(kind: FindingKind, name: string | null, text: string, details: Details = {}): void {
+    const setting = name === null ? null : this.writtenName(name)
+    const message = text.replaceAll(/[\w-]+(?:\.[\w-]+)*/g, (word) => this.writtenName(word))
+    const { line = this.#lineOf(setting), isAllowable = true, isHarmless = false } = details
+    const suggestion = details.suggestion && this.writtenName(details.suggestion)
+
+    const severity = this.#severityOf(kind, isAllowable ? setting : null, isHarmless)
     const finding = { severity, kind, file: this.#source.path, line, setting, message }
     const key = `${severity} ${message}`
     if (!this.#all.has(key))
       this.#all.set(key, suggestion === undefined ? finding : { ...finding, suggestion })
+  }
+
+  /** Makes later findings use the name that the production version has for a setting. */
+  rename(current: string, written: string): void {
+    this.#writtenNames.set(current, written)
+  }
+
+  writtenName(current: string): string {
+    return this.#writtenNames.get(current) ?? current
   }
 
   has(test: (finding: Finding) => boolean): boolean {
@@ -90,11 +104,11 @@ export class Findings {
     return [...this.#all.values()].sort((a, b) => (a.line ?? 0) - (b.line ?? 0))
   }
 
-  #severityOf(kind: FindingKind, setting: string | null): Severity {
+  #severityOf(kind: FindingKind, setting: string | null, isHarmless: boolean): Severity {
     const severity = SEVERITIES[kind]
     if (severity !== 'error' && setting !== null && this.#options.isAllowed(setting)) return 'note'
     if (severity !== 'strict') return severity
-    return this.#options.strict ? 'error' : 'warning'
+    return this.#options.strict && !isHarmless ? 'error' : 'warning'
   }
 
   /** A missing setting of a converter or transform gets the line of its class. */

@@ -9,13 +9,12 @@ import {
 } from '../../src/real/connector-files/index.ts'
 import type { AnyPlugin, Properties } from '../api/plugin-types.ts'
 import { loadPlugins } from '../main/plugin-path.ts'
-import { prepareConnector, type CheckedConnector } from './checked-connector.ts'
+import { checkSettings, type ProductionOptions } from './check-settings.ts'
+import type { CheckedConnector } from './checked-connector.ts'
 import { Findings, type Finding, type FindingOptions } from './findings.ts'
 import { checkRecords, type RecordResult } from './check-records.ts'
 import { createOfflineWorker, requireRelevant, type OfflineWorker } from './offline-worker.ts'
 import type { SampleRecord } from './sample-records.ts'
-import { checkNames } from './setting-names.ts'
-import { validate } from './validation.ts'
 
 export type { Finding } from './findings.ts'
 export type { TraceStep } from './trace-types.ts'
@@ -24,7 +23,7 @@ export { parseSamples } from './sample-records.ts'
 
 const NO_RECORDS: RecordResult = { records: [], recordKinds: [], needsServer: [] }
 
-export interface CheckOptions {
+export interface CheckOptions extends ProductionOptions {
   /** The plugins besides Kafka's own and those on `plugin.path`. */
   readonly plugins: readonly AnyPlugin[]
   /** Default: true. */
@@ -75,10 +74,7 @@ export async function checkConnectorFiles(
   }))
   for (const each of all) {
     const { definition, findings } = each
-    each.connector = await prepareConnector(definition, workerOf(definition), findings)
-    if (each.connector === null) continue
-    await validate(each.connector)
-    checkNames(each.connector)
+    each.connector = await checkSettings(definition, workerOf(definition), findings, options)
   }
   const prepared = all.flatMap(({ connector }) => connector ?? [])
   reportSharedNames(prepared)

@@ -2,10 +2,11 @@
 import type { ConfigProblem, ConfigProblemKind } from '../../src/base/errors.ts'
 import type { AnyPlugin } from '../api/plugin-types.ts'
 import { connectorSettings } from '../config/connector-settings.ts'
-import { componentOf, type CheckedConnector } from './checked-connector.ts'
+import { componentOf, componentsOf, type CheckedConnector } from './checked-connector.ts'
 import type { FindingKind } from './findings.ts'
 import { originalProblem, originalSettings } from './original-rules.ts'
 import { hasPlaceholder } from './placeholders.ts'
+import { isStandIn } from './stand-ins.ts'
 
 /** These problems may not occur in production. */
 const LIMITATIONS = new Set<ConfigProblemKind | undefined>([
@@ -15,6 +16,8 @@ const LIMITATIONS = new Set<ConfigProblemKind | undefined>([
 ])
 /** No driver accepts `jdbc:postgres:`. */
 const OTHER_DATABASE = /^jdbc:(?!postgres(?:ql)?:|mysql:|mariadb:|sqlite:|oracle:thin:)\w+:/
+const WORKER_PREFIX =
+  /^(?:(?:producer|consumer|admin)\.override|topic\.creation|transforms|predicates)\./
 const FILE_SETTING = /(?:location|file(?:name)?|path|cert|sslkey)$/
 
 /** `name` is the setting that the error belongs to. */
@@ -33,6 +36,8 @@ export function reportError(
   const message =
     (name === null || problem.message.includes(name) ? '' : `${name}: `) +
     redactor.redact(problem.message)
+  if (name !== null && yieldsToJar(connector, name, { ...problem, message })) return
+
   const skip = (reason: string): void =>
     findings.add('unchecked', name, `${name} was not checked: Kafkette ${reason}`)
   if (plugin === null || worker.userPlugins.includes(plugin)) findings.add(kind, name, message)
@@ -47,6 +52,57 @@ export function reportError(
     const reason = `not checked, because Kafkette cannot run it here: ${message}`
     findings.add('unchecked', name, reason, { isAllowable: isUnimplemented || isMissingFile })
   } else findings.add(kind, name, message)
+}
+
+/** Returns true if the user's jar decides about the setting. Reports a disagreement with the jar. */
+function yieldsToJar(connector: CheckedConnector, name: string, problem: ConfigProblem): boolean {
+  const { jars, findings, overruled } = connector
+  const { plugin, prefix, setting, settings } =
+    componentsOf(connector).find((each) => each.setting === name) ?? componentOf(connector, name)
+  const jar = jars.get(setting)
+  if (jar === undefined || plugin === null) return false
+
+  const own = name.slice(prefix.length)
+  const written = findings.writtenName(name)
+  const isReported = findings.has((each) => each.kind === 'invalid' && each.setting === written)
+  const isOfWorker =
+    prefix === ''
+      ? isCommon(plugin, own) || WORKER_PREFIX.test(own)
+      : /^(?:predicate|negate)$/.test(own)
+  if (isReported || isOfWorker || isStandIn(plugin)) return isReported
+
+  const text = settings[own]
+  const isDeclared = jar.names.has(written.slice(prefix.length))
+  const isLimitation = LIMITATIONS.has(problem.kind) || OTHER_DATABASE.test(text ?? '')
+  // Debezium validates the settings that it does not declare only when a task starts.
+  if (prefix === '' && jar.isConverted === true && !isDeclared && !isLimitation) return false
+
+  overruled.add(plugin.className)
+  if (jar.verdict === 'rejected') return true
+
+  // A connector's validator checks each value, but often leaves combinations to the task.
+  const key = plugin.config.keys.get(own)
+  const isOfOneSetting =
+    key !== undefined &&
+    (text === undefined
+      ? key.defaultValue === undefined
+      : plugin.config.problemWith(own, text) !== null)
+  if (isLimitation) {
+    findings.add('note', name, `Kafkette's implementation cannot run this: ${problem.message}`)
+  } else if (jar.verdict === 'accepted' && (prefix !== '' || isOfOneSetting)) {
+    findings.add(
+      'doubtful',
+      name,
+      `the jar accepts what Kafkette's implementation rejects: ${problem.message}`,
+    )
+  } else {
+    findings.add(
+      'unchecked',
+      name,
+      `the jar's validator did not report this, but a task may fail on it: ${problem.message}`,
+    )
+  }
+  return true
 }
 
 /** Whether the worker defines the setting for every plugin of this kind. */

@@ -1,6 +1,7 @@
 // Finds the settings that are unknown, misspelled, removed or ignored.
 import { distance } from 'fastest-levenshtein'
 import { nearestName } from '../../src/base/nearest-name.ts'
+import type { AnyPlugin, Properties } from '../api/plugin-types.ts'
 import { connectorSettings } from '../config/connector-settings.ts'
 import { findReason } from '../config/ignored-settings.ts'
 import { clientsOf } from '../config/override-validation.ts'
@@ -16,8 +17,10 @@ import {
 } from './checked-connector.ts'
 import { hasPlaceholder } from './placeholders.ts'
 import type { FindingKind } from './findings.ts'
+import type { JarResult } from './jars/plugin-jars.ts'
 import { usesRegistry } from './offline-plugins.ts'
 import { originalSettings } from './original-rules.ts'
+import { consequenceOf, hasValue, isFilter, isHarmless } from './setting-harm.ts'
 import { isStandIn } from './stand-ins.ts'
 import { OVERRIDE } from './validation.ts'
 
@@ -26,22 +29,25 @@ const GROUP_SETTINGS = ['include', 'exclude', 'partitions', 'replication.factor'
 /** Settings of Confluent's registry client, whose values Kafkette does not validate. */
 const REGISTRY_CLIENT =
   /^(?:schema\.registry\.(?:ssl|basic)|bearer\.auth|http|proxy|request\.header|rule|ssl|sasl)\./
+const OF_REGISTRY = /^(?:schema\.registry|basic\.auth)\./
 const PASSES_TO_DRIVER = /^io\.debezium\.connector\.(?:mysql|postgresql)\./
 
 export function checkNames(connector: CheckedConnector): void {
   const { plugin, properties, transforms, predicates, findings } = connector
   const config = lenientConfig(plugin, properties)
+  const decided = new Set<string>()
   for (const name of Object.keys(properties)) {
     const reason = findReason(config, name)
     const component = componentOf(connector, name)
     if (reason !== null) reportIgnored(connector, name, reason)
-    else if (component.prefix !== '') checkComponentSetting(connector, component, name)
     else if (OVERRIDE.test(name)) checkOverrideName(connector, name)
     else if (name.startsWith('topic.creation.')) checkTopicCreationName(connector, name)
+    else if (checkNameInJar(connector, component, name)) decided.add(name)
+    else if (component.prefix !== '') checkComponentSetting(connector, component, name)
     else checkConnectorSetting(connector, name)
   }
-  reportNotices(connector, componentOf(connector, ''))
-  for (const transform of transforms) reportNotices(connector, transform)
+  reportNotices(connector, componentOf(connector, ''), decided)
+  for (const transform of transforms) reportNotices(connector, transform, decided)
   for (const { alias, setting } of predicates) {
     if (transforms.some(({ settings }) => settings.predicate?.trim() === alias)) continue
     findings.add('doubtful', setting, `no transform uses the predicate "${alias}"`)
@@ -55,7 +61,58 @@ function reportIgnored(connector: CheckedConnector, name: string, reason: string
   const converter = Object.values(converters).find(({ prefix }) => name.startsWith(prefix))
   const inherited = converter?.settings[name.slice(converter.prefix.length)]
   const kind = inherited === properties[name]?.trim() ? 'doubtful' : 'ignored'
-  findings.add(kind, name, `${name} is ignored because ${reason}`)
+  // A transform that uses an unlisted predicate has an error of its own.
+  findings.add(kind, name, `${name} is ignored because ${reason}`, {
+    isHarmless: list === 'predicates',
+  })
+}
+
+/** Returns false if the user's jars leave the name to Kafkette's knowledge of the plugin. */
+function checkNameInJar(connector: CheckedConnector, component: Component, name: string): boolean {
+  const { plugin, prefix, setting, settings } = component
+  const { jars, findings } = connector
+  const jar = jars.get(setting)
+  const own = name.slice(prefix.length)
+  if (jar === undefined || plugin === null || commonNames(component).includes(own)) return false
+
+  const isOurs =
+    !isStandIn(plugin) && (namesOf(component).includes(own) || knows(plugin, own, settings))
+  if (isOurs && jar.isConverted === true) return false
+  if (jar.names.has(own)) {
+    const isUsed = isStandIn(plugin) || plugin.config.keys.has(own)
+    if (!isUsed) findings.add('note', name, `the record checks may not reflect ${name}`)
+    return true
+  }
+  // Many converters define no settings, and a plugin that did not load has none.
+  if (jar.names.size === 0 && (!isStandIn(plugin) || jar.verdict === 'unknown')) return false
+
+  // Plugins also read settings that they do not define, and pass whole prefixes to a client.
+  const owner = `${simpleName(jar.className)} ${jar.version ?? ''}`.trim()
+  const isRead = jar.hasConstant(own)
+  const isPassedOn = !isFilter(own) && hasKnownPrefix(jar, own)
+  if (isOurs && (isRead || (isPassedOn && !plugin.config.keys.has(own)))) return false
+
+  const known = [...commonNames(component), ...jar.names]
+  const intended = prefix === '' ? intendedName(connector, name, known) : nearestName(own, known)
+  const nearest = intended === null ? null : prefix + intended
+  const isTypo = nearest !== null && distance(nearest, name) <= 2
+  if (isRead || (!isTypo && (isPassedOn || jar.names.size === 0))) {
+    const message = `${name} was not validated: ${owner} does not define it, but may read it`
+    findings.add('doubtful', name, message)
+  } else reportUnknown(connector, name, owner, nearest)
+  return true
+}
+
+function hasKnownPrefix(jar: JarResult, name: string): boolean {
+  const prefixes = [...name.matchAll(/\./g)].map(({ index }) => name.slice(0, index + 1))
+  // Debezium defines a name with a variable part as a regular expression.
+  return prefixes.some(
+    (each) => jar.hasConstant(each) || [...jar.names].some((known) => known.startsWith(`${each}(`)),
+  )
+}
+
+function knows(plugin: AnyPlugin, name: string, settings: Properties): boolean {
+  return 'knowsSetting' in plugin && plugin.knowsSetting?.(name, settings) === true
 }
 
 function checkConnectorSetting(connector: CheckedConnector, name: string): void {
@@ -75,7 +132,11 @@ function checkConnectorSetting(connector: CheckedConnector, name: string): void 
   if (isKnown === true || name === 'task.isolation') return
   const other = plugin.kind === 'sink' ? 'source' : 'sink'
   if (connectorSettings[other].keys.has(name)) {
-    findings.add('ignored', name, `${name} is ignored because it applies only to ${other}s`)
+    // Without errors.tolerance=all, no record would go to a dead letter queue.
+    const skipsRecords = connector.properties['errors.tolerance']?.trim().toLowerCase() === 'all'
+    findings.add('ignored', name, `${name} is ignored because it applies only to ${other}s`, {
+      isHarmless: name.startsWith('errors.deadletterqueue.') && !skipsRecords,
+    })
     return
   }
   const known = [...common.keys.keys(), ...plugin.config.keys.keys(), ...original.keys()]
@@ -115,12 +176,18 @@ function intendedName(
   return override ?? (edits <= Math.max(3, name.length / 5) ? nearest : null)
 }
 
-function namesOf({ plugin }: Component): readonly string[] {
+/** The settings that the worker defines for this kind of plugin. */
+function commonNames({ plugin }: Component): readonly string[] {
+  const kind = plugin?.kind
+  if (kind === 'source' || kind === 'sink') return [...connectorSettings[kind].keys.keys()]
+  return kind === 'transform' || kind === 'predicate' ? ALIAS_SETTINGS[kind] : []
+}
+
+function namesOf(component: Component): readonly string[] {
+  const { plugin } = component
   if (plugin === null) return ['type']
-  const common =
-    plugin.kind === 'transform' || plugin.kind === 'predicate' ? ALIAS_SETTINGS[plugin.kind] : []
   const original = originalSettings(plugin.className).keys.keys()
-  return [...common, ...ownSettings(plugin).map(({ name }) => name), ...original]
+  return [...commonNames(component), ...ownSettings(plugin).map(({ name }) => name), ...original]
 }
 
 function checkComponentSetting(
@@ -131,7 +198,10 @@ function checkComponentSetting(
   const { plugin, prefix } = component
   const own = name.slice(prefix.length)
   const known = namesOf(component)
-  if (known.includes(own) || (plugin?.kind === 'transform' && plugin.knowsSetting?.(own) === true))
+  if (
+    known.includes(own) ||
+    (plugin?.kind === 'transform' && knows(plugin, own, component.settings))
+  )
     return
   const nearest = nearestName(own, known)
   if (plugin === null || isStandIn(plugin)) {
@@ -140,7 +210,10 @@ function checkComponentSetting(
     return
   }
   const owner = simpleName(plugin.className)
-  if (/^(?:schemas\.enable|schema\.registry\.url)$/.test(own) && plugin.kind === 'converter') {
+  const isOfOtherConverter =
+    (/^schemas?\.enabled?$/.test(own) && !known.includes('schemas.enable')) ||
+    (OF_REGISTRY.test(own) && !usesRegistry(component))
+  if (isOfOtherConverter && plugin.kind === 'converter') {
     connector.findings.add('doubtful', name, `${name} has no effect on ${owner}`)
   } else if (!usesRegistry(component) || !REGISTRY_CLIENT.test(own)) {
     reportUnknown(connector, name, owner, nearest === null ? null : prefix + nearest)
@@ -154,7 +227,16 @@ function checkOverrideName(connector: CheckedConnector, name: string): void {
   const used: readonly string[] = clientsOf(plugin, properties, worker.distributed.isExactlyOnce)
   // The worker also uses an admin client to read and alter offsets.
   if (client !== 'admin' && !used.includes(client)) {
-    findings.add('ignored', name, `${name} is ignored because this ${plugin.kind} has no ${client}`)
+    // Credentials and addresses were probably meant for the client that the connector does have.
+    const other = client === 'producer' ? 'consumer' : 'producer'
+    const isMisplaced =
+      originalSettings(other).keys.has(own) && !(`${other}.override.${own}` in properties)
+    findings.add(
+      'ignored',
+      name,
+      `${name} is ignored because this ${plugin.kind} has no ${client}`,
+      { isHarmless: !isMisplaced },
+    )
   } else if (!keys.has(own)) {
     const nearest = nearestName(own, keys.keys())
     const suggestion = nearest === null ? null : `${client}.override.${nearest}`
@@ -169,7 +251,9 @@ function checkTopicCreationName(connector: CheckedConnector, name: string): void
     .map((each) => `topic.creation.${each}.`)
     .find((each) => name.startsWith(each))
   if (plugin.kind === 'sink') {
-    findings.add('ignored', name, `${name} is ignored because it applies only to sources`)
+    findings.add('ignored', name, `${name} is ignored because it applies only to sources`, {
+      isHarmless: true,
+    })
   } else if (name === 'topic.creation.enable') {
     findings.add(
       'doubtful',
@@ -189,34 +273,56 @@ function checkTopicCreationName(connector: CheckedConnector, name: string): void
 }
 
 function reportUnknown(
-  { findings }: CheckedConnector,
+  connector: CheckedConnector,
   name: string,
   owner: string,
   suggestion: string | null,
 ): void {
+  const { findings, properties } = connector
+  const component = componentOf(connector, name)
   const message = `${name} is not a setting of ${owner}`
-  if (suggestion === null) findings.add('unknown', name, message)
-  else
-    findings.add('misspelled', name, `${message} (did you mean "${suggestion}"?)`, { suggestion })
+  if (suggestion === null) {
+    findings.add('unknown', name, message, {
+      isHarmless: isHarmless(component, name.slice(component.prefix.length)),
+    })
+    return
+  }
+
+  const target = componentOf(connector, suggestion)
+  findings.add('misspelled', name, `${message} (did you mean "${suggestion}"?)`, {
+    suggestion,
+    isHarmless: hasValue(target, suggestion.slice(target.prefix.length), properties[name] ?? ''),
+  })
 }
 
-/** Reports the warnings that the plugin would log when it starts. */
+/** Reports the warnings that the plugin would log, except about the names that a jar has `decided`. */
 function reportNotices(
   { worker, findings, redactor }: CheckedConnector,
-  { plugin, prefix, setting, settings }: Component,
+  component: Component,
+  decided: ReadonlySet<string>,
 ): void {
+  const { plugin, prefix, setting, settings } = component
   if (plugin === null) return
+
   const notices = plugin.notices?.(settings, pluginMode(worker.config)) ?? []
   for (const { kind, inOriginal, name, message } of notices) {
-    const add = (as: FindingKind, text = prefix + message): void =>
-      findings.add(as, prefix + name, text)
     if (name === null) findings.add('doubtful', setting, redactor.redact(message))
-    else if (kind === 'removed' || inOriginal === 'removed') add('removed')
-    else if (/^database\.history\b/.test(name)) {
+    if (name === null || decided.has(prefix + name)) continue
+
+    const harmless = isHarmless(component, name)
+    const add = (as: FindingKind, text = prefix + message): void =>
+      findings.add(as, prefix + name, text, { isHarmless: harmless })
+    if (kind === 'removed' || inOriginal === 'removed') {
+      const isExposing = !harmless && isFilter(name)
       add(
         'removed',
-        `${name} has no effect. Debezium 2.0 renamed database.history to schema.history.internal`,
+        prefix +
+          message +
+          (isExposing ? `. Production ignores the filter${consequenceOf(name)}` : ''),
       )
+    } else if (/^database\.history\b/.test(name)) {
+      const renamed = `${name} has no effect. Debezium 2.0 renamed database.history to schema.history.internal`
+      add('removed', inOriginal === 'ignored' ? message : renamed)
     } else if (kind === 'doubtful' || plugin.config.keys.has(name)) add('doubtful')
     else if (inOriginal === 'ignored') add('ignored')
     else if (!originalSettings(plugin.className).keys.has(name)) {

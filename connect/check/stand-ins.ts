@@ -6,9 +6,8 @@ import type { AnyPlugin, Properties } from '../api/plugin-types.ts'
 import { ALL_KINDS, classNamed } from '../config/plugin-settings.ts'
 import { simpleName, Plugins } from '../plugins/plugins.ts'
 import type { Findings } from './findings.ts'
+import type { JarClass } from './jars/plugin-jars.ts'
 import { hasPlaceholder } from './placeholders.ts'
-
-type StandInKind = 'source' | 'sink' | 'converter' | 'transform' | 'predicate'
 
 const NO_SETTINGS = new ConfigDef([])
 const CLASS_NAME = /^[\p{L}_][\p{L}\d_$]*(?:\.[\p{L}\d_$]+)*$/u
@@ -20,7 +19,10 @@ const COMPLETE_PACKAGES =
 export interface ClassSetting {
   readonly name: string
   readonly className: string
-  readonly kind: StandInKind
+  readonly kind: JarClass['kind']
+  readonly prefix: string
+  /** Without the prefix. */
+  readonly settings: Properties
   readonly isInherited?: boolean
 }
 
@@ -32,6 +34,18 @@ export function guessConnectorKind(properties: Properties): 'source' | 'sink' {
   const named = /Sink|Source/.exec(simpleName(properties['connector.class'] ?? ''))?.[0]
   if (named !== undefined) return named === 'Sink' ? 'sink' : 'source'
   return 'topics' in properties || 'topics.regex' in properties ? 'sink' : 'source'
+}
+
+/** Adds the stand-ins for the classes in the jars that Kafkette lacks, or must not run. */
+export function addJarPlugins(
+  plugins: Plugins,
+  standIns: readonly AnyPlugin[],
+  overruled: ReadonlySet<string>,
+): Plugins {
+  if (standIns.length === 0) return plugins
+  const kept = plugins.ofKinds(ALL_KINDS).filter(({ className }) => !overruled.has(className))
+  // Of a converter that is listed as a header converter too, the first entry must win.
+  return new Plugins([...kept, ...standIns].toReversed())
 }
 
 /** Reports each class that is not installed, and returns the plugins with stand-ins for them. */
@@ -62,7 +76,7 @@ function reportMissing(setting: ClassSetting, plugins: Plugins, findings: Findin
   } else if (COMPLETE_PACKAGES.test(className)) {
     findings.add('invalid', name, `${subject}: Apache Kafka has no class ${className}`)
   } else {
-    const message = `${subject}: Kafkette does not have ${className}, so its settings and its effect on records were not checked`
+    const message = `${subject}: Kafkette does not have ${className}, so its settings and its effect on records were not checked. Pass its jars with --java-plugin-path`
     findings.add('unchecked', name, message)
   }
 }
@@ -86,7 +100,7 @@ function intendedClass({ className, kind }: ClassSetting, plugins: Plugins): str
   )
 }
 
-function createStandIn({ className, kind }: ClassSetting): AnyPlugin {
+export function createStandIn({ className, kind }: Omit<JarClass, 'classPath'>): AnyPlugin {
   const base = { className, version: 'unknown', config: NO_SETTINGS, knowsSetting: () => true }
   const fail = (): never => {
     throw new ConnectError(`Kafkette does not have ${className}`)
@@ -103,6 +117,8 @@ function createStandIn({ className, kind }: ClassSetting): AnyPlugin {
         create: () => ({ fromConnectData: fail, toConnectData: fail, ...headers }),
       }
     }
+    case 'header-converter':
+      return { ...base, kind, create: () => ({ fromConnectHeader: fail, toConnectHeader: fail }) }
     case 'transform':
       return { ...base, kind, create: () => ({ apply: fail }) }
     case 'predicate':

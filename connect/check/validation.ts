@@ -15,15 +15,13 @@ import {
   type CheckedConnector,
   type Component,
 } from './checked-connector.ts'
-import { hasPlaceholder } from './placeholders.ts'
+import { findSubstitute, hasPlaceholder } from './placeholders.ts'
 import { createOfflinePlugins, NEUTRAL_CONVERTERS } from './offline-plugins.ts'
 import { originalProblem, originalSettings } from './original-rules.ts'
 import { reportError } from './reported-errors.ts'
 
 export const OVERRIDE = /^(producer|consumer|admin)\.override\.(.+)$/
 
-/** For a setting that has no default and rejects a number. */
-const SUBSTITUTES = ['http://offline', 'mongodb://offline/?replicaSet=offline']
 const NUMBER_TYPE = /^(?:int|short|long)$/
 
 export async function validate(connector: CheckedConnector): Promise<void> {
@@ -82,6 +80,7 @@ async function checkCombinations(
 ): Promise<void> {
   const { plugin, findings, redactor } = connector
   const { config } = plugin
+  if (connector.overruled.has(plugin.className)) return
   if (findings.has(({ kind }) => kind === 'invalid')) return
   const open = settings
     .filter(([name]) => earlier.has(name) && config.keys.has(name))
@@ -89,9 +88,7 @@ async function checkCombinations(
   if (open.length === 0) return
   const substituted = settings.flatMap(([name, text]): Entries => {
     if (!open.includes(name)) return [[name, text]]
-    const substitute = [config.keys.get(name)?.defaultValue ?? 1, ...SUBSTITUTES]
-      .map(String)
-      .find((each) => config.problemWith(name, each) === null)
+    const substitute = findSubstitute(config, name)
     return substitute === undefined ? [] : [[name, substitute]]
   })
   const reason = `was not checked, because it may depend on ${open.join(' and ')}`
@@ -153,7 +150,7 @@ function checkOverride(connector: CheckedConnector, name: string, text: string):
 }
 
 /** Kafka trims most values. Java's class loader and Debezium get them as they are written. */
-function checkWhiteSpace({ plugin, properties, worker, findings }: CheckedConnector): void {
+function checkWhiteSpace({ plugin, properties, worker, findings, jars }: CheckedConnector): void {
   const isDebezium = plugin.kind === 'source' && plugin.className.startsWith('io.debezium.')
   const original = originalSettings(plugin.className).keys
   for (const [name, text] of Object.entries(properties)) {
@@ -161,7 +158,9 @@ function checkWhiteSpace({ plugin, properties, worker, findings }: CheckedConnec
     const { type = '' } = plugin.config.keys.get(name) ?? original.get(name) ?? {}
     const isRejected =
       /^(?:connector\.class|\w+\.converter)$/.test(name) ||
-      (isDebezium && (NUMBER_TYPE.test(type) || /^(?:topic\.prefix|slot\.name)$/.test(name)))
+      (isDebezium &&
+        !jars.has('connector.class') &&
+        (NUMBER_TYPE.test(type) || /^(?:topic\.prefix|slot\.name)$/.test(name)))
     const message = `${name} starts or ends with white space, which`
     if (
       isRejected &&
@@ -178,7 +177,8 @@ function checkWhiteSpace({ plugin, properties, worker, findings }: CheckedConnec
   }
 }
 
-function checkDebeziumNames({ properties, findings }: CheckedConnector): void {
+function checkDebeziumNames({ plugin, properties, findings }: CheckedConnector): void {
+  if (!plugin.className.startsWith('io.debezium.')) return
   const { 'mongodb.connection.string': uri = '', 'signal.data.collection': tables = '' } =
     properties
   // Only the server can tell whether it is a sharded cluster, which needs no such option.

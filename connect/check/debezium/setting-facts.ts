@@ -1,0 +1,12 @@
+/** A setting as one release of Debezium defines it. */
+export interface SettingFacts {
+  /** Absent for the types that accept any text. */
+  readonly type?: 'boolean' | 'int' | 'long'
+  readonly default?: string
+  /** In lower case. */
+  readonly choices?: readonly string[]
+  readonly isRequired?: boolean
+}
+
+/** For each release that has a plugin, the settings that it adds, changes or removes (null). */
+export type PluginChanges = Readonly<Record<string, Readonly<Record<string, SettingFacts | null>>>>
