@@ -223,6 +223,7 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
     'connect/api',
     'connect/converters',
     'connect/built-in',
+    'connect/common',
     'connect/transforms/flatten.ts',
     'platform/registry/client',
     'platform/registry/formats',

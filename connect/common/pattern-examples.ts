@@ -8,6 +8,7 @@ import { catchPatternError, PatternError } from '../../src/base/patterns/pattern
 
 const MAX_EXAMPLES = 64
 const MAX_LENGTH = 1000
+const PLAIN_NAME = /^(?:[\w.-]|\\\.)+$/
 /** In order of preference. */
 const NAME_CHARACTERS = 'abcdefghijklmnopqrstuvwxyz1234567890ABCDEFGHIJKLMNOPQRSTUVWXYZ_-. '
 /** What a repeated class, such as `.*`, stands for. */
@@ -18,6 +19,8 @@ const WORDS = ['sample', 'public.sample', '.sample', '.public.sample']
  * empty for an invalid pattern, and may be empty for a pattern with lookarounds or backreferences.
  */
 export function exampleMatches(patternText: string): readonly string[] {
+  if (PLAIN_NAME.test(patternText)) return [patternText.replaceAll('\\', '')]
+
   const examples = catchPatternError(() => {
     const pattern = new JavaPattern(patternText)
     const characters = [...new Set(NAME_CHARACTERS + patternText)]

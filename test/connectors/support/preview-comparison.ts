@@ -44,6 +44,8 @@ export function testPreview(
       ...Object.fromEntries(
         Object.entries(database.settings).map(([key, value]) => [key, String(value)]),
       ),
+      'topic.creation.default.partitions': '1',
+      'topic.creation.default.replication.factor': '1',
       'key.converter': JSON_CONVERTER,
       'value.converter': JSON_CONVERTER,
     }
@@ -105,7 +107,7 @@ export function testPreview(
       .poll(async () => new Set((await Promise.all(topics.map(outlinesOf))).flat()))
       .toEqual(new Set(predicted))
     expect(reports).toEqual([expect.stringContaining('"ratio" in column.exclude.list')])
-    expect(logged).toContain(reports[0])
+    expect(logged).toContain(`${name}-0: ${reports[0]}`)
     await k.connect.remove(name)
   })
 }

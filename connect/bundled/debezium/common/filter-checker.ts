@@ -17,10 +17,11 @@ import {
   joinPatterns,
   keyColumnPatterns,
   matchesAny,
+  matchesAnyOf,
   nameFilter,
   splitPatterns,
 } from './name-filters.ts'
-import { anyNamePasses, nameCondition } from './name-search.ts'
+import { anyNamePasses, nameCondition } from '../../../common/name-search.ts'
 import { namesInPattern } from './preview-inputs.ts'
 import type { SharedValues } from './shared-settings.ts'
 
@@ -246,7 +247,7 @@ export class FilterChecker {
 /** The columns of a table whose names the patterns spell out. */
 export function columnsNamedBy(patterns: readonly string[], tableId: string): readonly string[] {
   return patterns.flatMap((pattern) => {
-    const matches = matchesAny(joinPatterns([pattern]))
+    const matches = matchesAnyOf([pattern])
     const lastPart = /[^.]*$/.exec(pattern)?.[0] ?? ''
     return namesInPattern(lastPart.replace(/^\*/, '')).filter((name) =>
       matches(`${tableId}.${name}`),

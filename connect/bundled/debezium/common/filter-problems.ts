@@ -2,7 +2,7 @@
 import type { Harm } from '../../../api/preview.ts'
 import { exampleMatches } from '../../../common/pattern-examples.ts'
 import { splitPatterns } from './name-filters.ts'
-import { anyNamePasses, nameCondition, type NameCondition } from './name-search.ts'
+import { anyNamePasses, nameCondition, type NameCondition } from '../../../common/name-search.ts'
 
 /** One part of a qualified name, with the values of NOUN.include.list and NOUN.exclude.list. */
 export interface NameLevel {

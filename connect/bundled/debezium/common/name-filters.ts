@@ -1,9 +1,12 @@
 import { problemFromError } from '../../../api/problem-kind.ts'
+import { matchesAnyOf } from '../../../common/name-patterns.ts'
 import type { ConfigProblem } from '../../../../src/base/errors.ts'
 import { JavaPattern } from '../../../../src/base/patterns/java-pattern.ts'
 import { catchPatternError, PatternError } from '../../../../src/base/patterns/pattern-error.ts'
 
 export type NameFilter = (name: string) => boolean
+
+export { matchesAnyOf }
 
 /** Splits a list of regular expressions at commas. `\,` is a comma inside an expression. */
 export function splitPatterns(list: string | null): readonly string[] {
@@ -18,8 +21,7 @@ export function joinPatterns(patterns: readonly string[]): string {
 
 /** Matches whole names, ignoring case. An empty list matches nothing. */
 export function matchesAny(list: string | null): NameFilter {
-  const patterns = splitPatterns(list).map((source) => new JavaPattern(`(?i)${source}`))
-  return (name) => patterns.some((pattern) => pattern.test(name))
+  return matchesAnyOf(splitPatterns(list))
 }
 
 /** Applies a pair of include and exclude lists. Without either, every name passes. */
@@ -32,6 +34,8 @@ export function nameFilter(include: string | null, exclude: string | null = null
 /** Describes the first invalid expression of a list, or returns null. */
 export function patternListProblem(list: string | null): ConfigProblem | null {
   for (const source of splitPatterns(list)) {
+    if (!(catchPatternError(() => matchesAnyOf([source])) instanceof PatternError)) continue
+    // The message must quote the user's own text, without the flag.
     const compiled = catchPatternError(() => new JavaPattern(source))
     if (compiled instanceof PatternError) return problemFromError(compiled, 'Invalid regex: ')
   }

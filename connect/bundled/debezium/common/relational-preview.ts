@@ -2,13 +2,7 @@
 import { optionalSchema, STRING_SCHEMA } from '../../../api/data/schema.ts'
 import type { PreviewRecord, PreviewSample, SourcePreview } from '../../../api/preview.ts'
 import { signalTableOf } from '../signals/signal-settings.ts'
-import {
-  joinPatterns,
-  keyColumnPatterns,
-  matchesAny,
-  nameFilter,
-  splitPatterns,
-} from './name-filters.ts'
+import { keyColumnPatterns, matchesAnyOf, nameFilter, splitPatterns } from './name-filters.ts'
 import { PreviewTables, type TableFilters } from './preview-inputs.ts'
 import type { PreviewRecorder } from './preview-recorder.ts'
 import { tableFromSample, type SampleColumn, type SampleTable } from './sample-table.ts'
@@ -142,7 +136,7 @@ function keyNamesOf(
   { namespace, name, columns, primaryKey }: SampleTable,
   values: SharedValues,
 ): readonly string[] {
-  const isKey = matchesAny(joinPatterns(keyColumnPatterns(values['message.key.columns']) ?? []))
+  const isKey = matchesAnyOf(keyColumnPatterns(values['message.key.columns']) ?? [])
   const names = columns.map((column) => column.name)
   return [...primaryKey, ...names.filter((column) => isKey(`${namespace}.${name}.${column}`))]
 }

@@ -6,7 +6,7 @@ import { isMysqlUnavailable, quoteMysqlName } from '../../databases/mysql.ts'
 import type { SnapshotSelection } from '../common/captured-table.ts'
 import type { ChangeEmitter } from '../common/change-emitter.ts'
 import type { SnapshotMarker } from '../common/envelope.ts'
-import { joinPatterns, matchesAny, splitPatterns } from '../common/name-filters.ts'
+import { matchesAnyOf, splitPatterns } from '../common/name-filters.ts'
 import { SnapshotMarkers } from '../common/snapshot-markers.ts'
 import type { Signals } from '../signals/signals.ts'
 import type { BinlogStream } from './binlog-stream.ts'
@@ -195,7 +195,7 @@ export class Snapshot {
   #inListOrder(tables: readonly Table[]): Table[] {
     const { values, context } = this.#scope
     const listed = splitPatterns(values['table.include.list']).flatMap((pattern) => {
-      const matches = matchesAny(joinPatterns([pattern]))
+      const matches = matchesAnyOf([pattern])
       const found = tables.filter(({ database, name }) => matches(`${database}.${name}`))
       if (found.length === 0 && this.#stream === null)
         context.warn(`No table matches ${pattern} in table.include.list`)

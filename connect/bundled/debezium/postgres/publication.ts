@@ -3,7 +3,7 @@ import { ConnectError } from '../../../api/errors.ts'
 import { messageOf } from '../../../../src/base/errors.ts'
 import { hasDriverCode } from '../../common/driver-errors.ts'
 import { quotePostgresName } from '../../databases/postgres.ts'
-import { joinPatterns, matchesAny } from '../common/name-filters.ts'
+import { matchesAnyOf } from '../common/name-filters.ts'
 import { idOf, quoteTable, selectRows, type TableEntry, type TableName } from './catalog.ts'
 import { identityRules, type IdentityRule, type PostgresValues } from './postgres-settings.ts'
 
@@ -141,7 +141,7 @@ export function identityRuleFinder(
 ): (table: TableName) => IdentityRule | undefined {
   const rules = (identityRules(values['replica.identity.autoset.values']) ?? []).map((rule) => ({
     ...rule,
-    matches: matchesAny(joinPatterns([rule.tablePattern])),
+    matches: matchesAnyOf([rule.tablePattern]),
   }))
 
   return (table) => {

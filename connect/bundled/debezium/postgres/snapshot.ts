@@ -18,7 +18,7 @@ import {
   type Catalog,
   type TableEntry,
 } from './catalog.ts'
-import { joinPatterns, matchesAny, splitPatterns } from '../common/name-filters.ts'
+import { matchesAnyOf, splitPatterns } from '../common/name-filters.ts'
 import { RowQuery } from './streaming-query.ts'
 
 export interface SnapshotOptions {
@@ -134,7 +134,7 @@ async function beginSnapshot(
 /** Follows the order of `table.include.list`, and then of the names. */
 function inSnapshotOrder(scope: CaptureScope, tables: readonly TableEntry[]): TableEntry[] {
   const filters = splitPatterns(scope.values['table.include.list']).map((pattern) =>
-    matchesAny(joinPatterns([pattern])),
+    matchesAnyOf([pattern]),
   )
   const rankOf = (table: TableEntry): number =>
     filters.findIndex((matches) => matches(idOf(table))) + 1 || Number.MAX_SAFE_INTEGER

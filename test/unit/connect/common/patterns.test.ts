@@ -1,10 +1,7 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { matchesAny } from '../../../../connect/bundled/debezium/common/name-filters.ts'
-import {
-  anyNamePasses,
-  nameCondition,
-} from '../../../../connect/bundled/debezium/common/name-search.ts'
+import { anyNamePasses, nameCondition } from '../../../../connect/common/name-search.ts'
 import { exampleMatches } from '../../../../connect/common/pattern-examples.ts'
 
 test.for([
