@@ -69,7 +69,7 @@ class LazyInstance<Instance extends Startable<Context>, Context> {
 export function lazySourcePlugin<Table extends SettingTable>(
   plugin: LazyPlugin<Table, SourceTask> &
     Pick<SourceConnector, 'exactlyOnceSupport' | 'alterOffsets'> &
-    Pick<SourceConnectorPlugin, 'copiesBytes' | 'preview'>,
+    Pick<SourceConnectorPlugin, 'copiesBytes' | 'preview' | 'approximation'>,
 ): SourceConnectorPlugin {
   const { exactlyOnceSupport, alterOffsets } = plugin
   return {
@@ -77,6 +77,7 @@ export function lazySourcePlugin<Table extends SettingTable>(
     kind: 'source',
     preview: withEffectiveSettings(plugin.settings, plugin.preview),
     copiesBytes: plugin.copiesBytes,
+    approximation: plugin.approximation,
     get config() {
       return plugin.settings.config
     },

@@ -387,6 +387,11 @@ export interface SourceConnectorPlugin extends ConnectorPluginBase {
   createTask(): SourceTask
   /** @internal For `connect check`. Rejects if a task cannot start with these settings. */
   readonly preview?: (properties: Properties, context: PreviewContext) => Promise<SourcePreview>
+  /** @internal For related classes that are not installed, or whose own preview cannot start. */
+  readonly approximation?: {
+    readonly classes: RegExp
+    readonly preview: NonNullable<SourceConnectorPlugin['preview']>
+  }
 }
 
 export interface SinkConnectorPlugin extends ConnectorPluginBase {

@@ -12,7 +12,7 @@ import { scopeOf, searchRows } from './row-search.ts'
 import type { SampleRecord } from './sample-records.ts'
 import { runSamples, SAMPLE_SCOPE, type SampleRun } from './sample-runs.ts'
 import { checkClaims } from './shared-resources.ts'
-import { topicsOf } from './sink-topics.ts'
+import { checkSubscription, topicsOf } from './sink-topics.ts'
 import type { Trace, TraceStep } from './trace-types.ts'
 
 export interface RecordResult {
@@ -40,6 +40,7 @@ export async function checkRecords(
   const unsampled = generated.filter(({ entry }) => runsAt(sampleRuns, entry).length === 0)
   const sampledTraces = groupTraces(sampleRuns)
   const otherTraces = groupTraces(unsampled.map(({ best }) => best))
+  const partial = groupTraces(unsampled.flatMap((run) => (run.hasAllFields ? [] : run.best)))
   const scopes = new Set([SAMPLE_SCOPE, ...unsampled.map(({ best }) => scopeOf(best.row))])
 
   const results = new Map<CheckedConnector, RecordResult>()
@@ -49,9 +50,12 @@ export async function checkRecords(
     const traces = [...sampled, ...(otherTraces.get(connector) ?? [])]
     const isSource = connector.plugin.kind === 'source'
     const inputs = isSource ? runs.map(({ entry }) => entry) : topicsOf(connector)
-    const knowsTopics = inputs.every(({ topic, isAssumed }) => !isAssumed && !hasPlaceholder(topic))
+    const hasAllTopics = inputs.every(
+      ({ topic, isAssumed }) => !isAssumed && !hasPlaceholder(topic),
+    )
 
-    checkFilters(connector, traces, knowsTopics)
+    checkFilters(connector, traces, { hasAllTopics, hasAllFields: !partial.has(connector) })
+    if (!isSource) checkSubscription(connector)
     reportGaps(pipeline, connector, samples.length === 0 ? null : sampled)
     if (isSource && sinks.length > 0) reportUnreadSource(pipeline, connector, runs, sampled)
 
@@ -81,9 +85,10 @@ async function searchSources(
     const task = await pipeline.taskOf(connector, scopeOf(BARE_ROW))
     if (task === null) continue
 
+    const isRealistic = task.hasPreview || task.isApproximated
     for (const input of task.source.inputs(topics)) {
       const entry = { ...input, connector }
-      runs.push({ entry, isRealistic: task.hasPreview, ...(await searchRows(pipeline, entry)) })
+      runs.push({ entry, isRealistic, ...(await searchRows(pipeline, entry)) })
     }
   }
   return runs

@@ -1,6 +1,6 @@
 // Decides what a problem of a generated row says about the user's records.
 import { formatOf } from './converter-formats.ts'
-import { fieldNamesOf, toSample } from './generated-rows.ts'
+import { fieldNamesOf, toSample, type Row } from './generated-rows.ts'
 import type { Entry, Pipeline } from './pipeline.ts'
 import { mentionedIn, problemsOf, type Observation } from './record-findings.ts'
 import { compareAt, scopeOf, type SearchResult } from './row-search.ts'
@@ -32,6 +32,7 @@ export async function judgeGenerated(
     for (const problem of problemsOf(trace)) {
       if ((!isRealistic || isOpaque(trace)) && !concernsFormats(trace, problem)) continue
       if (runs.some((each) => compareAt(trace, problem, each) === 'passes')) continue
+      if (sampleRuns.some((each) => compareAt(trace, problem, each) === 'differs')) continue
 
       const isInSink = trace.steps[problem.step]?.stage === 'connector'
       const evidence = needsSample && isInSink ? 'one row' : evidenceOf(run, trace, problem)
@@ -75,18 +76,36 @@ function evidenceOf(
     return hasUnknownContent(trace, problem) ? 'most rows' : 'every row'
   }
 
-  // Generated rows have no field that is nested more than once.
-  const main = best.traces.find((each) => each.connector === connector && each.isMain)
-  const hasPassed =
-    !isMain && main !== undefined && (main.steps[problem.step]?.outcome ?? 'failed') !== 'failed'
-  const hasFailed = steps[problem.step]?.outcome === 'failed'
-  if (hasPassed || !hasFailed) return 'every row'
-  if (!isMain) return 'one row'
+  if (steps[problem.step]?.outcome !== 'failed') return 'every row'
+  if (isMain) return evidenceOfFailure(best.row, trace, problem)
 
-  const isGuessedEvent = best.row.form !== 'row' && steps[problem.step]?.stage === 'transform'
-  if (isGuessedEvent) return 'one row'
+  // If the row's own record has passed the step, the row has the fields that the step needs.
+  const main = best.traces.find((each) => each.connector === connector && each.isMain)
+  const outcome = main === undefined ? 'ok' : (main.steps[problem.step]?.outcome ?? 'failed')
+  return outcome === 'failed' ? 'one row' : 'every row'
+}
+
+/** For a step that has rejected every similar row with the same error. */
+function evidenceOfFailure(
+  { fields, form }: Row,
+  trace: Trace,
+  problem: Problem,
+): Observation['evidence'] {
+  const { connector, steps, written } = trace
+
+  // The search may have got past an earlier step with a structure that no real record has.
+  const expectsEvents = connector.transforms.some(
+    ({ plugin }) => plugin?.kind === 'transform' && plugin.whyIgnored,
+  )
+  const isUnwrapped = expectsEvents && steps[problem.step]?.stage === 'connector'
+  if (fields.some(([, type]) => type === 'struct') || (form !== 'row' && !isUnwrapped))
+    return 'one row'
+
+  // The field may be nested more deeply than those of generated rows.
+  const usesPaths = connector.transforms.some(({ settings }) => 'field.syntax.version' in settings)
+  if (usesPaths) return 'one row'
   if (mentionedIn(problem, fieldNamesOf(connector)) === undefined) return 'every row'
-  return connector.plugin.kind === 'sink' && trace.written === null ? 'one row' : 'most rows'
+  return connector.plugin.kind === 'sink' && written === null ? 'one row' : 'most rows'
 }
 
 /** A row that stops at a source's transform can still show whether the converters agree. */

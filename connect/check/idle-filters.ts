@@ -6,9 +6,11 @@ import type { Aliased, CheckedConnector } from './checked-connector.ts'
 import { hasPlaceholder } from './placeholders.ts'
 import { predicateOf } from './record-trace.ts'
 import { viewRecord } from './record-views.ts'
+import { canMatchTopic } from './sink-topics.ts'
 import type { Step, Trace } from './trace-types.ts'
 
 const MAX_LISTED_TOPICS = 3
+const ANY_TOPIC = '.*'
 
 /** One record at one transform. */
 interface Visit {
@@ -17,38 +19,66 @@ interface Visit {
   readonly step: Step
 }
 
-/** `knowsTopics`: the traces cover every topic of the connector. */
+export interface Coverage {
+  /** The traces cover every topic of the connector. */
+  readonly hasAllTopics: boolean
+  /** No field that the settings name was left out of a generated row. */
+  readonly hasAllFields: boolean
+}
+
 export function checkFilters(
   connector: CheckedConnector,
   traces: readonly Trace[],
-  knowsTopics: boolean,
+  { hasAllTopics, hasAllFields }: Coverage,
 ): void {
-  let areTopicsFixed = knowsTopics
+  let otherTopics = hasAllTopics ? null : possibleTopics(connector, traces)
   for (const transform of connector.transforms) {
     const visits = traces.flatMap((trace) => visitOf(trace, transform) ?? [])
     const isCutShort = traces.some((trace) => trace.isMain && stopsBy(trace, transform))
     const isUnknown = Object.values(transform.settings).some(hasPlaceholder)
     if (visits.length === 0 || isCutShort || isUnknown) return
 
-    if (areTopicsFixed) checkTopicPatterns(connector, transform, visits)
-    checkFields(connector, transform, visits)
-    checkDrops(connector, transform, visits, areTopicsFixed)
+    checkTopicPatterns(connector, transform, visits, otherTopics)
+    if (hasAllFields) checkFields(connector, transform, visits)
+    checkDrops(connector, transform, visits, otherTopics === null)
 
-    // Other routers choose the topic from the data.
-    if (nameOf(transform) !== 'RegexRouter' && visits.some(changesTopic)) areTopicsFixed = false
+    // Only RegexRouter chooses the topic without looking at the data.
+    const isRouter = nameOf(transform).endsWith('Router') || visits.some(changesTopic)
+    const staysKnown = otherTopics === null && nameOf(transform) === 'RegexRouter'
+    if (isRouter && !staysKnown) otherTopics = ANY_TOPIC
   }
 }
 
+/** A pattern for the topics of the connector's data. */
+function possibleTopics(
+  { plugin, properties }: CheckedConnector,
+  traces: readonly Trace[],
+): string {
+  if (plugin.kind === 'sink') return properties['topics.regex']?.trim() || ANY_TOPIC
+
+  const prefix = properties['topic.prefix']?.trim() ?? ''
+  const hasPrefix = traces.every(
+    ({ isMain, steps }) => !isMain || steps[0]?.record?.topic.startsWith(prefix),
+  )
+  return hasPrefix && !hasPlaceholder(prefix) ? `\\Q${prefix}\\E.*` : ANY_TOPIC
+}
+
+/** `otherTopics` matches the topics that may reach the transform besides those of `visits`. */
 function checkTopicPatterns(
   connector: CheckedConnector,
   transform: Aliased,
   visits: readonly Visit[],
+  otherTopics: string | null,
 ): void {
-  const { findings, redactor } = connector
+  const { findings, redactor, properties } = connector
   const topics = [...new Set(visits.map(({ before }) => before.topic))]
   const listed = topics.slice(0, MAX_LISTED_TOPICS).join(', ')
-  const more = topics.length > MAX_LISTED_TOPICS ? ' and others' : ''
+  const more = topics.length > MAX_LISTED_TOPICS || otherTopics !== null ? ' and others' : ''
   const report = (setting: string): void => {
+    const pattern = properties[setting]?.trim() ?? ''
+    if (hasPlaceholder(pattern) || (otherTopics !== null && canMatchTopic(pattern, otherTopics)))
+      return
+
     const message = `${setting} matches none of the topics that reach it (${listed}${more}); a pattern must match the whole name`
     findings.add('doubtful', setting, redactor.redact(message))
   }

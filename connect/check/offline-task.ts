@@ -20,6 +20,8 @@ export class OfflineTask {
   sink: SinkPreview | null = null
   /** Whether the connector's own record code runs. */
   hasPreview = false
+  /** Whether the record code of a related connector runs instead. */
+  isApproximated = false
   /** Receives the problems. Until there is a trace, they concern the settings. */
   #trace: Trace | null = null
 
@@ -37,8 +39,6 @@ export class OfflineTask {
 
   async loadPreview(): Promise<void> {
     const { plugin, worker, definition } = this.connector
-    if (plugin.preview === undefined) return
-
     const properties = withSubstitutes(this.connector)
     const context: PreviewContext = {
       ...pluginMode(worker.config),
@@ -49,12 +49,14 @@ export class OfflineTask {
     }
 
     try {
-      if (plugin.kind === 'source') this.source = await plugin.preview(properties, context)
-      else this.sink = await plugin.preview(properties, context)
-      this.hasPreview = true
+      if (plugin.kind === 'sink') this.sink = (await plugin.preview?.(properties, context)) ?? null
+      else this.source = (await plugin.preview?.(properties, context)) ?? this.source
+      this.hasPreview = plugin.preview !== undefined
     } catch (error) {
       reportStartFailure(this.connector, error)
     }
+
+    if (plugin.kind === 'source' && !this.hasPreview) await this.#approximate(properties, context)
   }
 
   startTrace(kind: RecordKind): Trace {
@@ -72,6 +74,19 @@ export class OfflineTask {
   close(): void {
     closeConverters(this.plugins)
     for (const { instance } of this.plugins.transforms) instance.close?.()
+  }
+
+  async #approximate(properties: Properties, context: PreviewContext): Promise<void> {
+    const { plugin, plugins } = this.connector
+    const similar = plugins
+      .ofKinds(['source'])
+      .flatMap(({ approximation }) => approximation ?? [])
+      .find(({ classes }) => classes.test(plugin.className))
+
+    // An error here says nothing about the real class.
+    const preview = await similar?.preview(properties, context).catch(() => undefined)
+    this.source = preview ?? this.source
+    this.isApproximated = preview !== undefined
   }
 }
 

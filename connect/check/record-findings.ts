@@ -74,8 +74,8 @@ const SEVERITY_ORDER: readonly FindingKind[] = [
 function kindOf({ trace, problem: { harm }, evidence }: Observation): FindingKind | null {
   const { isMain, isRare = false, connector, written } = trace
   if (evidence === 'one row') return isMain && harm !== 'doubtful' ? 'note' : null
+  if (isRare && !isMain) return harm === 'doubtful' ? null : 'note'
   if (harm === 'doubtful' || harm === 'exposes') return harm
-  if (isRare && !isMain) return 'note'
 
   // A task that skips a heartbeat or a schema change still delivers the rows.
   const isMinor = isRare || (harm === 'tolerated' && !isMain)

@@ -19,8 +19,8 @@ export function reportGaps(
   const failure = pipeline.failures.get(connector)
   const hasError = findings.has(({ severity }) => severity === 'error')
 
-  if (plugin.preview === undefined && !isStandIn(plugin)) {
-    const message = `the record code of ${simpleName(plugin.className)} was not run, because it cannot run without its task`
+  if (plugin.preview === undefined && !isStandIn(plugin) && !hasError) {
+    const message = `the record code of ${simpleName(plugin.className)} was not run, because its task may need a server`
     findings.add('note', 'connector.class', message)
   }
 
@@ -59,7 +59,7 @@ export function reportUnreadSource(
 
   const isAssumed = runs.some(({ entry }) => entry.isAssumed)
   const reason =
-    outputs.length > 0 && source.plugin.preview !== undefined
+    outputs.length > 0 && runs.every(({ isRealistic }) => isRealistic)
       ? `no sink in these files reads ${isAssumed ? 'a topic such as ' : ''}${[...new Set(outputs)].join(' or ')}`
       : 'the topics of this source are not known'
   const message = `${reason}, so the source's records were not checked against a sink`

@@ -31,7 +31,10 @@ export class RecordTracer {
   readonly #connector: CheckedConnector
 
   constructor(task: OfflineTask, kind: RecordKind) {
-    this.trace = task.startTrace(kind)
+    // An application inserts and deletes the rows of an outbox, but does not update them.
+    const isOutboxUpdate = kind.kind === 'update' && task.connector.transforms.some(isOutboxRouter)
+
+    this.trace = task.startTrace(isOutboxUpdate ? { ...kind, isRare: true } : kind)
     this.#task = task
     this.#connector = task.connector
   }
@@ -203,6 +206,10 @@ export class RecordTracer {
   #tolerates(): boolean {
     return this.#connector.properties['errors.tolerance']?.trim() === 'all'
   }
+}
+
+function isOutboxRouter({ plugin }: Aliased): boolean {
+  return plugin?.className.includes('.transforms.outbox.') === true
 }
 
 export function predicateOf(

@@ -25,6 +25,8 @@ export interface SearchResult {
   readonly best: Attempt
   /** The attempts with similar rows. Null if the search ended at its limit. */
   readonly others: readonly Attempt[] | null
+  /** Whether `best` has every field that the settings name, at its top level. */
+  readonly hasAllFields: boolean
 }
 
 export async function searchRows(pipeline: Pipeline, entry: Entry): Promise<SearchResult> {
@@ -61,9 +63,14 @@ export async function searchRows(pipeline: Pipeline, entry: Entry): Promise<Sear
       best = other
       break
     }
-    if (best === start) return { best, others }
+    if (best === start)
+      return {
+        best,
+        others,
+        hasAllFields: best.row.form === 'row' && best.row.fields.length === seen.size,
+      }
   }
-  return { best, others: null }
+  return { best, others: null, hasAllFields: false }
 }
 
 /** Rows have different schemas, which a registry or a table would not accept one after another. */

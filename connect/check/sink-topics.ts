@@ -3,6 +3,11 @@ import { catchPatternError } from '../../src/base/patterns/pattern-error.ts'
 import type { PreviewInput } from '../api/preview.ts'
 import { exampleMatches } from '../common/pattern-examples.ts'
 import { listOf, type CheckedConnector } from './checked-connector.ts'
+import { validateTopicName } from '../../src/base/topic-name.ts'
+import { anyNamePasses, nameCondition } from '../common/name-search.ts'
+import { hasPlaceholder } from './placeholders.ts'
+
+const LEGAL_TOPIC = String.raw`[\w.-]+`
 
 export function subscriptionOf({ properties }: CheckedConnector): (topic: string) => boolean {
   const topics = new Set(listOf(properties.topics))
@@ -21,4 +26,28 @@ export function topicsOf({
   if (pattern === '') return listOf(properties.topics).map((topic) => ({ topic, isAssumed: false }))
 
   return exampleMatches(pattern).map((topic) => ({ topic, isAssumed: true }))
+}
+
+/** The worker accepts a subscription that no topic can satisfy. */
+export function checkSubscription({ properties, findings, redactor }: CheckedConnector): void {
+  const pattern = (properties['topics.regex'] ?? '').trim()
+  if (pattern !== '' && !canMatchTopic(pattern)) {
+    const message =
+      'topics.regex can match no valid topic name, so the sink gets no records. It is one pattern; separate alternatives with |'
+    findings.add('task-fails', 'topics.regex', message)
+  }
+
+  for (const topic of hasPlaceholder(properties.topics) ? [] : listOf(properties.topics)) {
+    const problem = validateTopicName(topic)
+    if (problem === null) continue
+
+    const message = `topics: ${redactor.redact(problem)}. For a pattern, use topics.regex`
+    findings.add('task-fails', 'topics', message)
+  }
+}
+
+/** Returns false only if no valid topic name matches all the patterns. */
+export function canMatchTopic(...patterns: readonly string[]): boolean {
+  const conditions = [...patterns, LEGAL_TOPIC].map((pattern) => nameCondition([pattern], 1))
+  return anyNamePasses(conditions, [true])
 }

@@ -56,6 +56,12 @@ export const debeziumPostgresPlugin = lazySourcePlugin({
     checkAlteredOffsets(POSTGRES_SETTINGS.read(properties)['topic.prefix'], offsets)
     return true
   },
+  approximation: {
+    classes:
+      /^io\.debezium\.connector\.(?:postgresql|mysql|mariadb|sqlserver|oracle|db2|informix)\./,
+    preview: async (properties, context) =>
+      (await import('./common/generic-preview.ts')).createGenericPreview(properties, context),
+  },
 })
 
 export const debeziumJdbcSinkPlugin = lazySinkPlugin({

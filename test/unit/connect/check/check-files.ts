@@ -23,6 +23,7 @@ export const JDBC_SINK = {
   'connector.class': 'io.confluent.connect.jdbc.JdbcSinkConnector',
   'connection.url': 'jdbc:postgresql://db.invalid/shop',
   topics: 'shop.public.orders',
+  'table.name.format': 'orders',
 }
 export const POSTGRES = {
   name: 'cdc',
@@ -33,6 +34,9 @@ export const POSTGRES = {
   'plugin.name': 'pgoutput',
   'topic.prefix': 'shop',
 }
+
+/** A source without deletes, and so without tombstones. */
+export const APPEND_ONLY = { ...POSTGRES, 'skipped.operations': 'u,d,t' }
 
 export const SCHEMALESS = {
   'value.converter': 'JsonConverter',

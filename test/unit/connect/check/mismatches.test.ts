@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import {
+  APPEND_ONLY,
   AVRO,
   check,
   FILE_SINK,
@@ -14,7 +15,7 @@ import {
   type Settings,
 } from './check-files.ts'
 
-const UNWRAPPED = { ...POSTGRES, ...transforms({ u: { type: UNWRAP } }) }
+const UNWRAPPED = { ...APPEND_ONLY, ...transforms({ u: { type: UNWRAP } }) }
 const READER = { ...FILE_SINK, topics: 'shop.public.orders' }
 const MIRROR = {
   name: 'mirror',
@@ -49,7 +50,7 @@ describe('the converters and transforms of a connector', () => {
         'primary.key.mode': 'record_key',
         'key.converter': 'StringConverter',
       },
-      'mismatch key.converter',
+      'mismatch primary.key.mode',
     ],
     [{ ...JDBC_SINK, ...STRINGS, ...transforms({ h: { type: 'HoistField$Value', field: 'a' } }) }],
     [
@@ -61,7 +62,7 @@ describe('the converters and transforms of a connector', () => {
       { ...POSTGRES, ...transforms({ u: { type: UNWRAP }, v: { type: UNWRAP } }) },
       'mismatch transforms.v.type',
     ],
-    [{ ...POSTGRES, ...SCHEMALESS, ...transforms({ u: { type: UNWRAP }, m: MASK }) }],
+    [{ ...APPEND_ONLY, ...SCHEMALESS, ...transforms({ u: { type: UNWRAP }, m: MASK }) }],
     [{ ...FILE_SOURCE, ...transforms({ m: MASK }) }, 'mismatch transforms.m.type'],
     [{ ...POSTGRES, 'value.converter': 'ByteArrayConverter' }, 'mismatch value.converter'],
     [{ ...POSTGRES, ...STRINGS }, 'doubtful value.converter'],
@@ -128,7 +129,7 @@ describe('a source and a sink', () => {
       'mismatch transforms.u.type',
     ],
     [{ ...FILE_SOURCE, 'key.converter': 'StringConverter' }, FILE_SINK],
-    [POSTGRES, JDBC_SINK, 'mismatch value.converter'],
+    [APPEND_ONLY, JDBC_SINK, 'mismatch connector.class'],
     [UNWRAPPED, JDBC_SINK],
     [
       UNWRAPPED,

@@ -7,6 +7,7 @@ import {
   type CheckReport,
 } from '../../../../connect/check/index.ts'
 import {
+  APPEND_ONLY,
   check,
   FILE_SINK,
   JDBC_SINK,
@@ -30,9 +31,12 @@ function trace(
   return check(files, { samples: parseSamples(samples), ...options })
 }
 
-function outcomesOf({ connectors }: CheckReport): readonly string[] {
+/** Omits the further records that a source makes of the samples. */
+function outcomesOf({ connectors }: CheckReport, samples = 1): readonly string[] {
   return connectors.flatMap(({ records }) =>
-    records.map((steps) => steps.map(({ stage, outcome }) => `${stage} ${outcome}`).join(', ')),
+    records
+      .slice(0, samples)
+      .map((steps) => steps.map(({ stage, outcome }) => `${stage} ${outcome}`).join(', ')),
   )
 }
 
@@ -44,7 +48,7 @@ describe('a sample record', () => {
       { stage: 'input', record: { value: { data: { op: 'c', after: { id } } } } },
       {
         name: 'u (ExtractNewRecordState)',
-        record: { value: { schema: '{id: int64?, card: string?}', data: { card: '4111' } } },
+        record: { value: { schema: '{id: int64, card: string?}', data: { card: '4111' } } },
       },
       { name: 'm (MaskField$Value)', record: { value: { data: { card: '' } } } },
       { stage: 'converter', record: { value: { text: '{"id":9007199254740993,"card":""}' } } },
@@ -75,13 +79,13 @@ describe('a sample record', () => {
       const report = await trace(
         [
           { ...JDBC_SINK, ...converter, ...MASKED },
-          { ...POSTGRES, ...converter },
+          { ...APPEND_ONLY, ...converter },
         ],
         ROW,
       )
       expect(summaryOf(report)).toEqual([])
       expect(outcomesOf(report)).toEqual([
-        'input ok, converter ok, transform ok, transform ok',
+        'input ok, converter ok, transform ok, transform ok, connector ok',
         'input ok, converter ok',
       ])
       expect(report.connectors[0]?.records[0]?.at(-1)?.record?.value).toMatchObject({
@@ -101,8 +105,8 @@ describe('a sample record', () => {
       '[{"id":1},{"value":null}]',
     )
     expect(report.verdict).toBe('passed')
-    expect(outcomesOf(report)).toEqual([
-      'input ok, converter ok, transform skipped',
+    expect(outcomesOf(report, 2)).toEqual([
+      'input ok, converter ok, transform skipped, connector ok',
       'input ok, converter ok, transform dropped',
     ])
   })
@@ -114,7 +118,10 @@ describe('a sample record', () => {
       'errors.deadletterqueue.topic.name': 'bad',
     }
     const report = await trace([sink], '[{"id":1},{"schema":{"type":"int32"},"payload":1}]')
-    expect(outcomesOf(report)).toEqual(['input ok, converter failed', 'input ok, converter ok'])
+    expect(outcomesOf(report, 2)).toEqual([
+      'input ok, converter failed',
+      'input ok, converter ok, connector ok',
+    ])
     expect(report.connectors[0]?.findings).toMatchObject([
       { severity: 'error', message: expect.stringContaining('dead letter queue bad') },
     ])
@@ -125,7 +132,7 @@ describe('a sample record', () => {
       u: { type: UNWRAP },
       k: { type: 'ValueToKey', fields: 'absent' },
     })
-    const report = await trace([{ ...POSTGRES, ...settings }], ROW)
+    const report = await trace([{ ...APPEND_ONLY, ...settings }], ROW)
     expect(outcomesOf(report)).toEqual(['input ok, transform ok, transform failed'])
     expect(summaryOf(report)).toEqual(['record-fails transforms.k.type'])
   })
