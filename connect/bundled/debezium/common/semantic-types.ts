@@ -111,6 +111,12 @@ export function decimalType(
   return { schema, convert: (text) => parseDecimal(text, scale), zero }
 }
 
+export function roundHalfUp({ unscaled, scale }: Decimal, newScale: number): Decimal {
+  const factor = 10n ** BigInt(Math.abs(newScale - scale))
+  if (newScale >= scale) return new Decimal(unscaled * factor, newScale)
+  return new Decimal((unscaled + (unscaled < 0n ? -factor : factor) / 2n) / factor, newScale)
+}
+
 function variableScale(text: string): Struct {
   const { unscaled, scale } = Decimal.parse(text)
   return new Struct(VARIABLE_SCALE_DECIMAL, { scale, value: bytesOfInteger(unscaled) })

@@ -4,7 +4,7 @@ import {
   optionalSchema,
   STRING_SCHEMA,
 } from '../../../api/data/schema.ts'
-import { followsOriginal, rejectDifference } from '../../../api/differences.ts'
+import { rejectDifference } from '../../../api/differences.ts'
 import type { Properties, SourceTaskContext } from '../../../api/plugin-types.ts'
 import {
   TableCompiler,
@@ -17,11 +17,13 @@ import { checkGuardrail } from '../common/guardrail.ts'
 import { nameFilter, type NameFilter } from '../common/name-filters.ts'
 import { ORIGINAL } from '../common/original-validation.ts'
 import { signalTableOf } from '../signals/signal-settings.ts'
-import type { Catalog, Column, Table, TableName } from './catalog.ts'
+import { qualifiedName, type Catalog, type Table, type TableName } from './catalog.ts'
 import type { Cell } from './cells.ts'
 import { definitionOf } from './connect-types.ts'
+import { ConnectionZone } from './connection-zone.ts'
 import { ColumnConverters } from './converters.ts'
 import type { MysqlValues } from './mysql-settings.ts'
+import { publishedColumn } from './published-columns.ts'
 import { listTables, type Server } from './server.ts'
 
 const BUILT_IN_DATABASES = /^(?:mysql|performance_schema|sys|information_schema)$/i
@@ -37,6 +39,7 @@ export class CaptureScope {
   readonly signalTable: readonly [string, string] | null
   readonly #includesDatabase: NameFilter
   readonly #converters: ColumnConverters
+  readonly #zone: ConnectionZone
   readonly #compiled = new WeakMap<Table, CapturedTable<Cell>>()
   readonly #sources = new WeakMap<CapturedTable<Cell>, Table>()
 
@@ -56,6 +59,7 @@ export class CaptureScope {
     })
     this.compiler = new TableCompiler(values, properties, this.source.schema, context)
     this.#converters = new ColumnConverters(properties, context)
+    this.#zone = new ConnectionZone(properties, context)
 
     const { 'database.include.list': include, 'database.exclude.list': exclude } = values
     this.#includesDatabase = nameFilter(include, exclude)
@@ -95,6 +99,7 @@ export class CaptureScope {
         `MySqlConnector also captures MariaDB here. In ${ORIGINAL} it fails, and MariaDB needs MariaDbConnector, whose records have other names.`,
       )
     }
+    await this.#zone.compareWith(server)
     await checkGuardrail(this.values, this.context, async () => {
       const connection = await server.connect()
       const tables = await listTables(connection)
@@ -118,8 +123,15 @@ export class CaptureScope {
 
   /** Maps the column types, and applies `converters`. */
   describe(table: Table): TableDefinition<Cell> {
+    if (table.hadDependentClauses === true) {
+      rejectDifference(
+        this.context,
+        `A clause of ALTER TABLE ${qualifiedName(table)} depends on a later one, as in a swap of two column names. ${ORIGINAL} applies the clauses one at a time, and then fails or publishes wrong columns or keys. Use separate statements.`,
+      )
+    }
+
     const published = this.asPublished(table)
-    return this.#converters.apply(published, definitionOf(published, this.values))
+    return this.#zone.guard(this.#converters.apply(published, definitionOf(published, this.values)))
   }
 
   compileDefinition(definition: TableDefinition<Cell>): CapturedTable<Cell> {
@@ -135,19 +147,10 @@ export class CaptureScope {
 
   /** In strict mode, gives the columns the attributes that Debezium derives from their DDL. */
   asPublished(table: Table): Table {
-    const columns = table.columns.map((column): Column => {
-      const id = `${table.database}.${table.name}.${column.name}`
-      let { type, comment } = column
-      if (column.formerComment !== undefined && this.values['include.schema.comments']) {
-        const message = `CHANGE has removed the comment of ${id}, as on the server. ${ORIGINAL} keeps it.`
-        if (followsOriginal(this.context, message)) comment = column.formerComment
-      }
-      if (type === 'double' && /^REAL\b/.test(column.typeName)) {
-        const message = `The REAL column ${id} is a FLOAT64, as on the server. ${ORIGINAL} makes it a FLOAT32 if it reads the definition from the binlog.`
-        if (followsOriginal(this.context, message)) type = 'real'
-      }
-      return { ...column, type, comment }
-    })
+    const hasComments = this.values['include.schema.comments']
+    const columns = table.columns.map((column) =>
+      publishedColumn(column, `${qualifiedName(table)}.${column.name}`, hasComments, this.context),
+    )
     return { ...table, columns }
   }
 

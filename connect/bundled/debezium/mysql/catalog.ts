@@ -16,15 +16,22 @@ export interface Column {
   readonly charset?: string
   /** The members of an ENUM or SET. */
   readonly members?: readonly string[]
+  /** The members as the DDL has them between their quotes, if that differs from `members`. */
+  readonly verbatimMembers?: readonly string[]
   readonly default?: Literal
   readonly comment?: string
   /** The comment from before a CHANGE that did not repeat it. Debezium keeps this comment. */
   readonly formerComment?: string
+  /** A primary key column that was redefined without NOT NULL. Debezium makes it optional. */
+  readonly lacksNotNull?: boolean
 }
 
 export interface Literal {
-  readonly kind: 'text' | 'hex' | 'bits' | 'now'
+  /** No DDL has the kind `verbatim`. It is a literal as Debezium reads it. */
+  readonly kind: 'text' | 'hex' | 'bits' | 'now' | 'verbatim'
   readonly text: string
+  /** The text that Debezium cuts out of the DDL, if that differs from `text`. */
+  readonly verbatim?: string
 }
 
 export interface TableName {
@@ -39,6 +46,8 @@ export interface Table extends TableName {
   readonly key: readonly string[]
   /** Only a primary key makes its columns required. */
   readonly hasPrimaryKey: boolean
+  /** An ALTER TABLE had a clause that depends on a later one, which Debezium cannot follow. */
+  readonly hadDependentClauses?: boolean
   readonly comment?: string
 }
 

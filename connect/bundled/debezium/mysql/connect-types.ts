@@ -33,8 +33,8 @@ import {
 } from '../common/temporal-types.ts'
 import type { Column, Table } from './catalog.ts'
 import type { Cell, Timestamp } from './cells.ts'
+import { defaultCellOf } from './default-cells.ts'
 import type { MysqlValues } from './mysql-settings.ts'
-import { defaultCellOf } from './text-cells.ts'
 
 const VECTOR = new Schema('ARRAY', {
   valueSchema: FLOAT32_SCHEMA,
@@ -75,7 +75,7 @@ function defaultOf(column: Column, type: ColumnType<Cell>, values: MysqlValues):
 function typeOf(column: Column, values: MysqlValues): ColumnType<never> | null {
   const { type, length = 0, scale = 0, isUnsigned, members = [] } = column
   const timeMode = values['time.precision.mode']
-  const allowed = members.map((member) => member.replaceAll(',', '\\,')).join(',')
+  const allowed = members.map((member) => member.replaceAll(/[\\,]/g, '\\$&')).join(',')
   switch (type) {
     case 'boolean':
       return { schema: BOOLEAN_SCHEMA, convert: (value: number) => value !== 0, zero: false }

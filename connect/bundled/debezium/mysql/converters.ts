@@ -32,7 +32,7 @@ import {
   ZERO_DATE_SETTINGS,
   type TemporalKind,
 } from './converter-settings.ts'
-import { defaultCellOf } from './text-cells.ts'
+import { defaultCellOf } from './default-cells.ts'
 
 interface Candidate {
   /** `database.table.column` */

@@ -242,8 +242,12 @@ export const mysqlSettings: ConnectorSettings<typeof SETTINGS> = new ConnectorSe
       reason: 'The connector stores table definitions in its offsets.',
     },
     {
-      names: 'database.connectionTimeZone database.serverTimezone',
-      reason: 'TIMESTAMP columns are always read in UTC.',
+      names: 'database.connectionTimeZone database.forceConnectionTimeZoneToSession',
+      reason: `TIMESTAMP columns are always read in UTC. ${ORIGINAL} shifts them in a snapshot unless the connection's time zone is the server's.`,
+    },
+    {
+      names: 'database.serverTimezone',
+      reason: `TIMESTAMP columns are always read in UTC, and ${ORIGINAL} reads only database.connectionTimeZone.`,
     },
     {
       names: `database.jdbc.driver database.protocol

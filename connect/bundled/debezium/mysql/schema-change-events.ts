@@ -119,6 +119,11 @@ function idOf({ database, name }: TableName): string {
   return [database, name].map((part) => `"${part.replaceAll('"', '""')}"`).join('.')
 }
 
+function enumValuesOf({ members, verbatimMembers }: Column): string[] | null {
+  const escaped = verbatimMembers ?? members?.map((member) => member.replaceAll("'", "''"))
+  return escaped?.map((member) => `'${member}'`) ?? null
+}
+
 function describeTable(table: Table, hasComments: boolean): Struct {
   const commentOf = ({ comment }: Table | Column): string | null =>
     hasComments ? (comment ?? null) : null
@@ -138,7 +143,7 @@ function describeTable(table: Table, hasComments: boolean): Struct {
       column.isGenerated,
       commentOf(column),
       column.default?.text ?? null,
-      column.members?.map((member) => `'${member.replaceAll("'", "''")}'`) ?? null,
+      enumValuesOf(column),
     ]),
   )
   return structOf(TABLE, [table.charset, table.key, columns, commentOf(table)])

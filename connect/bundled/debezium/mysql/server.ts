@@ -80,6 +80,17 @@ export class Server {
     return await this.#connections.openForReading()
   }
 
+  /** The server's default time zone minus UTC at each instant. Both are in seconds. */
+  async readZoneOffsets(instants: readonly number[]): Promise<number[]> {
+    const connection = await this.#connections.open()
+    const offsets = instants.map(
+      (at) => `TIMESTAMPDIFF(SECOND, '1970-01-01', FROM_UNIXTIME(${at})) - ${at}`,
+    )
+    const [row = []] = await connection.query(`SELECT ${offsets.join()}`)
+    connection.close()
+    return row.map(Number)
+  }
+
   /** Reads the mappings of the table's multi-byte character sets, unless they are known. */
   async loadCharsets({ columns }: Table): Promise<void> {
     for (const { charset = '' } of columns) {

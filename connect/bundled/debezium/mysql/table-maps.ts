@@ -124,7 +124,7 @@ export class TableMaps {
     await this.#server.loadCharsets(definition)
     const adjustsYears = this.#scope.values['enable.time.adjuster']
     const options = { charsets: this.#server.charsets, adjustsYears }
-    const decoder = new RowDecoder(definition, columns, options)
+    const decoder = new RowDecoder(this.#scope.asPublished(definition), columns, options)
     this.#remember(map, { definition, decoder, captured: this.#scope.compile(definition) })
     return null
   }

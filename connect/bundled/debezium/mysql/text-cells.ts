@@ -4,7 +4,7 @@ import type { Column } from './catalog.ts'
 import { dateCell, type Cell } from './cells.ts'
 import type { ColumnType } from './column-types.ts'
 
-const BINARY_TYPES: ReadonlySet<ColumnType> = new Set([
+export const BINARY_TYPES: ReadonlySet<ColumnType> = new Set([
   'bit',
   'binary',
   'varbinary',
@@ -65,37 +65,7 @@ function digitsAt(bytes: Buffer, start: number, count: number): number {
   return value
 }
 
-/** Throws if the default is in a notation that the server accepts but does not itself use. */
-export function defaultCellOf(column: Column, adjustsYears: boolean): Cell {
-  const { type, length = 1, members = [] } = column
-  if (column.default === undefined) return null
-  const { kind, text } = column.default
-  if (kind === 'now')
-    return type === 'timestamp' && column.isOptional ? null : { days: 0, micros: 0 }
-  const isText = kind === 'text'
-  const bytes = isText ? Buffer.from(text) : bytesOf(text, kind)
-  const digits = isText ? text.trim() : BigInt(`0x0${bytes.toString('hex')}`).toString()
-  if (type === 'bit') {
-    return bytesOf(BigInt(digits).toString(2).padStart(length, '0'), 'bits')
-  }
-  if (type === 'binary') return Buffer.concat([bytes], length)
-  if (BINARY_TYPES.has(type)) return bytes
-  if (type === 'enum') {
-    return members.find((member) => member.toLowerCase() === text.toLowerCase()) ?? text
-  }
-  if (column.charset !== undefined) return bytes.toString()
-  return digits === '0' && /^(?:date|time)/.test(type)
-    ? null
-    : textParserOf(column, adjustsYears)(digits)
-}
-
-function bytesOf(digits: string, kind: 'hex' | 'bits'): Buffer {
-  const length = Math.ceil(digits.length / (kind === 'hex' ? 2 : 8))
-  const hex = kind === 'hex' ? digits : BigInt(`0b0${digits}`).toString(16)
-  return Buffer.from(hex.padStart(length * 2, '0'), 'hex')
-}
-
-function textParserOf({ type }: Column, adjustsYears: boolean): (text: string) => Cell {
+export function textParserOf({ type }: Column, adjustsYears: boolean): (text: string) => Cell {
   if (type === 'float') return (text) => Math.fround(Number(text))
   if (type === 'double' || type === 'real') return Number
   if (type === 'time') return parseTime

@@ -26,6 +26,7 @@ import {
   binaryType,
   decimalType,
   parsedWith,
+  roundHalfUp,
   semanticSchema,
   stringType,
   type ColumnType,
@@ -380,12 +381,6 @@ function numericType(mode: string, precision: number, scale: number | null): Tex
     throw new DataError(`${text} needs decimal.handling.mode=string or double`)
   }
   return { ...type, convert }
-}
-
-function roundHalfUp({ unscaled, scale }: Decimal, newScale: number): Decimal {
-  const factor = 10n ** BigInt(Math.abs(newScale - scale))
-  if (newScale >= scale) return new Decimal(unscaled * factor, newScale)
-  return new Decimal((unscaled + (unscaled < 0n ? -factor : factor) / 2n) / factor, newScale)
 }
 
 function localDateType(mode: string): TextType {

@@ -12,6 +12,12 @@ export interface ColumnDefinition {
   readonly after?: string | null
 }
 
+interface QuotedText {
+  readonly text: string
+  /** With its escape sequences, but without the outer quotes. */
+  readonly verbatim: string
+}
+
 /** Longer spellings come first, because `LONG` is a prefix of `LONG VARBINARY`. */
 const SPELLINGS = Object.entries(COLUMN_TYPES)
   .flatMap(([type, { names }]) =>
@@ -76,22 +82,42 @@ export function readCharset(tokens: Tokens): string | undefined {
 export function readDefault(tokens: Tokens): Literal | undefined {
   if (tokens.accept(...NOW)) return { kind: 'now', text: '1970-01-01 00:00:00' }
   if (tokens.isAt('TRUE', 'FALSE')) {
-    return { kind: 'text', text: tokens.next().text.toUpperCase() === 'TRUE' ? '1' : '0' }
+    const { text } = tokens.next()
+    return literalOf('text', text.toUpperCase() === 'TRUE' ? '1' : '0', text)
   }
   const sign = tokens.accept('-') ? '-' : ''
-  tokens.accept('+', 'N', 'DATE', 'TIME', 'TIMESTAMP')
+  const isNational = tokens.accept('N')
+  tokens.accept('+', 'DATE', 'TIME', 'TIMESTAMP')
   if (tokens.current.kind === 'word' && tokens.current.text.startsWith('_')) tokens.next()
-  const { kind, text } = tokens.current
-  if (kind === 'string') return { kind: 'text', text: sign + readString(tokens) }
+
+  const { kind, text, start, end } = tokens.current
+  if (kind === 'string') {
+    const string = readString(tokens)
+    const verbatim = isNational ? `N'${string.verbatim}'` : sign + string.verbatim
+    return literalOf('text', sign + string.text, verbatim)
+  }
+
   tokens.skip()
   if (kind === 'number') return { kind: 'text', text: sign + text }
-  return kind === 'hex' || kind === 'bits' ? { kind, text } : undefined
+  if (kind !== 'hex' && kind !== 'bits') return undefined
+  // Debezium expects the form x'61', so it drops the last digit of 0x61.
+  return literalOf(kind, text, tokens.sql.slice(start + 2, end - 1))
 }
 
-function readString(tokens: Tokens): string {
+function literalOf(kind: Literal['kind'], text: string, verbatim: string): Literal {
+  return verbatim === text ? { kind, text } : { kind, text, verbatim }
+}
+
+/** Reads adjacent strings as one. */
+function readString(tokens: Tokens): QuotedText {
   let text = ''
-  while (tokens.current.kind === 'string') text += tokens.next().text
-  return text
+  let source = ''
+  while (tokens.current.kind === 'string') {
+    const token = tokens.next()
+    text += token.text
+    source += tokens.sql.slice(token.start, token.end)
+  }
+  return { text, verbatim: source.slice(1, -1) }
 }
 
 function readType(tokens: Tokens, name: string): Draft {
@@ -107,7 +133,10 @@ function readType(tokens: Tokens, name: string): Draft {
     isGenerated: false,
   }
   if (type === 'enum' || type === 'set') {
-    column.members = tokens.list(() => readMember(tokens))
+    const members = tokens.list(() => readMember(tokens))
+    column.members = members.map(({ text }) => text)
+    if (members.some(({ text, verbatim }) => text !== verbatim))
+      column.verbatimMembers = members.map(({ verbatim }) => verbatim)
     column.length = type === 'enum' ? 1 : column.members.length * 2 - 1
   } else if (tokens.isAt('(')) {
     ;[column.length, column.scale] = tokens.list(() => Number(tokens.next().text))
@@ -130,9 +159,10 @@ function readType(tokens: Tokens, name: string): Draft {
 }
 
 /** The server removes trailing spaces from members. */
-function readMember(tokens: Tokens): string {
+function readMember(tokens: Tokens): QuotedText {
   if (tokens.current.kind !== 'string') throw tokens.unexpected('a string')
-  return readString(tokens).replace(/ +$/, '')
+  const { text, verbatim } = readString(tokens)
+  return { text: text.replace(/ +$/, ''), verbatim }
 }
 
 function readAttribute(tokens: Tokens, column: Draft): void {
@@ -142,7 +172,7 @@ function readAttribute(tokens: Tokens, column: Draft): void {
   else if (tokens.accept('COLUMN_FORMAT', 'STORAGE', 'CONSTRAINT')) tokens.next()
   else if (tokens.accept('NULL')) column.isOptional = true
   else if (tokens.accept('DEFAULT')) column.default = readDefault(tokens)
-  else if (tokens.accept('COMMENT')) column.comment = readString(tokens)
+  else if (tokens.accept('COMMENT')) column.comment = readString(tokens).text
   else if (tokens.accept('AUTO_INCREMENT', ...NOW)) column.isGenerated = true
   else if (tokens.accept('ASCII')) column.charset = 'latin1'
   else if (tokens.accept('UNICODE')) column.charset = 'ucs2'

@@ -1,4 +1,5 @@
 import { isSameColumn, type Column, type Table, type TableName } from '../catalog.ts'
+import { ClauseOrder } from './clause-order.ts'
 import {
   hasCharset,
   readCharset,
@@ -29,6 +30,7 @@ export class TableEditor {
   readonly #dropped: string[] = []
   readonly #edits: { name: string; changes: Partial<Column> }[] = []
   readonly #indexes: { isPrimary: boolean; columns: readonly string[] }[] = []
+  readonly #order: ClauseOrder
   #key: readonly string[]
   #charset: string
   #comment: string | undefined
@@ -39,6 +41,7 @@ export class TableEditor {
     this.#tokens = tokens
     this.#table = table
     this.#databaseCharset = databaseCharset
+    this.#order = new ClauseOrder(table)
     this.#key = table.key
     this.#charset = table.charset
     this.#comment = table.comment
@@ -53,7 +56,7 @@ export class TableEditor {
       const definition = readColumnDefinition(tokens)
       const { name } = definition.column
       const isAdded = this.#definitions.some(({ column }) => isSameColumn(column.name, name))
-      if (!mayExist || !(isAdded || this.#has(name))) this.#definitions.push(definition)
+      if (!mayExist || !(isAdded || this.#has(name))) this.#define(definition)
     }
   }
 
@@ -81,7 +84,10 @@ export class TableEditor {
     else if (tokens.accept('RENAME COLUMN IF EXISTS', 'RENAME COLUMN')) {
       const name = tokens.name()
       tokens.expect('TO')
-      this.#edits.push({ name, changes: { name: tokens.name() } })
+      const newName = tokens.name()
+      this.#edits.push({ name, changes: { name: newName } })
+      this.#order.drop(name)
+      this.#order.add(newName)
     } else if (tokens.accept('ALTER')) {
       tokens.accept('COLUMN')
       tokens.accept('IF EXISTS')
@@ -105,10 +111,12 @@ export class TableEditor {
       return name
     })
     this.#indexes.push({ isPrimary, columns })
+    if (isPrimary) this.#order.addPrimaryKey(columns)
   }
 
   dropPrimaryKey(): void {
     this.#key = []
+    this.#order.dropPrimaryKey()
   }
 
   finish({ database, name }: TableName): Table {
@@ -130,9 +138,12 @@ export class TableEditor {
       const isConverted = this.#convertsColumns && hasCharset(column) && column.charset !== 'binary'
       const charset = isConverted ? undefined : column.charset
       const isOptional = column.isOptional && !primary.includes(column.name)
-      return withCharset({ ...column, charset, isOptional }, this.#charset)
+      const isImplied = column.lacksNotNull ?? isOptional !== column.isOptional
+      const lacksNotNull = (isImplied && !this.#order.makesRequired(column.name)) || undefined
+      return withCharset({ ...column, charset, isOptional, lacksNotNull }, this.#charset)
     })
     const key = [primary, keptKey].find(({ length }) => length > 0) ?? this.#uniqueKey(finished)
+    const isDependent = this.#table.columns.length > 0 && this.#order.hasDependentClauses
     return {
       database,
       name,
@@ -140,6 +151,7 @@ export class TableEditor {
       columns: finished,
       key,
       hasPrimaryKey: primary.length > 0,
+      hadDependentClauses: isDependent || this.#table.hadDependentClauses,
       comment: this.#comment,
     }
   }
@@ -212,6 +224,7 @@ export class TableEditor {
       const name = tokens.name()
       if (!mayBeMissing) positionOf(this.#table.columns, name)
       this.#dropped.push(name)
+      this.#order.drop(name)
     }
   }
 
@@ -227,7 +240,16 @@ export class TableEditor {
     const { comment, formerComment = comment } = this.#table.columns[position] as Column
     const keepsComment = isRenamed && definition.column.comment === undefined
     const column = keepsComment ? { ...definition.column, formerComment } : definition.column
-    this.#definitions.push({ ...definition, column, replaces })
+    this.#define({ ...definition, column, replaces })
+  }
+
+  #define(definition: Definition): void {
+    const { column, after, index, replaces } = definition
+    this.#definitions.push(definition)
+
+    if (replaces !== undefined) this.#order.drop(replaces)
+    this.#order.add(column.name, after)
+    if (index === 'primary') this.#order.addPrimaryKey([column.name])
   }
 }
 
