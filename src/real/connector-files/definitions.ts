@@ -26,6 +26,8 @@ export interface ConnectorDefinition extends LocatedSettings {
   /** `request` is the body of `POST /connectors`, and `config` that of `PUT .../config`. */
   readonly format: 'properties' | 'request' | 'config' | 'strimzi'
   readonly target: 'STARTED' | 'PAUSED' | 'STOPPED'
+  /** Whether Strimzi restarts the connector and its tasks when they fail. */
+  readonly autoRestart?: true
   /** The name of the Strimzi KafkaConnect resource that runs the connector. */
   readonly cluster?: string
 }

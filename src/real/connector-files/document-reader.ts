@@ -135,6 +135,8 @@ function readResource(entry: Entry, resource: Mapping): ConnectorDefinition {
     format: 'strimzi',
     target: target ?? 'STARTED',
     ...(typeof cluster === 'string' && { cluster }),
+    ...(spec.autoRestart !== undefined &&
+      mappingOf(spec.autoRestart).enabled !== false && { autoRestart: true }),
   }
 }
 
