@@ -13,6 +13,8 @@ const DAY_MS = 86_400_000
 const CUTOVER_DAYS = -141_427
 /** The days from 1 March of the Julian year 0 to 1 January 1970. */
 const JULIAN_EPOCH_DAYS = 719_470
+const YEAR_1900_MS = Date.UTC(1900, 0)
+const MODERN_SEASONS_MS = [Date.UTC(2037, 0), Date.UTC(2037, 6)]
 const SQL_TIME =
   /^(?=-?\d\d+[-:])(?:(-?\d{4,6})-(\d\d)-(\d\d)[ T]?)?(?:(\d\d):(\d\d)(?::(\d\d)(?:\.(\d{1,9}))?)?)? ?(Z|[+-]\d\d(?::?\d\d){0,2})?( BC)?$/
 
@@ -139,5 +141,15 @@ export function calendarOf(
   values: Readonly<Record<'db.timezone' | 'date.calendar.system', string>>,
 ): SqlCalendar {
   const isProleptic = values['date.calendar.system'].toUpperCase() !== 'LEGACY'
-  return new SqlCalendar(findTimeZone(values['db.timezone']) ?? UTC, isProleptic)
+  const zone = findTimeZone(values['db.timezone']) ?? UTC
+  return new SqlCalendar(isProleptic || zone === UTC ? zone : toLegacyZone(zone), isProleptic)
+}
+
+/** Before 1900, java.util.TimeZone has a zone's modern standard offset instead of local mean time. */
+function toLegacyZone(zone: TimeZone): TimeZone {
+  const standardMs = Math.min(...MODERN_SEASONS_MS.map((epochMs) => zone.offsetAt(epochMs)))
+  return {
+    id: zone.id,
+    offsetAt: (epochMs) => (epochMs < YEAR_1900_MS ? standardMs : zone.offsetAt(epochMs)),
+  }
 }

@@ -175,7 +175,7 @@ async function readTables(db: TestDatabase) {
   const columns = (await db.query(db.isPostgres ? POSTGRES_COLUMNS : MYSQL_COLUMNS)) as string[][]
   const tables = [...Map.groupBy(columns, ([table]) => table!)]
   const selects = tables.map(([table, own], index) => {
-    const cells = own.map(([, name, type]) => mysqlCell(`"${name}"`, type!))
+    const cells = own.map(([, name, type]) => mysqlCell(`"${name!.replaceAll('"', '""')}"`, type!))
     const row = db.isPostgres ? 'ROW(t.*)::text' : `CONCAT_WS(',', ${cells.join()})`
     return `SELECT ${index}, ${row} FROM ${table} t`
   })

@@ -19,6 +19,7 @@ import { postgresSinkCases, sinkCases } from './sink-cases.ts'
 import { mysqlSourceCases, sourceCases } from './source-cases.ts'
 import { strictCases } from './strict-cases.ts'
 import { TestDatabase, type Kind } from './test-database.ts'
+import { writeCases } from './writes/write-cases.ts'
 
 // No result may depend on the time zone of the worker's process.
 process.env['TZ'] = 'Pacific/Chatham'
@@ -112,6 +113,9 @@ describe('JDBC connectors', () => {
   })
   describe.concurrent('sink in strict mode', () => {
     strictCases(get('postgresql'), get('mysql'))
+  })
+  describe.concurrent.each(['postgresql', 'mysql'] as const)('values and order on %s', (kind) => {
+    writeCases(kind, get(kind))
   })
   describe.concurrent('sql.complex.types.enable', () => {
     complexTypeCases(get('postgresql'))

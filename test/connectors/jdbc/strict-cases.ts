@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest'
 import {
+  BYTES_SCHEMA,
   INT32_SCHEMA,
   INT64_SCHEMA,
   optionalSchema,
@@ -80,6 +81,35 @@ export function strictCases(getPostgres: () => TestDatabase, getMysql: () => Tes
     await db.query('CREATE TABLE upper_case ("C" int)')
     const outcome = await inBothModes(sinkCase(db, 'upper_case', INT32_SCHEMA, 1))
     expect(outcome).toMatchObject(failsOrWarns(expect.stringContaining('case differs')))
+  })
+
+  it.for([
+    ['no_constraint', { 'insert.mode': 'upsert', 'pk.mode': 'record_value' }],
+    ['no_table', { 'table.name.format': 'absent' }],
+    ['no_schema', { 'table.name.format': 'absent.t', 'auto.create': 'true' }],
+    ['wrong_kind', { 'table.types': 'VIEW' }],
+  ] as const)(
+    'a statement that can never work fills the dead letter queue: %s',
+    async ([table, own]) => {
+      const db = getPostgres()
+      await db.query(`CREATE TABLE ${table} (c int)`)
+
+      const settings = { ...own, 'errors.tolerance': 'all', 'max.retries': '0' }
+      const given = { ...sinkCase(db, table, INT32_SCHEMA, 1, settings), hasDeadLetterQueue: true }
+      const { strict, lenient } = await inBothModes(given)
+      expect(strict).toMatchObject({ error: '', deadLetters: [0, 1] })
+      expect(lenient.error).toContain('the original reports the affected records')
+    },
+  )
+
+  it('PostgreSQL does not read bytes as the internal form of a number', async () => {
+    const db = getPostgres()
+    await db.query('CREATE TABLE raw_bytes (c int)')
+
+    const given = sinkCase(db, 'raw_bytes', BYTES_SCHEMA, Buffer.from('1234'), {
+      'max.retries': '0',
+    })
+    expect((await writeOnce(given, false)).error).toContain('invalid input syntax')
   })
 
   it('MySQL gets no table for a string key', async () => {

@@ -28,6 +28,8 @@ export function createDebeziumJdbcPreview(
 class OfflineDebeziumSink implements OfflineSink {
   readonly database: OfflineDatabase
   readonly createsTables: boolean
+  readonly reducesBatches: boolean
+  readonly needsSample: boolean
   readonly #reader: ChangeReader
   readonly #tables: TargetTables
 
@@ -36,6 +38,10 @@ class OfflineDebeziumSink implements OfflineSink {
     const values = debeziumJdbcSettings.read(properties, context)
     this.database = new OfflineDatabase(connectionValuesOf(values), connection)
     this.createsTables = values['schema.evolution'].toLowerCase() === 'basic'
+    this.reducesBatches = values['use.reduction.buffer']
+    this.needsSample =
+      values['primary.key.mode'].toLowerCase() === 'record_header' ||
+      values['collection.name.format'].includes('${source.')
     this.#reader = new ChangeReader(values, (message) => warnOnce(context, message))
     this.#tables = new TargetTables(values, this.database, { ...context, nowMs: () => 0 })
   }

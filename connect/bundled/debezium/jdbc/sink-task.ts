@@ -1,4 +1,4 @@
-import { warnOnce } from '../../../api/differences.ts'
+import { rejectDifference, warnOnce } from '../../../api/differences.ts'
 import { ConnectError, RetriableConnectError } from '../../../api/errors.ts'
 import type {
   Properties,
@@ -12,6 +12,7 @@ import { isMysqlUnavailable } from '../../databases/mysql.ts'
 import { isPostgresUnavailable } from '../../databases/postgres.ts'
 import { Database, QueryTimeoutError } from '../../jdbc/database.ts'
 import type { Session } from '../../jdbc/dialect.ts'
+import { rewriteDifferenceOf } from '../../jdbc/dialects/merged-rows.ts'
 import { ChangeBuffer } from './change-buffer.ts'
 import { ChangeReader, type Change, type KeyedChange } from './change-reader.ts'
 import { connectionValuesOf, debeziumJdbcSettings, type SinkValues } from './sink-settings.ts'
@@ -117,6 +118,8 @@ export class DebeziumJdbcSinkTask implements SinkTask {
     if (first === undefined) return
     await this.#retry(first.table, async (session) => {
       const { statement, rows } = this.#tables.batchOf(buffer.table, first, changes)
+      const difference = rewriteDifferenceOf(statement, rows, (this.#database as Database).target)
+      if (difference !== null) rejectDifference(this.#context, difference)
 
       await session.begin()
       try {

@@ -177,6 +177,13 @@ export class TargetTables {
       if (definition === null) return null
       this.#locations.set(text, id)
     }
+    if (definition.hasForeignKey === true && this.#values['use.reduction.buffer']) {
+      warnOnce(
+        this.#context,
+        `With use.reduction.buffer, the original writes the rows of a batch in an unpredictable order, which can violate a foreign key of ${text}. Here they have the order of their first changes`,
+      )
+    }
+
     const columns = new Map(definition.columns.map(({ name, typeName }) => [name, typeName]))
     return { sqlName: this.#sqlNameOf(id), columns }
   }

@@ -88,10 +88,13 @@ export class MysqlDialect extends Dialect<MysqlTarget> {
     return `SET SESSION TRANSACTION ISOLATION LEVEL ${level}`
   }
 
+  /** This is the JDBC driver's notation, which a text column keeps. */
   writeTimestamp(value: Timestamp, type: TemporalType, calendar: SqlCalendar): string {
     const local = calendar.localTimeOf(value)
     if (type === 'DATE') return dateTextOf(local)
-    const time = local.time.slice(0, -3)
+
+    const padding = type === 'TIME' ? /\.0+$|000$/ : /\.?0*$/
+    const time = local.time.slice(0, -3).replace(this.target.isMariadb ? /\.0+$/ : padding, '')
     return type === 'TIME' ? time : `${dateTextOf(local)} ${time}`
   }
 
@@ -107,7 +110,6 @@ export class MysqlDialect extends Dialect<MysqlTarget> {
    * SQL without escaping a literal that names its character set, so special characters stay in hex.
    */
   defaultLiteral(value: Parameter, type: ValueType): string {
-    if (Buffer.isBuffer(value)) return `X'${value.toString('hex')}'`
     if (type !== 'STRING' || typeof value !== 'string') return mysqlLiteral(value)
     if (/^[\w .,:-]*$/.test(value)) return `('${value}')`
     return `(CONVERT(X'${Buffer.from(value).toString('hex')}' USING utf8mb4))`

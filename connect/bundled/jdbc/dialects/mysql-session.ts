@@ -150,7 +150,7 @@ export function mysqlLiteral(value: Parameter): string {
   }
   if (isParameterList(value)) return value.map(mysqlLiteral).join()
   if (typeof value === 'boolean') return value ? '1' : '0'
-  return Buffer.isBuffer(value) ? `_binary X'${value.toString('hex')}'` : String(value)
+  return Buffer.isBuffer(value) ? `X'${value.toString('hex')}'` : String(value)
 }
 
 /**

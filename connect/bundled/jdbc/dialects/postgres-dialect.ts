@@ -1,3 +1,4 @@
+import { decimalText } from '../../../api/data/java-text.ts'
 import { Decimal } from '../../../api/data/logical.ts'
 import { isError } from '../../../../src/base/errors.ts'
 import { hasDriverCode, isUnknownHost } from '../../common/driver-errors.ts'
@@ -65,7 +66,7 @@ export class PostgresDialect extends Dialect<PostgresTarget> {
     // The URL must not override these.
     await client.query(OUTPUT_FORMATS)
     const { rows } = await client.query<{ name: string | null }>('SELECT current_schema() AS name')
-    return new PostgresSession(client, rows[0]?.name ?? null, this.calendar, this.target.mayPrepare)
+    return new PostgresSession(client, rows[0]?.name ?? null, this.calendar, this.target)
   }
 
   classify(error: unknown): ErrorKind {
@@ -86,15 +87,19 @@ export class PostgresDialect extends Dialect<PostgresTarget> {
     return `SET SESSION CHARACTERISTICS AS TRANSACTION ISOLATION LEVEL ${level}`
   }
 
-  /** A column without a time zone ignores the offset, so one text suits both kinds of column. */
+  /**
+   * This is pgJDBC's notation, which a text column keeps. A column without a time zone ignores the
+   * offset.
+   */
   writeTimestamp(value: Timestamp, type: TemporalType, calendar: SqlCalendar): string {
     const { year, monthDay, time, offsetMs } = calendar.localTimeOf(value)
     const date = `${String(year > 0 ? year : 1 - year).padStart(4, '0')}${monthDay}`
     const era = year > 0 ? '' : ' BC'
-    if (type === 'DATE') return date + era
-    const offset =
-      offsetMs === 0 ? '+00' : (offsetMs < 0 ? '-' : '+') + clockText(Math.abs(offsetMs))
-    return type === 'TIME' ? time + offset : `${date} ${time}${offset}${era}`
+    const zone = offsetText(offsetMs)
+    if (type === 'DATE') return `${date}${era} ${zone}`
+
+    const clock = time.replace(/\.?0*$/, '')
+    return type === 'TIME' ? clock + zone : `${date} ${clock}${zone}${era}`
   }
 
   override timestampLiteral(value: Timestamp): string {
@@ -111,7 +116,8 @@ export class PostgresDialect extends Dialect<PostgresTarget> {
       const items = value.map((item) => this.defaultLiteral(item, type))
       return `ARRAY[${items.join()}]::${COLUMN_TYPES[type]}[]`
     }
-    if (value instanceof Decimal || Number.isFinite(value)) return String(value)
+    if (value instanceof Decimal) return decimalText(value)
+    if (Number.isFinite(value)) return String(value)
     const text = Buffer.isBuffer(value) ? `\\x${value.toString('hex')}` : String(value)
     return `E${stringLiteral(text.replaceAll('\\', '\\\\'))}`
   }
@@ -119,4 +125,9 @@ export class PostgresDialect extends Dialect<PostgresTarget> {
   override addColumnsSql(table: string, definitions: readonly string[]): readonly string[] {
     return [`ALTER TABLE ${table} ADD ${definitions.join(', ADD ')}`]
   }
+}
+
+function offsetText(offsetMs: number): string {
+  if (offsetMs === 0) return '+00'
+  return (offsetMs < 0 ? '-' : '+') + clockText(Math.abs(offsetMs)).replace(/(?::00)+$/, '')
 }

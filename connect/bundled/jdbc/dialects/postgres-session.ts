@@ -9,6 +9,7 @@ import type {
   TableId,
   WriteStatement,
 } from '../dialect.ts'
+import type { PostgresTarget } from '../jdbc-url.ts'
 import type { SqlCalendar, Timestamp } from '../sql-calendar.ts'
 import { resultTypeOf } from './postgres-types.ts'
 import { PostgresWriter } from './postgres-writer.ts'
@@ -42,8 +43,13 @@ export class PostgresSession implements Session {
   readonly #calendar: SqlCalendar
   readonly #writer: PostgresWriter
 
-  constructor(client: Client, schema: string | null, calendar: SqlCalendar, mayPrepare: boolean) {
-    this.#writer = new PostgresWriter(client, mayPrepare)
+  constructor(
+    client: Client,
+    schema: string | null,
+    calendar: SqlCalendar,
+    target: PostgresTarget,
+  ) {
+    this.#writer = new PostgresWriter(client, target)
     this.#client = client
     this.schema = schema
     this.#calendar = calendar

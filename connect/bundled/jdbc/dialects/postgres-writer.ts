@@ -3,7 +3,9 @@ import type { Client } from 'pg'
 import { Decimal } from '../../../api/data/logical.ts'
 import { hasDriverCode } from '../../common/driver-errors.ts'
 import type { Parameter, WriteStatement, WrittenColumn } from '../dialect.ts'
+import type { PostgresTarget } from '../jdbc-url.ts'
 import { applyExpression, changeRowSql, intoSql, isParameterList, listOf } from './common-sql.ts'
+import { endOfStatement, maxRowsOf, rewrittenBlocksOf } from './merged-rows.ts'
 
 type Rows = readonly (readonly Parameter[])[]
 
@@ -19,8 +21,6 @@ const MIN_MERGED_ROWS = 8
 const MAX_PIPELINED = 250
 /** Prepared statements keep their memory on the server until the session ends. */
 const MAX_PREPARED = 64
-/** The protocol allows 65,535, but some proxies read the count as a signed integer. */
-const MAX_PARAMETERS = 32_767
 const CARDINALITY_VIOLATION = '21000'
 /**
  * Triggers, rules and policies see where a statement ends. Foreign keys and deferrable constraints
@@ -34,21 +34,43 @@ const ALLOWS_MERGING = `SELECT 1 FROM pg_catalog.pg_class c
 export class PostgresWriter {
   readonly #client: Client
   readonly #maxPrepared: number
+  readonly #rewritesInserts: boolean
   readonly #prepared = new Map<string, Query>()
   /** Tables whose keys can be equal although their text differs, as with citext. */
   readonly #writtenRowByRow = new Set<string>()
 
-  constructor(client: Client, mayPrepare: boolean) {
+  constructor(client: Client, { mayPrepare, rewritesInserts }: PostgresTarget) {
+    this.#rewritesInserts = rewritesInserts
     this.#client = client
     this.#maxPrepared = mayPrepare ? MAX_PREPARED : 0
   }
 
   /** Must be called in a transaction. */
   async write(statement: WriteStatement, rows: Rows): Promise<void> {
-    const maxRows = await this.#rowsPerStatement(statement, rows.length)
-    if (maxRows === 1 || statement.kind === 'insert') {
-      return await this.#send(statement, rows, maxRows)
+    // An UPDATE or a DELETE of several rows would visit them in the order of its query plan.
+    const isInsert = statement.kind === 'insert' || statement.kind === 'upsert'
+
+    if (isInsert && rows.length >= MIN_MERGED_ROWS && (await this.#allowsMerging(statement))) {
+      await this.#sendMerged(statement, rows, Math.min(STATEMENT_ROWS, maxRowsOf(statement)))
+    } else if (isInsert && this.#rewritesInserts) {
+      for (const block of rewrittenBlocksOf(statement, rows)) {
+        await this.#sendMerged(statement, block, block.length)
+      }
+    } else {
+      await this.#send(statement, rows, 1)
     }
+  }
+
+  /** The result is not cached, because a trigger can be added while the task runs. */
+  async #allowsMerging({ table }: WriteStatement): Promise<boolean> {
+    const query = this.#prepare(ALLOWS_MERGING, () => ALLOWS_MERGING)
+    const { rows } = await this.#client.query({ ...query, values: [table] })
+    return rows.length > 0
+  }
+
+  async #sendMerged(statement: WriteStatement, rows: Rows, maxRows: number): Promise<void> {
+    if (statement.kind === 'insert') return await this.#send(statement, rows, maxRows)
+    if (this.#writtenRowByRow.has(statement.table)) return await this.#send(statement, rows, 1)
 
     await this.#client.query('SAVEPOINT merged')
     try {
@@ -60,20 +82,6 @@ export class PostgresWriter {
       await this.#send(statement, rows, 1)
     }
     await this.#client.query('RELEASE merged')
-  }
-
-  /** An UPDATE or a DELETE of several rows would visit them in the order of its query plan. */
-  async #rowsPerStatement(statement: WriteStatement, rowCount: number): Promise<number> {
-    const { kind, table, keys, values } = statement
-    if (kind === 'update' || kind === 'delete') return 1
-    if (rowCount < MIN_MERGED_ROWS || this.#writtenRowByRow.has(table)) return 1
-
-    // The result is not cached, because a trigger can be added while the task runs.
-    const query = this.#prepare(ALLOWS_MERGING, () => ALLOWS_MERGING)
-    const { rows } = await this.#client.query({ ...query, values: [table] })
-    if (rows.length === 0) return 1
-
-    return Math.min(STATEMENT_ROWS, Math.floor(MAX_PARAMETERS / (keys.length + values.length)))
   }
 
   /** The statements are pipelined, so the server runs one while the driver encodes the next. */
@@ -135,30 +143,6 @@ export function postgresWriteSql(statement: WriteStatement, rowCount: number): s
   const changes = listOf(values, (name) => `${name} = EXCLUDED.${name}`)
   const action = values.length === 0 ? 'NOTHING' : `UPDATE SET ${changes}`
   return `INSERT INTO ${table} AS target (${listOf(columns)}) VALUES ${rows} ON CONFLICT (${listOf(keys)}) DO ${action}`
-}
-
-/** One upsert cannot change a row twice, so a repeated key starts the next statement. */
-export function endOfStatement(
-  { kind, keys }: WriteStatement,
-  rows: Rows,
-  start: number,
-  limit: number,
-): number {
-  if (kind !== 'upsert') return limit
-
-  const seen = new Set<unknown>()
-  for (let index = start; index < limit; index++) {
-    const row = rows[index] ?? []
-    const isSimple = keys.length === 1 && typeof row[0] !== 'object'
-    const key = isSimple ? row[0] : row.slice(0, keys.length).map(keyText).join('\0')
-    if (seen.has(key)) return index
-    seen.add(key)
-  }
-  return limit
-}
-
-function keyText(value: Parameter): string {
-  return Buffer.isBuffer(value) ? value.toString('hex') : String(value)
 }
 
 function bind(value: Parameter): unknown {

@@ -1,4 +1,5 @@
 // Reduces the connection settings, which may have placeholders, to those that affect the SQL.
+import { substitute } from '../../../../src/base/config-references.ts'
 import type { Properties } from '../../../api/plugin-types.ts'
 
 export type Scheme = 'postgresql' | 'mysql' | 'mariadb' | 'sqlite' | 'oracle'
@@ -37,11 +38,18 @@ export function offlineConnections(
   return (named.length > 0 ? named.slice(0, 1) : plausible).map((scheme) => ({
     properties: {
       ...Object.fromEntries(others),
+      ...tableFormatsOf(properties),
       'connection.url': `jdbc:${scheme}:${locationOf(url, scheme)}?${queryOf(url, properties)}`,
     },
     isGuessed: named.length === 0,
     hidesParameters: protocol === '' || url.endsWith('}'),
   }))
+}
+
+/** The dots and colons of a config provider reference are not part of a table's name. */
+function tableFormatsOf(properties: Properties): Properties {
+  const formats = Object.entries(properties).filter(([name]) => name.endsWith('.name.format'))
+  return substitute(Object.fromEntries(formats), ({ key }) => ({ [key]: 'UNRESOLVED' })).properties
 }
 
 function locationOf(url: string, scheme: Scheme): string {

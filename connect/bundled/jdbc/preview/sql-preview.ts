@@ -7,12 +7,16 @@ import type { OfflineDatabase, OfflineSession } from './offline-database.ts'
 export interface OfflineSink {
   readonly database: OfflineDatabase
   readonly createsTables: boolean
+  /** A batch has only the last change of each key. */
+  readonly reducesBatches?: boolean
+  readonly needsSample?: boolean
   /** Returns null if the record is skipped. */
   write(record: SinkRecord): Promise<OfflineSession | null>
 }
 
 /** Each record gets a table of its own shape, because the samples need not share a schema. */
 export class SqlPreview implements SinkPreview {
+  readonly needsSample: boolean
   readonly #sinks: readonly OfflineSink[]
   readonly #context: PreviewContext
   readonly #needs = new Set(['the login and its privileges'])
@@ -26,6 +30,7 @@ export class SqlPreview implements SinkPreview {
     this.#context = context
 
     const [first] = sinks
+    this.needsSample = first?.needsSample === true
     if (first?.database.connection.isGuessed === true) {
       this.#needs.add("the SQL and the column types of the database's dialect")
     }
@@ -65,7 +70,10 @@ export class SqlPreview implements SinkPreview {
     return writes
   }
 
-  #checkKeys({ written }: OfflineSession, { database, createsTables }: OfflineSink): void {
+  #checkKeys(
+    { written }: OfflineSession,
+    { database, createsTables, reducesBatches = false }: OfflineSink,
+  ): void {
     if (written === null || written.statement.keys.length === 0) return
     const { kind, table, values } = written.statement
     const { target } = database
@@ -74,13 +82,14 @@ export class SqlPreview implements SinkPreview {
       this.#needs.add('a unique constraint on the key columns')
     if (
       kind === 'upsert' &&
+      !reducesBatches &&
       values.length > 0 &&
       target.kind === 'postgres' &&
       target.rewritesInserts
     ) {
-      this.#needs.add(
-        'the absence of repeated keys in a batch, which reWriteBatchedInserts requires',
-      )
+      const message =
+        'With reWriteBatchedInserts=true, PostgreSQL rejects a batch of upserts that repeats a key.'
+      this.#context.report('doubtful', 'connection.url', message)
     }
 
     const row = `${table} ${written.key}`

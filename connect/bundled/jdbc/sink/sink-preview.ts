@@ -12,7 +12,8 @@ import { sinkSettings, type SinkValues } from './sink-settings.ts'
 import { isRecordError, originalToleranceOf } from './write-errors.ts'
 import { WritePlanner, type WritePlan } from './write-planner.ts'
 
-const SCHEMES = ['sqlite', 'postgresql', 'mysql', 'mariadb', 'oracle'] as const
+/** The first dialect that accepts a record stands in for an unknown one. */
+const SCHEMES = ['postgresql', 'oracle', 'sqlite', 'mysql', 'mariadb'] as const
 
 export function createJdbcSinkPreview(
   properties: Properties,
@@ -52,6 +53,7 @@ class OfflineJdbcSink implements OfflineSink {
       if (plan === null) return null
 
       await session.write(plan.statement, [plan.rowOf(record)])
+      this.#checkValue(record)
       this.#checkTopic(record.topic, plan, session)
       for (const field of fields) this.#checkField(field)
       return session
@@ -74,6 +76,14 @@ class OfflineJdbcSink implements OfflineSink {
       columns,
       lookupResult: 'hstore',
     })
+  }
+
+  #checkValue({ value }: SinkRecord): void {
+    const isIntended = 'string.output.value.column.name' in this.database.connection.properties
+    if (typeof value !== 'string' || isIntended) return
+
+    const message = `The value is a string, so all of it goes to the column ${this.#values['string.output.value.column.name']}. To get a column for each field, use a converter that provides a struct with a schema.`
+    this.#context.report('doubtful', 'value.converter', message)
   }
 
   #checkTopic(topic: string, { table }: WritePlan, { schema }: OfflineSession): void {

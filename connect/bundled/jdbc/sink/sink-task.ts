@@ -1,4 +1,4 @@
-import { followsOriginal, warnOnce } from '../../../api/differences.ts'
+import { followsOriginal, strictModeProblem, warnOnce } from '../../../api/differences.ts'
 import { UNPAIRED_SURROGATE } from '../../../../src/base/data-loss.ts'
 import { ConnectError, DataError, RetriableConnectError } from '../../../api/errors.ts'
 import type {
@@ -10,13 +10,19 @@ import type {
 import { BadRecords } from '../../common/bad-records.ts'
 import { Database, describeError, QueryTimeoutError } from '../database.ts'
 import type { Session } from '../dialect.ts'
+import { rewriteDifferenceOf } from '../dialects/merged-rows.ts'
 import { sinkSettings, type SinkValues } from './sink-settings.ts'
-import { isRecordError, isReportedByOriginal, originalToleranceOf } from './write-errors.ts'
+import {
+  isRecordError,
+  isReportedByOriginal,
+  originalToleranceOf,
+  RejectedRowError,
+} from './write-errors.ts'
 import { batchesOf, inOriginalOrder, type Write } from './write-order.ts'
 import { WritePlanner, type WritePlan } from './write-planner.ts'
 
 const ORDER_DIFFERENCE =
-  'Records for several tables are written in their order here. The original writes one table after another in an order of its own, which can violate a foreign key; batch.size=1 prevents that'
+  'The original writes the tables of a batch in an order of its own, which can violate a foreign key, and so does strict mode. Otherwise the records keep their order. batch.size=1 keeps it in the original too'
 const REPORTING_DIFFERENCE =
   'This error fails the task here, but the original reports the affected records to the dead letter queue or the error log, and continues as long as it can connect'
 
@@ -158,17 +164,25 @@ export class JdbcSinkTask implements SinkTask {
   #order(writes: readonly Write[]): readonly Write[] {
     const table = writes[0]?.plan.statement.table
     if (writes.every(({ plan }) => plan.statement.table === table)) return writes
-    if (this.#context.strict !== true && !writes.some(({ plan }) => plan.hasForeignKey))
-      return writes
+
+    const isStrict = this.#context.strict === true
+    const hasForeignKey = writes.some(({ plan }) => plan.hasForeignKey)
+    if (!isStrict && !hasForeignKey) return writes
 
     const original = inOriginalOrder(writes, this.#values['batch.size'], this.#database.target)
-    const differs = original.some((write, index) => write !== writes[index])
-    return differs && followsOriginal(this.#context, ORDER_DIFFERENCE) ? original : writes
+    if (hasForeignKey && original.some((write, index) => write !== writes[index])) {
+      warnOnce(this.#context, ORDER_DIFFERENCE)
+    }
+    return isStrict ? original : writes
   }
 
   async #send(writes: readonly Write[], session: Session): Promise<void> {
     for (const { statement, rows } of batchesOf(this.#order(writes), this.#values['batch.size'])) {
       this.#table = `the table ${statement.table}`
+      const difference = rewriteDifferenceOf(statement, rows, this.#database.target)
+      if (difference !== null && followsOriginal(this.#context, difference)) {
+        throw new RejectedRowError(strictModeProblem(difference))
+      }
       await session.write(statement, rows)
     }
   }

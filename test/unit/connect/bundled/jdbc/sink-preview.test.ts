@@ -87,6 +87,7 @@ describe("the preview of Confluent's JDBC sink", () => {
     ['MERGE INTO "t"', { ...url('jdbc:oracle:thin:@${HOST}'), ...KEYED }, PRICE],
     ['`DATABASE`.`t`', { ...HIDDEN, 'dialect.name': 'MySqlDatabaseDialect' }, PRICE],
     ['t (id, price)', { ...SQL_SERVER, ...KEYED, ...CREATE }, PRICE],
+    ['"UNRESOLVED_t"', { 'table.name.format': '${file:/a.b.c:prefix}_${topic}' }, PRICE],
     ['t (tags)', HIDDEN, LIST],
     ['"public"."orders"', {}, topic('shop.public.orders')],
     ['"public"."a.b.c"', { 'table.name.format': '"${topic}"' }, topic('a.b.c')],
@@ -126,6 +127,8 @@ describe("the preview of Confluent's JDBC sink", () => {
 
   it.for<Case>([
     ['schema or database server', CREATE, topic('server.orders')],
+    ['record_value', {}, { value: '{}', valueSchema: STRING_SCHEMA }],
+    ['repeats a key', { ...KEYED, 'connection.reWriteBatchedInserts': 'true' }, PRICE],
     ['insert.mode=upsert', VALUE_KEY, PRICE],
     [
       'TimestampConverter',

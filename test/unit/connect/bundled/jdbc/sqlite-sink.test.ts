@@ -158,6 +158,14 @@ describe('JDBC sink on SQLite', () => {
     )
   })
 
+  it('checks a foreign key after each row of a large batch', async () => {
+    const db = sqliteFile('CREATE TABLE t (id INTEGER PRIMARY KEY, name REFERENCES t)')
+    const url = `jdbc:sqlite:${db.path}?foreign_keys=on`
+    const sink = await db.sink({ 'connection.url': url, 'max.retries': 0 })
+    sink.send(...Array.from({ length: 150 }, (_, id) => row({ id, name: '1' })))
+    await expect(sink.processed()).rejects.toThrow('FOREIGN KEY')
+  })
+
   it('waits for a lock without blocking its owner', async () => {
     const db = sqliteFile('CREATE TABLE t (id, name)')
     const sink = await db.sink({ 'max.retries': 0 })
