@@ -44,7 +44,7 @@ export const JSON_TYPES: Readonly<Record<SchemaType, string>> = {
 /** Strings that need no escaping. */
 const PLAIN = /^[ !#-[\]-~]*$/
 /** Surrogates and control characters, which Jackson and JSON.stringify escape differently. */
-const ESCAPED = /\\\\|[\ud800-\udfff]|\\u00[01][0-9a-f]/g
+const ESCAPED = /\\\\|[\ud800-\udfff]|\\u[0-9a-f]{4}/g
 
 /** Writes data and schemas byte for byte like Kafka's JsonConverter. Throws `DataError`. */
 export class JsonWriter {

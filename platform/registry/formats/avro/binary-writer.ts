@@ -68,8 +68,8 @@ export class BinaryWriter {
 
   string(value: string): void {
     if (!canEncode(value)) throw new ValueError('the string has an unpaired surrogate')
-    // avsc would write a lone surrogate as invalid UTF-8.
-    const text = value.toWellFormed()
+    // avsc would write a lone surrogate as invalid UTF-8. Java writes a question mark.
+    const text = value.isWellFormed() ? value : value.replaceAll(/\p{Cs}/gu, '?')
     const maxBytes = text.length < INITIAL_BYTES ? 3 * text.length : Buffer.byteLength(text)
     this.#reserve(MAX_VARINT_BYTES + maxBytes).writeString(text)
   }
