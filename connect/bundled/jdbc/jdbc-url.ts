@@ -38,6 +38,8 @@ export interface MysqlTarget {
   readonly bitType: 'INT8' | 'BOOLEAN'
   readonly isTinyIntBit: boolean
   readonly isYearDate: boolean
+  /** The original's driver prepares statements on the server, whose results are binary. */
+  readonly hasBinaryResults: boolean
   readonly zeroDates: 'exception' | 'null' | 'round'
 }
 
@@ -326,6 +328,9 @@ function parseMysql(location: string, parameters: Parameters, isMariadb: boolean
     bitType: isMariadb ? 'BOOLEAN' : 'INT8',
     isTinyIntBit: parameters.flag('tinyInt1isBit') ?? true,
     isYearDate: parameters.flag('yearIsDateType') ?? true,
+    hasBinaryResults: ['useCursorFetch', 'useServerPrepStmts'].some((name) =>
+      /^(?:true|yes)$/i.test(parameters.peek(name) ?? ''),
+    ),
     zeroDates: zeroDates ?? (isMariadb ? 'null' : 'exception'),
   }
 }

@@ -1,5 +1,6 @@
 // Maps the types of a MySQL result as Connector/J does.
 import type { FieldPacket } from 'mysql2/promise'
+import { daysFromCivil } from '../../../../src/base/dates/calendar.ts'
 import type { Cell, ColumnMapping, ResultColumn } from '../dialect.ts'
 import type { MysqlTarget } from '../jdbc-url.ts'
 import { BIT_STRING } from './common-sql.ts'
@@ -7,6 +8,9 @@ import { BIT_STRING } from './common-sql.ts'
 const NOT_NULL_FLAG = 1
 const UNSIGNED_FLAG = 32
 const BINARY_CHARSET = 63
+const ROUNDED_FLOAT =
+  'has six significant digits here, but the original reads all of them with useCursorFetch or useServerPrepStmts'
+const ZERO_YEAR = 'has the year 0000, which the original reads as 2000'
 /** The type codes of the protocol. */
 const TYPE = {
   tiny: 1,
@@ -57,7 +61,7 @@ function mappingOf(field: FieldPacket, target: MysqlTarget): ColumnMapping {
     case TYPE.longLong:
       return { type: 'INT64' }
     case TYPE.float:
-      return { type: 'FLOAT32' }
+      return { type: 'FLOAT32', ...(target.hasBinaryResults && { difference: ROUNDED_FLOAT }) }
     case TYPE.double:
       return { type: 'FLOAT64' }
     case TYPE.decimal: {
@@ -70,12 +74,16 @@ function mappingOf(field: FieldPacket, target: MysqlTarget): ColumnMapping {
       return { type: length === 1 ? target.bitType : 'INT8', normalize: parseBits }
     case TYPE.year:
       if (!target.isYearDate) return { type: 'INT32' }
-      return { type: 'DATE', normalize: (cell) => `${String(cell)}-01-01` }
+      return {
+        type: 'DATE',
+        normalize: (cell) => `${String(cell)}-01-01`,
+        differenceOf: (cell) => (cell === '0000' ? ZERO_YEAR : null),
+      }
     case TYPE.date:
-      return { type: 'DATE', normalize }
+      return { type: 'DATE', normalize, differenceOf: dateDifferenceOf }
     case TYPE.timestamp:
     case TYPE.datetime:
-      return { type: 'TIMESTAMP', normalize }
+      return { type: 'TIMESTAMP', normalize, differenceOf: dateDifferenceOf }
     case TYPE.time:
       return { type: 'TIME' }
     case TYPE.null:
@@ -95,4 +103,16 @@ function parseBits(cell: Cell): Cell {
 function normalizeZeroDate(text: string, { zeroDates }: MysqlTarget): Cell {
   if (zeroDates === 'exception' || !text.startsWith('0000-00-00')) return text
   return zeroDates === 'null' ? null : '0001-01-01'
+}
+
+/** Some SQL modes allow a day or a month of 0, and dates such as 31 February. */
+function dateDifferenceOf(cell: Cell): string | null {
+  const text = String(cell)
+  const days = daysFromCivil(
+    Number(text.slice(0, 4)),
+    Number(text.slice(5, 7)),
+    Number(text.slice(8, 10)),
+  )
+  if (days !== null || text.startsWith('0000-00-00')) return null
+  return 'has a date that does not exist. It fails the task here, but the original reads a nearby date.'
 }

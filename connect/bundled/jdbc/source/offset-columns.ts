@@ -4,6 +4,7 @@ import type { PluginContext } from '../../../api/plugin-types.ts'
 import { JavaPattern } from '../../../../src/base/patterns/java-pattern.ts'
 import type { Database } from '../database.ts'
 import type { Session, TableColumn, TableId } from '../dialect.ts'
+import { isReservedWord } from '../preview/reserved-words.ts'
 import { findColumn, plainNameOf, storedNameOf } from '../table-names.ts'
 import { parseMapping, type SourceValues } from './source-settings.ts'
 
@@ -48,6 +49,12 @@ export async function findOffsetColumns(
   for (const name of [table?.schema, table?.name]) {
     if (typeof name === 'string') compareName(name, name, input)
   }
+  // A keyword needs no quotes after a dot, and the original qualifies the columns of a table.
+  compareKeywords(
+    table === null ? [...names.ids, ...names.times] : [table.schema ?? table.name],
+    input,
+  )
+
   if (table === null || values.mode === 'bulk') {
     const stored = (name: string): string =>
       storedNameOf(name, database.dialect, values['quote.sql.identifiers'])
@@ -104,6 +111,19 @@ function compareName(written: string, stored: string, input: SourceInput): void 
     isQuoted
       ? `The offset column ${written} matches ${stored} here, but the original needs the same case, and delivers nothing`
       : `The name ${stored} is quoted here, but with quote.sql.identifiers=never the original cannot find it`,
+  )
+}
+
+function compareKeywords(
+  names: readonly string[],
+  { values, database, context }: SourceInput,
+): void {
+  const keyword = names.find((name) => isReservedWord(name, database.target))
+  if (keyword === undefined || values['quote.sql.identifiers'].toLowerCase() === 'always') return
+
+  rejectDifference(
+    context,
+    `The name ${keyword} is quoted here, but with quote.sql.identifiers=never it is a keyword in the original's SQL`,
   )
 }
 

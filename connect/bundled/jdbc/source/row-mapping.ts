@@ -13,7 +13,13 @@ import { DataError } from '../../../api/errors.ts'
 import { splitDays } from '../../../../src/base/dates/calendar.ts'
 import { isInt64 } from '../../../../src/base/int64.ts'
 import { UNSET_SCALE, type Cell, type ResultColumn, type Row, type ValueType } from '../dialect.ts'
-import { dateTextOf, epochMicrosOf, epochNanosOf, type Timestamp } from '../sql-calendar.ts'
+import {
+  dateTextOf,
+  epochMicrosOf,
+  epochNanosOf,
+  HISTORICAL_OFFSET,
+  type Timestamp,
+} from '../sql-calendar.ts'
 import { UTC } from '../../common/time-zone.ts'
 import { complexConverter, type Converter, type Decode } from './complex-columns.ts'
 import type { SourceInput } from './offset-columns.ts'
@@ -21,6 +27,8 @@ import type { SourceValues } from './source-settings.ts'
 
 const MAX_INTEGER_DIGITS = 18
 const DAY_MS = 86_400_000
+const GREGORIAN_START_MS = Date.UTC(1582, 9, 15)
+const EXPLICIT_OFFSET = /:\d\d(?:\.\d+)? ?[Z+-]/
 /** The milliseconds that PostgreSQL's JDBC driver returns for its infinite timestamps. */
 const INFINITIES = new Map<Cell, Instant>([
   ['infinity', new Instant(9_223_372_036_825_200_000n)],
@@ -61,6 +69,12 @@ export class RowMapping {
       return [{ name: column.name, index, schema, decode }]
     })
     const fields = this.#fields.map((field) => ({ name: field.name, schema: field.schema }))
+    if (new Set(fields.map((field) => field.name)).size < fields.length) {
+      rejectDifference(
+        options.context,
+        `Two columns of ${options.description} have the same name, which fails the task here. The original fails too, unless they come from the same table. Give one an alias.`,
+      )
+    }
     this.schema = new Schema('STRUCT', { name, fields })
   }
 
@@ -249,17 +263,26 @@ function decimalConverter({ precision = 0, scale: declared = 0 }: ResultColumn):
 function timestampConverter({ values, database, differs }: ColumnOptions): Converter {
   const { dialect, calendar } = database
   const granularity = values['timestamp.granularity'].toLowerCase()
+  const parse = (cell: Cell): Timestamp => {
+    const timestamp = dialect.readTimestamp(cell, calendar)
+    if (
+      calendar.differsFromJavaAt(timestamp.epochMs) &&
+      typeof cell === 'string' &&
+      !EXPLICIT_OFFSET.test(cell)
+    )
+      differs(HISTORICAL_OFFSET)
+    return timestamp
+  }
   if (granularity === 'connect_logical') {
-    return [
-      timestampSchema(),
-      (cell) => INFINITIES.get(cell) ?? new Instant(dialect.readTimestamp(cell, calendar).epochMs),
-    ]
+    return [timestampSchema(), (cell) => INFINITIES.get(cell) ?? new Instant(parse(cell).epochMs)]
   }
 
   const isMicros = granularity.startsWith('micros')
   const isProleptic = values['date.calendar.system'].toUpperCase() !== 'LEGACY'
   const read = (cell: Cell): Timestamp => {
-    const timestamp = dialect.readTimestamp(cell, calendar)
+    if (INFINITIES.has(cell))
+      differs(`has an infinite timestamp, for which the original delivers a finite ${granularity}`)
+    const timestamp = parse(cell)
     if (isProleptic && timestamp.nanos % 1_000_000 !== 0) {
       differs(
         'has microseconds, which the original drops with date.calendar.system=PROLEPTIC_GREGORIAN',
@@ -288,7 +311,13 @@ function timestampConverter({ values, database, differs }: ColumnOptions): Conve
   if (!granularity.includes('iso')) return [new Schema('STRING'), (cell) => String(count(cell))]
 
   const decode: Decode = (cell) => {
-    const local = calendar.localTimeOf(read(cell))
+    const timestamp = read(cell)
+    if (!isProleptic && timestamp.epochMs < GREGORIAN_START_MS) {
+      differs(
+        'has a timestamp before 15 October 1582, which the original shifts to the Gregorian calendar',
+      )
+    }
+    const local = calendar.localTimeOf(timestamp)
     return `${dateTextOf(local)}T${isMicros ? local.time.slice(0, -3) : local.time}`
   }
   return [new Schema('STRING'), decode]

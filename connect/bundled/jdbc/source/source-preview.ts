@@ -18,14 +18,15 @@ import { SampleSession } from './sample-session.ts'
 import { queryOf, querySettingOf, sourceSettings, type SourceValues } from './source-settings.ts'
 import { findStatementProblem } from './statement-problems.ts'
 
-const SCHEMES = ['postgresql', 'mariadb', 'mysql', 'sqlite', 'oracle'] as const
+/** MariaDB stands in for an unknown dialect, because it has booleans and ignores a column's case. */
+const SCHEMES = ['mariadb', 'postgresql', 'mysql', 'sqlite', 'oracle'] as const
 
 export async function createJdbcSourcePreview(
   properties: Properties,
   context: PreviewContext,
 ): Promise<SourcePreview> {
   const connection = present(offlineConnections(properties, SCHEMES)[0], 'a connection')
-  const values = withKnownFilters(sourceSettings.read(connection.properties), connection.isGuessed)
+  const values = withoutUnknowns(sourceSettings.read(connection.properties), connection.isGuessed)
   const preview = new JdbcSourcePreview(values, connection.isGuessed, context)
   await preview.checkSettings()
   return preview
@@ -144,12 +145,17 @@ class JdbcSourcePreview implements SourcePreview {
   }
 }
 
-/** A placeholder may stand for any table, and an unknown dialect may qualify names in any way. */
-function withKnownFilters(values: SourceValues, isGuessed: boolean): SourceValues {
+/** A placeholder may stand for any table or query, and an unknown dialect may qualify names in any way. */
+function withoutUnknowns(values: SourceValues, isGuessed: boolean): SourceValues {
   const isKnown = (name: keyof SourceValues): boolean => !String(values[name]).includes('${')
   const whitelist = isKnown('table.whitelist') ? values['table.whitelist'] : []
   return {
     ...values,
+    ...(!isKnown(querySettingOf(values)) && { query: 'SELECT * FROM sample', 'query.masked': '' }),
+    ...(!isKnown('query.suffix') && { 'query.suffix': '' }),
+    ...(!(isKnown('incrementing.column.name') && isKnown('timestamp.column.name')) && {
+      'quote.sql.identifiers': 'always',
+    }),
     'table.whitelist': isGuessed
       ? whitelist.map((name) => name.replaceAll(/^.*\.|["`[\]]/g, ''))
       : whitelist,
