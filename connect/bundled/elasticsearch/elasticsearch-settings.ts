@@ -4,9 +4,11 @@ import { choiceSetting, ConnectorSettings } from '../../api/connector-settings.t
 import {
   COMMON_SETTINGS,
   findProblems,
+  parseNodeUrl,
   parseResourceMapping,
   resourceMappingRules,
   tlsSettings,
+  violationsOf,
   type SettingRule,
 } from '../search/common-settings.ts'
 import { indexNameProblem } from '../search/index-names.ts'
@@ -20,6 +22,13 @@ const SETTINGS = {
     ...COMMON_SETTINGS['flush.timeout.ms'],
     default: 180_000,
     valid: '[1000,...,604800000]',
+  },
+  // Not a boolean, because only strict mode rejects other text.
+  'flush.synchronously': {
+    type: 'string',
+    default: 'false',
+    documentation:
+      'Must be true in strict mode if a transform changes the topic. An offset commit always flushes.',
   },
   'bulk.size.bytes': {
     type: 'long',
@@ -118,11 +127,6 @@ export const elasticsearchSettings = new ConnectorSettings({
       reason: "Current versions of Confluent's connector do not have this setting either.",
     },
     {
-      names: 'flush.synchronously',
-      reason: 'An offset commit always flushes, and transforms may always change the topic.',
-      accepted: ['true'],
-    },
-    {
       names: `${TLS_PREFIX}ssl.keymanager.algorithm ${TLS_PREFIX}ssl.secure.random.implementation`,
       reason: 'It selects a Java implementation.',
     },
@@ -141,6 +145,7 @@ export const elasticsearchSettings = new ConnectorSettings({
       ...dataStreamRules(values),
       ...resourceRules(values, properties),
     ]),
+  rejectedByOriginal: (values) => violationsOf(originalRules(values)),
 })
 
 export function usesDataStreams(values: ElasticsearchValues): boolean {
@@ -181,6 +186,24 @@ function generalRules(values: ElasticsearchValues, properties: Properties): read
       (values['elastic.security.protocol'].toUpperCase() === 'SSL') !== hasTlsSettings,
       `must be SSL if there are ${TLS_PREFIX}ssl settings, and PLAINTEXT otherwise`,
     ],
+  ]
+}
+
+function originalRules(values: ElasticsearchValues): readonly SettingRule[] {
+  const hasPath = (url: string): boolean => (parseNodeUrl(url)?.pathname ?? '/') !== '/'
+  const atMost = (
+    name: 'connection.timeout.ms' | 'read.timeout.ms',
+    limit: number,
+  ): SettingRule => [name, values[name] > limit, `must be at most ${limit}`]
+  return [
+    ['connection.url', values['connection.url'].some(hasPath), 'must not have a path'],
+    [
+      'flush.synchronously',
+      !/^(?:true|false)$/i.test(values['flush.synchronously']),
+      'must be true or false',
+    ],
+    atMost('connection.timeout.ms', 43_200_000),
+    atMost('read.timeout.ms', 604_800_000),
   ]
 }
 

@@ -11,6 +11,15 @@ export const openSearchSinkPlugins: readonly SinkConnectorPlugin[] = [
     className,
     settings: openSearchSettings,
     tasks: 'max',
-    loadTask: async () => (await import('./opensearch-task.ts')).createOpenSearchTask(),
+    loadTask: async () => {
+      const { readOpenSearchOptions } = await import('./opensearch-options.ts')
+      const { createSearchTask } = await import('../search/search-task.ts')
+      return createSearchTask(readOpenSearchOptions)
+    },
+    preview: async (properties, context) => {
+      const { readOpenSearchOptions } = await import('./opensearch-options.ts')
+      const { createSearchPreview } = await import('../search/search-preview.ts')
+      return createSearchPreview(readOpenSearchOptions, properties, context)
+    },
   }),
 )

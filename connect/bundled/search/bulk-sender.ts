@@ -58,6 +58,13 @@ export class BulkSender {
       isRepeat ||= response.isRepeat || retry > 0
       const documentProblem = this.#documentProblemOf(response)
       if (documentProblem !== null) {
+        if (this.#options.product === 'Elasticsearch') {
+          const remedy = response.status === 413 ? '. Reduce bulk.size.bytes or batch.size' : ''
+          rejectDifference(
+            this.#context,
+            `A batch that is rejected with HTTP ${response.status} is split here, but fails the original's task${remedy}`,
+          )
+        }
         return await this.#sendInHalves(operations, documentProblem, isRepeat)
       }
       const items = this.#itemsOf(response, operations.length)
@@ -111,7 +118,7 @@ export class BulkSender {
     items: readonly BulkItem[],
     isRepeat: boolean,
   ): Promise<string | null> {
-    const { product, onMalformedDocument, onVersionConflict } = this.#options
+    const { product, onMalformedDocument } = this.#options
     const retriedKeys = new Set<string | null>()
     const rejections: Promise<void>[] = []
     let retryReason: string | null = null
@@ -138,13 +145,21 @@ export class BulkSender {
         }
         retryReason ??= problem
         if (operation.key !== null) retriedKeys.add(operation.key)
-      } else if (isConflict) rejections.push(this.#reject(operation, onVersionConflict, problem))
-      else if (isMalformed(error)) {
+      } else if (isConflict) {
+        rejections.push(this.#reject(operation, this.#onConflictOf(operation), problem))
+      } else if (isMalformed(error)) {
         rejections.push(this.#reject(operation, onMalformedDocument, problem))
       } else rejections.push(Promise.reject(new ConnectError(problem)))
     }
     await Promise.all(rejections)
     return retryReason
+  }
+
+  /** Confluent's connector reports a conflict that a redelivery does not explain. */
+  #onConflictOf({ action, key }: BulkOperation): ErrorHandling {
+    const { product, onVersionConflict } = this.#options
+    const alwaysReports = product === 'Elasticsearch' && action === 'index' && key === null
+    return { ...onVersionConflict, alwaysReports }
   }
 
   async #reject(operation: BulkOperation, handling: ErrorHandling, problem: string): Promise<void> {

@@ -159,7 +159,11 @@ export function findProblems(
     values['connection.url'].some((text) => parseNodeUrl(text) === null),
     'must list HTTP or HTTPS URLs without credentials or a query, such as http://localhost:9200',
   ]
-  return [urlRule, ...rules]
+  return violationsOf([urlRule, ...rules])
+}
+
+export function violationsOf(rules: readonly SettingRule[]): readonly SettingProblem[] {
+  return rules
     .filter(([, isViolated]) => isViolated)
     .map(([name, , text]) => ({ name, message: `${name} ${text}.` }))
 }

@@ -1,5 +1,5 @@
 import type { PluginContext } from '../../api/plugin-types.ts'
-import { followsOriginal } from '../../api/differences.ts'
+import { followsOriginal, rejectDifference } from '../../api/differences.ts'
 import { decimalText } from '../../api/data/java-text.ts'
 import { Decimal, DECIMAL_NAME } from '../../api/data/logical.ts'
 import { FLOAT64_SCHEMA, type Schema } from '../../api/data/schema.ts'
@@ -13,6 +13,8 @@ import {
   parseExactJson,
   type Json,
 } from '../../../src/base/exact-json.ts'
+import { hashMapOrder } from '../../../src/base/java-hash-map.ts'
+import { javaHash } from '../../../src/base/java-hash.ts'
 
 export const TIMESTAMP_FIELD = '@timestamp'
 
@@ -27,6 +29,8 @@ export interface DocumentFormat {
 }
 
 const ROUNDED = 'A Decimal keeps its digits here, but the original rounds it to a double'
+const DEFAULT_ITEM =
+  'A null Decimal in an array or a map becomes its default here, but the original cannot convert it'
 const WRITER = new JsonWriter({ hasNumericDecimals: false, replacesNull: true })
 
 /** Writes record values as JSON documents. */
@@ -73,8 +77,17 @@ export class DocumentEncoder {
     }
     if (schema.type === 'MAP') return this.#compileMap(schema)
     if (schema.type !== 'ARRAY') return null
-    const encodeItem = this.#compile(schema.valueSchema)
+    const encodeItem = this.#compileItem(schema.valueSchema)
     return (value) => (isList(value) ? `[${value.map(encodeItem).join(',')}]` : null)
+  }
+
+  #compileItem(schema: Schema): Encode {
+    const encode = this.#compile(schema)
+    if (schema.name !== DECIMAL_NAME || schema.defaultValue === null) return encode
+    return (value) => {
+      if (value === null) rejectDifference(this.#context, DEFAULT_ITEM)
+      return encode(value)
+    }
   }
 
   #compileStruct(schema: Schema): (value: Value) => string | null {
@@ -96,10 +109,14 @@ export class DocumentEncoder {
   #compileMap({ keySchema, valueSchema }: Schema): (value: Value) => string | null {
     const isCompact = this.#format.hasCompactMaps && keySchema.type === 'STRING'
     const encodeKey = this.#compile(keySchema)
-    const encodeItem = this.#compile(valueSchema)
+    const encodeItem = this.#compileItem(valueSchema)
     return (value) => {
       if (!isMap(value)) return null
-      const entries = Array.from(value, ([key, item]) =>
+
+      // Java's converters return a HashMap, whose order becomes that of the list.
+      const isHashed = !isCompact && this.#context.strict === true
+      const pairs = isHashed ? hashMapOrder([...value], ([key]) => hashOf(key, keySchema)) : value
+      const entries = Array.from(pairs, ([key, item]) =>
         isCompact
           ? `${key === null ? '"null"' : encodeKey(key)}:${encodeItem(item)}`
           : `{"key":${encodeKey(key)},"value":${encodeItem(item)}}`,
@@ -137,6 +154,15 @@ export function withTimestamp(
   }
   const start = document === '{}' ? '{' : `${document.slice(0, -1)},`
   return `${start}"${TIMESTAMP_FIELD}":${JSON.stringify(timestamp)}}`
+}
+
+/** Java's `hashCode` for strings and integers. Keys of other types keep their order. */
+function hashOf(key: Value, { type }: Schema): number {
+  if (typeof key === 'string') return javaHash(key)
+  if (typeof key === 'object' || !type.startsWith('INT')) return 0
+
+  const bits = BigInt(key)
+  return Number(BigInt.asIntN(32, type === 'INT64' ? bits ^ (bits >> 32n) : bits))
 }
 
 /** Whether the nearest double is printed with the same significant digits. */

@@ -1,10 +1,12 @@
-import { decimalText } from '../../api/data/java-text.ts'
+import { decimalText, javaText } from '../../api/data/java-text.ts'
 import { Decimal, DECIMAL_NAME, exactMsOf, Instant, logicalTypeOf } from '../../api/data/logical.ts'
 import type { Schema } from '../../api/data/schema.ts'
+import { rejectDifference, warnOnce } from '../../api/differences.ts'
 import { ConnectError } from '../../api/errors.ts'
+import type { PluginContext } from '../../api/plugin-types.ts'
 import { quoted } from '../../converters/json-writer.ts'
-import { parseBody, type SearchClient, type ServerError } from './search-client.ts'
-import type { SinkOptions } from './sink-options.ts'
+import { alreadyExists, parseBody, type SearchClient } from './search-client.ts'
+import { followsConfluent, type SinkOptions } from './sink-options.ts'
 
 const FIELD_TYPES = {
   BOOLEAN: 'boolean',
@@ -16,26 +18,56 @@ const FIELD_TYPES = {
   FLOAT64: 'double',
 } as const
 
+export const LEADING_TOMBSTONE =
+  "A tombstone may be the first record for an index without a mapping here, but that fails the original's task. Set schema.ignore=true, or create the mapping first"
+export const INDIRECT_MAPPING =
+  "A record without a schema uses the mapping behind an alias or a data stream here, but fails the original's task. Set schema.ignore=true"
+const OTHER_PRODUCT =
+  'The server is OpenSearch, which works here, but the original accepts only Elasticsearch'
+
+/** The server, or a preview's stand-in for it. */
+export interface Indices {
+  ensureIndex(name: string): void | Promise<void>
+  /** Called if the first record, which should give the mapping, has no value and no schema. */
+  checkLeadingTombstone(name: string): void | Promise<void>
+  ensureMapping(name: string, schema: Schema | null): void | Promise<void>
+}
+
 /** Creates indices, data streams and mappings. Names must have passed `indexNameProblem`. */
-export class IndexAdmin {
+export class IndexAdmin implements Indices {
   readonly #client: SearchClient
   readonly #options: SinkOptions
+  readonly #context: PluginContext
 
-  constructor(client: SearchClient, options: SinkOptions) {
+  constructor(client: SearchClient, options: SinkOptions, context: PluginContext) {
+    this.#context = context
     this.#client = client
     this.#options = options
   }
 
   /** Rejects if the login fails or a resource that must exist is missing. */
   async checkCluster(): Promise<void> {
-    const { product, existingResources } = this.#options
+    const { product, existingResources, requiresAliases } = this.#options
     // The status is not checked, because a user who may only write gets 403.
-    await this.#client.request('HEAD', '/')
+    const about = parseBody(await this.#client.request('GET', '/'))
+    const version = about?.version as { distribution?: string } | undefined
+    // Only a warning, because tests often use OpenSearch in place of Elasticsearch.
+    if (version?.distribution === 'opensearch' && followsConfluent(this.#options, this.#context)) {
+      warnOnce(this.#context, OTHER_PRODUCT)
+    }
+
     for (const [topic, name] of existingResources ?? []) {
-      if (await this.#exists('', name)) continue
-      throw new ConnectError(
-        `Topic ${topic} is mapped to "${name}", but ${product} has no such index, alias or data stream`,
-      )
+      if (!(await this.#exists('', name))) {
+        throw new ConnectError(
+          `Topic ${topic} is mapped to "${name}", but ${product} has no such index, alias or data stream`,
+        )
+      }
+      if (requiresAliases && !(await this.#exists('/_alias', name))) {
+        rejectDifference(
+          this.#context,
+          `"${name}" is not an alias. That works here, but the original rejects it. Correct external.resource.usage`,
+        )
+      }
     }
   }
 
@@ -51,24 +83,41 @@ export class IndexAdmin {
     await this.#create('data stream', '/_data_stream', name)
   }
 
+  async checkLeadingTombstone(name: string): Promise<void> {
+    const mapped = await this.#mappedIndices(name)
+    if (!mapped.includes(name)) rejectDifference(this.#context, LEADING_TOMBSTONE)
+  }
+
   /** Leaves an index with a mapping alone. An alias or a data stream always gets the mapping. */
   async ensureMapping(name: string, schema: Schema | null): Promise<void> {
-    const path = `/${encodeURIComponent(name)}/_mapping`
-    const current = await this.#client.request('GET', path)
-    if (current.status !== 200)
-      throw this.#client.rejection(`get the mapping of "${name}"`, current)
-    const indices = (parseBody(current) ?? {}) as Record<string, { mappings?: object } | undefined>
-    const isMapped = (index: string): boolean =>
-      Object.keys(indices[index]?.mappings ?? {}).length > 0
-    if (schema === null ? Object.keys(indices).some(isMapped) : isMapped(name)) return
+    const mapped = await this.#mappedIndices(name)
+    if (mapped.includes(name)) return
+
     if (schema === null) {
-      throw new ConnectError(
-        `Cannot infer the mapping of "${name}" from a record without a schema. Set schema.ignore=true, or create the mapping first.`,
-      )
+      if (mapped.length === 0) throw new ConnectError(missingSchemaProblem(name))
+      if (this.#options.product === 'Elasticsearch') {
+        rejectDifference(this.#context, INDIRECT_MAPPING)
+      }
+      return
     }
+
+    const path = `/${encodeURIComponent(name)}/_mapping`
     const response = await this.#client.request('PUT', path, mappingOf(schema))
     if (response.status === 200) return
     throw this.#client.rejection(`create the mapping of "${name}"`, response)
+  }
+
+  /** The indices behind a name that have a mapping. */
+  async #mappedIndices(name: string): Promise<readonly string[]> {
+    const response = await this.#client.request('GET', `/${encodeURIComponent(name)}/_mapping`)
+    if (response.status !== 200) {
+      throw this.#client.rejection(`get the mapping of "${name}"`, response)
+    }
+
+    const indices = (parseBody(response) ?? {}) as Record<string, { mappings?: object } | undefined>
+    return Object.keys(indices).filter(
+      (index) => Object.keys(indices[index]?.mappings ?? {}).length > 0,
+    )
   }
 
   async #exists(api: string, name: string): Promise<boolean> {
@@ -79,14 +128,17 @@ export class IndexAdmin {
 
   async #create(kind: string, api: string, name: string, body?: string): Promise<void> {
     const response = await this.#client.request('PUT', `${api}/${encodeURIComponent(name)}`, body)
-    const error = parseBody(response)?.error as ServerError | undefined
     // Another task may have been first.
-    if (response.status === 200 || error?.type === 'resource_already_exists_exception') return
+    if (response.status === 200 || alreadyExists(response)) return
     throw this.#client.rejection(`create the ${kind} "${name}"`, response)
   }
 }
 
-function mappingOf(schema: Schema): string {
+export function missingSchemaProblem(index: string): string {
+  return `Cannot infer the mapping of "${index}" from a record without a schema. Set schema.ignore=true, or create the mapping first.`
+}
+
+export function mappingOf(schema: Schema): string {
   if (schema.name === DECIMAL_NAME) return fieldMapping('double', schema)
   if (logicalTypeOf(schema) !== null) return fieldMapping('date', schema)
   switch (schema.type) {
@@ -107,11 +159,12 @@ function mappingOf(schema: Schema): string {
   }
 }
 
-function fieldMapping(type: string, { defaultValue: value }: Schema): string {
+function fieldMapping(type: string, schema: Schema): string {
+  const value = schema.defaultValue
   let text: string | null = null
   if (value instanceof Decimal) text = decimalText(value)
   else if (value instanceof Instant) text = String(exactMsOf(value))
   else if (typeof value === 'bigint' || typeof value === 'boolean') text = String(value)
-  else if (typeof value === 'number' && Number.isFinite(value)) text = String(value)
+  else if (typeof value === 'number' && Number.isFinite(value)) text = javaText(value, schema)
   return text === null ? `{"type":"${type}"}` : `{"type":"${type}","null_value":${text}}`
 }

@@ -1,8 +1,25 @@
+import { rejectDifference } from '../../api/differences.ts'
 import { DataError } from '../../api/errors.ts'
-import type { Properties, SinkRecord, SinkTaskContext } from '../../api/plugin-types.ts'
-import { BadRecords } from '../common/bad-records.ts'
+import type {
+  PluginContext,
+  Properties,
+  SinkRecord,
+  SinkTaskContext,
+} from '../../api/plugin-types.ts'
+import type { BadRecords } from '../common/bad-records.ts'
 import type { CommonValues } from './common-settings.ts'
 import type { ErrorHandling, ErrorPolicy, SinkOptions } from './sink-options.ts'
+
+const REPORTED_WITHOUT_TOLERANCE =
+  'A skipped record is not reported here. The original reports it to the error log or dead letter queue, which fails the task unless errors.tolerance=all'
+
+type ReportingContext = PluginContext & Pick<SinkTaskContext, 'errantRecords'>
+
+interface Decision {
+  readonly isReported: boolean
+  readonly isLogged: boolean
+  readonly failure: Error | null
+}
 
 /** The default of a `behavior.on.*` setting is `fail`, but only an explicit one beats tolerance. */
 export function errorPolicyOf(properties: Properties, name: string): ErrorPolicy {
@@ -29,37 +46,48 @@ export function readErrorHandling(
 
 /** Applies the `behavior.on.*` settings and `errors.tolerance`. */
 export class RejectedRecords {
-  readonly #context: SinkTaskContext
+  readonly #context: ReportingContext
   readonly #badRecords: BadRecords
 
-  constructor(properties: Properties, context: SinkTaskContext) {
+  constructor(badRecords: BadRecords, context: ReportingContext) {
     this.#context = context
-    this.#badRecords = new BadRecords(properties, context)
+    this.#badRecords = badRecords
   }
 
   /**
    * Throws if the task must fail. Otherwise it may return the write to the dead letter queue. The
    * worker awaits that before `preCommit`, which is too early for a record rejected during it.
    */
-  reject(
-    record: SinkRecord,
-    { policy, alwaysReports }: ErrorHandling,
-    problem: string,
-  ): Promise<void> | undefined {
+  reject(record: SinkRecord, handling: ErrorHandling, problem: string): Promise<void> | undefined {
     const { originalTopic, originalPartition, offset } = record
     const text = `Cannot write offset ${offset} of ${originalTopic}-${originalPartition}: ${problem}`
-    const reporter = this.#context.errantRecords
-    const followsTolerance = policy === 'report' || policy === 'unset'
-    if (policy === 'unset') this.#badRecords.compareWithOriginal(new DataError(text), 'fails')
-    const isReported = followsTolerance || (alwaysReports && this.#badRecords.areTolerated)
-    const written = isReported ? reporter?.report(record, new DataError(text)) : undefined
+    const { isReported, isLogged, failure } = this.decide(handling, text)
+
+    const reporter = isReported ? this.#context.errantRecords : null
+    const written = reporter?.report(record, new DataError(text))
     // The worker fails the task if the write fails, so the caller may ignore the promise.
     written?.catch(() => undefined)
-    const isUnreported = followsTolerance && reporter === null
-    if (policy === 'fail' || (isUnreported && !this.#badRecords.areTolerated)) {
-      throw new DataError(text)
-    }
-    if (policy === 'warn' || isUnreported) this.#context.warn(`${text} (skipped)`)
+
+    if (failure !== null) throw failure
+    if (isLogged) this.#context.warn(`${text} (skipped)`)
     return written
+  }
+
+  /** Throws in strict mode if only the original would fail. */
+  protected decide({ policy, alwaysReports }: ErrorHandling, problem: string): Decision {
+    const { areTolerated, areReported } = this.#badRecords
+    const followsTolerance = policy === 'report' || policy === 'unset'
+    const fails = policy === 'fail' || (followsTolerance && !areTolerated)
+
+    if (policy === 'unset') this.#badRecords.compareWithOriginal(new DataError(problem), 'fails')
+    if (!fails && alwaysReports && areReported && !areTolerated) {
+      rejectDifference(this.#context, REPORTED_WITHOUT_TOLERANCE)
+    }
+
+    return {
+      isReported: followsTolerance || (alwaysReports && areTolerated),
+      isLogged: policy === 'warn' || (followsTolerance && !areReported),
+      failure: fails ? new DataError(problem) : null,
+    }
   }
 }

@@ -3,6 +3,7 @@ import type { AgentOptions } from 'node:https'
 import { promisify } from 'node:util'
 import { gzip } from 'node:zlib'
 import { exponentialBackoffMs } from '../../../src/base/backoff.ts'
+import { rejectDifference } from '../../api/differences.ts'
 import { ConnectError } from '../../api/errors.ts'
 import type { Properties, TaskContext } from '../../api/plugin-types.ts'
 import { ConfigError, messageOf } from '../../../src/base/errors.ts'
@@ -10,12 +11,14 @@ import { withPrefix } from '../../../src/base/with-prefix.ts'
 import { exchange, type HttpRequest, type HttpResponse } from '../../../src/real/http-exchange.ts'
 import { clientTls } from '../../../src/real/tls-settings.ts'
 import { parseNodeUrl, type CommonValues } from './common-settings.ts'
-import type { SinkOptions } from './sink-options.ts'
+import { followsConfluent, type SinkOptions } from './sink-options.ts'
 
 const MAX_BACKOFF_MS = 86_400_000
 /** How long a node that has failed is used only as a last resort. */
 const NODE_PENALTY_MS = 60_000
 const MAX_QUOTED_LENGTH = 1000
+const NO_BACKOFF =
+  "retry.backoff.ms=0 retries at once here, but fails the original's task at its first retry"
 
 const compress = promisify(gzip)
 
@@ -86,6 +89,10 @@ export class SearchClient {
     const { 'max.retries': maxRetries, 'retry.backoff.ms': backoffMs } = this.#options.settings
     this.#throwIfStopping()
     if (retry > maxRetries) throw new ConnectError(`${problem} (max.retries=${maxRetries} reached)`)
+    if (backoffMs === 0 && this.#options.product === 'Elasticsearch') {
+      rejectDifference(this.#context, NO_BACKOFF)
+    }
+
     this.#context.warn(`${problem} (retry ${retry} of ${maxRetries})`)
     const limitMs = exponentialBackoffMs(retry, backoffMs, MAX_BACKOFF_MS)
     await this.#context.sleep(Math.ceil(Math.random() * limitMs))
@@ -113,9 +120,10 @@ export class SearchClient {
       for (const node of this.#nodesToTry()) {
         const response = await this.#exchange(node, request).catch(messageOf)
         if (typeof response === 'string') problem = response
-        else if (response.status === 401) throw this.#loginFailure(node)
-        else if (!isRetriableStatus(response.status)) return { ...response, isRepeat }
-        else {
+        else if (!this.#isRetried(request, response, retry)) {
+          if (response.status === 401) throw this.#loginFailure(node)
+          return { ...response, isRepeat }
+        } else {
           problem = `${this.#options.product} at ${node.url.origin} responded with ${describeResponse(response)}`
           // Another node would forward the request to the same overloaded shards.
           if (response.status === 429) break
@@ -125,6 +133,17 @@ export class SearchClient {
       }
       await this.backOff(retry, problem)
     }
+  }
+
+  #isRetried({ method, path }: HttpRequest, response: HttpResponse, retry: number): boolean {
+    const { status } = response
+    if (isRetriableStatus(status)) return true
+    if (status < 400 || !followsConfluent(this.#options, this.#context)) return false
+
+    // Confluent's connector retries every error. The caller explains the last response.
+    const isExpected =
+      path === '/' || (method === 'HEAD' && status === 404) || alreadyExists(response)
+    return !isExpected && retry <= this.#options.settings['max.retries']
   }
 
   async #exchange({ url, agent }: SearchNode, request: HttpRequest): Promise<HttpResponse> {
@@ -179,6 +198,11 @@ export function readTls(
 
 export function isRetriableStatus(status: number): boolean {
   return status === 429 || (status >= 502 && status <= 504)
+}
+
+export function alreadyExists(response: HttpResponse): boolean {
+  const error = parseBody(response)?.error as ServerError | undefined
+  return error?.type === 'resource_already_exists_exception'
 }
 
 /** Returns null unless the body is a JSON object, as it may not be if it comes from a proxy. */

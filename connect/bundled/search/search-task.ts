@@ -1,4 +1,4 @@
-import { ConnectError, DataError, RetriableConnectError } from '../../api/errors.ts'
+import { ConnectError, RetriableConnectError } from '../../api/errors.ts'
 import type {
   Properties,
   SinkRecord,
@@ -9,12 +9,12 @@ import type {
 import { messageOf } from '../../../src/base/errors.ts'
 import { topicPartitionKey, type TopicPartition } from '../../../src/base/topic-partition.ts'
 import { clearTimeout, setTimeout } from '../../../src/real/system-timers.ts'
-import { setBounded } from '../../../src/base/bounded-map.ts'
-import { MalformedDocumentError, OperationBuilder, type BulkOperation } from './bulk-operations.ts'
+import { isPromise } from '../../api/maybe-promise.ts'
+import { BadRecords } from '../common/bad-records.ts'
 import { BulkQueue } from './bulk-queue.ts'
 import { BulkSender } from './bulk-sender.ts'
-import { DocumentEncoder } from './documents.ts'
 import { IndexAdmin } from './indices.ts'
+import { RecordPlanner } from './record-planner.ts'
 import { RejectedRecords } from './rejected-records.ts'
 import { SearchClient } from './search-client.ts'
 import type { SinkOptions } from './sink-options.ts'
@@ -23,14 +23,6 @@ import type { SinkOptions } from './sink-options.ts'
 const STOP_GRACE_MS = 3000
 /** The poll timeout while requests are in flight, so that `put` soon reports their failure. */
 const FAILURE_CHECK_MS = 100
-/** Transforms such as TimestampRouter produce ever more topic names. */
-const MAX_CACHED_TOPICS = 1000
-
-interface TopicState {
-  readonly builder: OperationBuilder
-  needsIndex: boolean
-  needsMapping: boolean
-}
 
 /** Creates a task for the connector whose settings `readOptions` understands. */
 export function createSearchTask(readOptions: (properties: Properties) => SinkOptions): SinkTask {
@@ -49,22 +41,21 @@ export function createSearchTask(readOptions: (properties: Properties) => SinkOp
 }
 
 class SearchSink {
-  readonly #options: SinkOptions
   readonly #context: SinkTaskContext
   readonly #client: SearchClient
   readonly #admin: IndexAdmin
-  readonly #rejected: RejectedRecords
+  readonly #planner: RecordPlanner
   readonly #queue: BulkQueue
-  readonly #topics = new Map<string, TopicState>()
   #stopTimer: NodeJS.Timeout | undefined
 
   constructor(options: SinkOptions, properties: Properties, context: SinkTaskContext) {
-    this.#options = options
     this.#context = context
     this.#client = new SearchClient(options, context)
-    this.#admin = new IndexAdmin(this.#client, options)
-    this.#rejected = new RejectedRecords(properties, context)
-    const sender = new BulkSender(this.#client, options, this.#rejected, context)
+    this.#admin = new IndexAdmin(this.#client, options, context)
+
+    const rejected = new RejectedRecords(new BadRecords(properties, context), context)
+    const sender = new BulkSender(this.#client, options, rejected, context)
+    this.#planner = new RecordPlanner(options, this.#admin, rejected, context)
     this.#queue = new BulkQueue(sender, options, context)
   }
 
@@ -124,55 +115,13 @@ class SearchSink {
   async #enqueue(records: readonly SinkRecord[]): Promise<void> {
     this.#queue.throwIfFailed()
     for (const record of records) {
-      const operation = this.#convert(record)
+      const planned = this.#planner.plan(record)
+      const operation = isPromise(planned) ? await planned : planned
       if (operation === null) continue
-      const topic = this.#stateOf(record.topic)
-      if (topic.needsIndex) {
-        await this.#admin.ensureIndex(operation.index)
-        topic.needsIndex = false
-      }
-      if (topic.needsMapping && record.value !== null) {
-        await this.#admin.ensureMapping(operation.index, record.valueSchema)
-        topic.needsMapping = false
-      }
+
       if (this.#queue.isFull) await this.#queue.waitForSpace()
       this.#queue.add(operation)
     }
-  }
-
-  /** Returns null if the record is skipped. */
-  #convert(record: SinkRecord): BulkOperation | null {
-    const { onNullValue, onInvalidRecord, onMalformedDocument } = this.#options
-    if (record.value === null && onNullValue !== 'delete') {
-      const problem = 'The value is null, and behavior.on.null.values is not "delete"'
-      void this.#rejected.reject(record, onNullValue, problem)
-      return null
-    }
-    try {
-      return this.#stateOf(record.topic).builder.build(record)
-    } catch (error) {
-      if (!(error instanceof DataError)) throw error
-      const isMalformed = error instanceof MalformedDocumentError
-      const handling = isMalformed ? onMalformedDocument : onInvalidRecord
-      void this.#rejected.reject(record, handling, error.message)
-      return null
-    }
-  }
-
-  #stateOf(topic: string): TopicState {
-    const known = this.#topics.get(topic)
-    if (known !== undefined) return known
-    const { settings, isUpsert } = this.#options
-    const ignoresSchema =
-      settings['schema.ignore'] || settings['topic.schema.ignore'].includes(topic)
-    const hasCompactMaps = settings['compact.map.entries']
-    const documents = new DocumentEncoder(
-      { ignoresSchema, hasCompactMaps, isUpsert },
-      this.#context,
-    )
-    const builder = new OperationBuilder(topic, this.#options, documents, this.#context)
-    const state = { builder, needsIndex: true, needsMapping: !ignoresSchema }
-    return setBounded(this.#topics, topic, state, MAX_CACHED_TOPICS)
   }
 }
 

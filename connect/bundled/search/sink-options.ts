@@ -1,5 +1,5 @@
 import type { AgentOptions } from 'node:https'
-import type { SinkRecord } from '../../api/plugin-types.ts'
+import type { PluginMode, SinkRecord } from '../../api/plugin-types.ts'
 import type { CommonValues } from './common-settings.ts'
 
 /**
@@ -17,6 +17,8 @@ export interface ErrorHandling {
 }
 
 export interface DataStreamOptions {
+  /** The timestamp field. */
+  readonly field: string
   /** Returns the document with its timestamp field. Throws `DataError`. */
   addTimestamp(document: string, record: SinkRecord): string
   /** The index template to create first, unless it exists. */
@@ -36,6 +38,10 @@ export interface SinkOptions {
   readonly batchBytes: number
   /** The existing index, alias or data stream of each topic. If null, the task creates them. */
   readonly existingResources: ReadonlyMap<string, string> | null
+  /** Whether the original checks that the existing resources are aliases. */
+  readonly requiresAliases: boolean
+  /** Whether the original tracks each record by its transformed topic, instead of flushing. */
+  readonly originalTracksOffsets: boolean
   readonly dataStream: DataStreamOptions | null
   readonly isUpsert: boolean
   /** Applies to the topics whose keys are ignored. */
@@ -50,4 +56,9 @@ export interface SinkOptions {
   indexOf(topic: string): string
   /** `document` is null for a delete. Throws `DataError`. */
   routingOf?(record: SinkRecord, document: string | null): string
+}
+
+/** Whether to do what Confluent's connector was observed to do. Aiven's has not been run. */
+export function followsConfluent({ product }: SinkOptions, { strict }: PluginMode): boolean {
+  return strict === true && product === 'Elasticsearch'
 }

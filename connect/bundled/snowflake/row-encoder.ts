@@ -1,15 +1,25 @@
-import { getFloatHint } from '../../api/data/float-hints.ts'
+import { formattingSchema, getFloatHint } from '../../api/data/float-hints.ts'
 import { floatText } from '../../api/data/java-text.ts'
 import { DATE_NAME, Decimal, exactMsOf, Instant, TIME_NAME } from '../../api/data/logical.ts'
 import type { Schema } from '../../api/data/schema.ts'
 import type { Struct } from '../../api/data/struct.ts'
 import { isList, isMap, type Value } from '../../api/data/value.ts'
+import { DataError } from '../../api/errors.ts'
 import type { Header, SinkRecord } from '../../api/plugin-types.ts'
 import { formatDateStrings } from '../../../src/base/dates/calendar.ts'
 import { decimalJson, JSON_TEXT_NAME } from './json-text.ts'
 import type { RowFormat, SinkOptions } from './snowflake-settings.ts'
 
 const NEEDS_ESCAPE = /[^ !#-[\]-~]/
+/** Leaves room for the enclosing array within 16 MiB, the default length of a VARCHAR. */
+const MAX_ROW_BYTES = 16 * 1024 * 1024 - 2
+
+export interface BufferedRow {
+  readonly record: SinkRecord
+  readonly table: string
+  readonly json: string
+  readonly bytes: number
+}
 
 /** Encodes records as `{"m":RECORD_METADATA,"c":RECORD_CONTENT}`. A missing member is NULL. */
 export class RowEncoder {
@@ -23,16 +33,37 @@ export class RowEncoder {
     this.#headerWriter = new VariantWriter(options.format === 'v4' ? 'v4' : 'snowpipe')
   }
 
+  /** Returns null if the record is ignored. Throws `DataError`. */
+  rowOf(record: SinkRecord, nowMs: number): BufferedRow | null {
+    const { values, tables } = this.#options
+    if (record.value === null && values['behavior.on.null.values'].toLowerCase() === 'ignore') {
+      return null
+    }
+
+    const table = tables.tableOf(record.topic)
+    const json = this.encode(record, nowMs)
+    const bytes = Buffer.byteLength(json)
+    if (bytes <= MAX_ROW_BYTES) return { record, table, json, bytes }
+    throw new DataError(`The row has ${bytes} bytes of JSON, but the limit is ${MAX_ROW_BYTES}`)
+  }
+
   encode(record: SinkRecord, nowMs: number): string {
-    const { values, format } = this.#options
-    let row = values['snowflake.metadata.all'] ? `,"m":{${this.#metadata(record, nowMs)}}` : ''
-    if (record.value !== null) row += `,"c":${this.#writer.write(record.valueSchema, record.value)}`
-    else if (format !== 'v4') row += ',"c":{}'
+    const metadata = this.metadataOf(record, nowMs)
+    const content = this.contentOf(record)
+    let row = metadata === null ? '' : `,"m":${metadata}`
+    if (content !== null) row += `,"c":${content}`
     return `{${row.slice(1)}}`
   }
 
-  #metadata(record: SinkRecord, nowMs: number): string {
+  contentOf(record: SinkRecord): string | null {
+    if (record.value === null) return this.#options.format === 'v4' ? null : '{}'
+    return this.#writer.write(formattingSchema(record, 'value'), record.value)
+  }
+
+  metadataOf(record: SinkRecord, nowMs: number): string | null {
     const { values, format } = this.#options
+    if (!values['snowflake.metadata.all']) return null
+
     let text = values['snowflake.metadata.topic'] ? `,"topic":${quote(record.topic)}` : ''
     if (values['snowflake.metadata.offset.and.partition']) {
       text += `,"offset":${record.offset},"partition":${record.kafkaPartition}`
@@ -46,11 +77,12 @@ export class RowEncoder {
     if (format !== 'v4') text += schemaIdMember('schema_id', record.valueSchema, record.value)
     // Snowflake's converters turn a null key into an empty object.
     if (record.key !== null || record.keySchema?.name === JSON_TEXT_NAME) {
-      const key = record.key === null ? '{}' : this.#writer.write(record.keySchema, record.key)
+      const key =
+        record.key === null ? '{}' : this.#writer.write(formattingSchema(record, 'key'), record.key)
       text += `,"key":${key}${schemaIdMember('key_schema_id', record.keySchema, record.key)}`
     }
     if (record.headers.length > 0) text += `,"headers":{${this.#headers(record.headers)}}`
-    return text.slice(1)
+    return `{${text.slice(1)}}`
   }
 
   /** The last header with each name wins. Snowflake rejects an object with duplicate keys. */

@@ -16,12 +16,20 @@ export const snowflakePlugins: readonly AnyPlugin[] = [
     settings: version3Settings,
     tasks: 'max',
     loadTask: async () => (await import('./snowflake-task.ts')).createSnowflakeTask(readVersion3),
+    preview: async (properties, context) => {
+      const { createSnowflakePreview } = await import('./snowflake-preview.ts')
+      return createSnowflakePreview(readVersion3(properties, 'preview'), properties, context)
+    },
   }),
   lazySinkPlugin({
     className: `${PACKAGE}.SnowflakeStreamingSinkConnector`,
     settings: version4Settings,
     tasks: 'max',
     loadTask: async () => (await import('./snowflake-task.ts')).createSnowflakeTask(readVersion4),
+    preview: async (properties, context) => {
+      const { createSnowflakePreview } = await import('./snowflake-preview.ts')
+      return createSnowflakePreview(readVersion4(properties, 'preview'), properties, context)
+    },
   }),
   ...snowflakeConverterPlugins,
 ]

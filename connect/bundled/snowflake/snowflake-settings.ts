@@ -1,4 +1,4 @@
-import type { ValuesOf } from '../../api/defined-config.ts'
+import { defineConfig, type ValuesOf } from '../../api/defined-config.ts'
 import type { Properties } from '../../api/plugin-types.ts'
 import { ConfigError } from '../../../src/base/errors.ts'
 import {
@@ -8,6 +8,13 @@ import {
   type SettingTable,
 } from '../../api/connector-settings.ts'
 import { parseAccountUrl, readPrivateKey } from './login.ts'
+import {
+  COMPATIBILITY_CHECK,
+  SCHEMATIZATION,
+  snowpipeProblems,
+  streamingProblems,
+  version4Problems,
+} from './original-validation.ts'
 import { TableNames } from './table-names.ts'
 
 const REQUIRED = { type: 'string', valid: 'non-empty string', importance: 'high' } as const
@@ -116,7 +123,6 @@ const VERSION_4 = {
   },
 } as const satisfies SettingTable
 
-const SCHEMATIZATION = 'snowflake.enable.schematization'
 const TWO_COLUMNS = 'Kafkette writes only RECORD_METADATA and RECORD_CONTENT.'
 
 const UNSUPPORTED: readonly MissingSettings[] = [
@@ -151,8 +157,7 @@ const INEFFECTIVE: readonly MissingSettings[] = [
     reason: 'Kafkette writes with SQL inserts, not through Snowpipe.',
   },
   {
-    names: `snowflake.compatibility.enable.column.identifier.normalization
-      snowflake.streaming.validate.compatibility.with.classic`,
+    names: 'snowflake.compatibility.enable.column.identifier.normalization',
     reason: TWO_COLUMNS,
   },
   {
@@ -171,18 +176,27 @@ export const version3Settings = new ConnectorSettings({
   original: "Version 3 of Snowflake's connector",
   settings: VERSION_3,
   unsupported: UNSUPPORTED,
-  ineffective: INEFFECTIVE,
+  ineffective: [
+    ...INEFFECTIVE,
+    { names: COMPATIBILITY_CHECK, reason: 'Only version 4 has this setting.' },
+  ],
   check: (values) => findProblems(values, () => version3Tables(values)),
-  rejectedByOriginal: (values) => {
+  rejectedByOriginal: (values, properties) => {
+    const isSnowpipe = values['snowflake.ingestion.method'].toLowerCase() === 'snowpipe'
+    const problems = isSnowpipe ? snowpipeProblems(properties) : streamingProblems(properties)
+
     const name = 'buffer.flush.time'
-    const least = values['snowflake.ingestion.method'].toLowerCase() === 'snowpipe' ? 10 : 1
+    const least = isSnowpipe ? 10 : 1
     const message = `${name} must be at least ${least}.`
-    return (values[name] ?? least) < least ? [{ name, message }] : []
+    return (values[name] ?? least) < least ? [...problems, { name, message }] : problems
   },
 })
 
 export const version4Settings = new ConnectorSettings({
+  original: "Version 4 of Snowflake's connector",
   settings: VERSION_4,
+  families: [COMPATIBILITY_CHECK],
+  rejectedByOriginal: (_values, properties) => version4Problems(properties),
   unsupported: UNSUPPORTED,
   ineffective: [
     ...INEFFECTIVE,
@@ -209,8 +223,26 @@ export interface SinkOptions {
   readonly hasTypedHeaders: boolean
 }
 
-export function readVersion3(properties: Properties): SinkOptions {
-  const values = version3Settings.read(properties)
+/** A preview does not log in, so its URL and credentials may be placeholders. */
+type Purpose = 'task' | 'preview'
+
+const LOGIN_SETTING = /^(?:jvm|snowflake\.(?:url|private|authenticator|oauth|jdbc))\b/
+
+function readValues<Table extends SettingTable>(
+  settings: ConnectorSettings<Table>,
+  properties: Properties,
+  purpose: Purpose,
+): ValuesOf<Table> {
+  if (purpose === 'task') return settings.read(properties)
+
+  const keyless = { ...properties, 'snowflake.private.key': '' }
+  const problem = settings.problems(keyless).find(({ name }) => !LOGIN_SETTING.test(name))
+  if (problem === undefined) return defineConfig(settings.definition.settings).read(keyless)
+  throw new ConfigError(problem.message, { kind: problem.kind, setting: problem.name })
+}
+
+export function readVersion3(properties: Properties, purpose: Purpose = 'task'): SinkOptions {
+  const values = readValues(version3Settings, properties, purpose)
   const isSnowpipe = values['snowflake.ingestion.method'].toLowerCase() === 'snowpipe'
   const seconds = values['snowflake.streaming.max.client.lag'] ?? values['buffer.flush.time']
   return {
@@ -222,8 +254,8 @@ export function readVersion3(properties: Properties): SinkOptions {
   }
 }
 
-export function readVersion4(properties: Properties): SinkOptions {
-  const values = version4Settings.read(properties)
+export function readVersion4(properties: Properties, purpose: Purpose = 'task'): SinkOptions {
+  const values = readValues(version4Settings, properties, purpose)
   return {
     values,
     format: 'v4',

@@ -10,18 +10,11 @@ import type {
 import { topicPartitionKey, type TopicPartition } from '../../../src/base/topic-partition.ts'
 import { BadRecords } from '../common/bad-records.ts'
 import { parseAccountUrl, readPrivateKey } from './login.ts'
-import { RowEncoder } from './row-encoder.ts'
+import { RowEncoder, type BufferedRow } from './row-encoder.ts'
 import { Session, SnowflakeError, type Login } from './session.ts'
 import type { SharedValues, SinkOptions } from './snowflake-settings.ts'
-import {
-  OffsetConflictError,
-  partitionKeyOf,
-  TableWriter,
-  type BufferedRow,
-} from './table-writer.ts'
+import { OffsetConflictError, partitionKeyOf, TableWriter } from './table-writer.ts'
 
-/** Leaves room for the enclosing array within 16 MiB, the default length of a VARCHAR. */
-const MAX_ROW_BYTES = 16 * 1024 * 1024 - 2
 const NO_WAREHOUSE = '000606'
 const FIRST_BACKOFF_MS = 250
 const MAX_BACKOFF_MS = 30_000
@@ -140,22 +133,16 @@ class SnowflakeSink {
   }
 
   #add(record: SinkRecord, nowMs: number): void {
-    const { values, tables, flushIntervalMs } = this.#options
-    if (record.value === null && values['behavior.on.null.values'].toLowerCase() === 'ignore')
-      return
     try {
-      const table = tables.tableOf(record.topic)
-      const json = this.#encoder.encode(record, nowMs)
-      const bytes = Buffer.byteLength(json)
-      if (bytes > MAX_ROW_BYTES) {
-        throw new DataError(`The row has ${bytes} bytes of JSON, but the limit is ${MAX_ROW_BYTES}`)
-      }
-      let rows = this.#buffer.get(table)
-      if (rows === undefined) this.#buffer.set(table, (rows = []))
-      rows.push({ record, json, bytes })
-      if (this.#rowCount === 0) this.#flushAtMs = nowMs + flushIntervalMs
+      const row = this.#encoder.rowOf(record, nowMs)
+      if (row === null) return
+
+      let rows = this.#buffer.get(row.table)
+      if (rows === undefined) this.#buffer.set(row.table, (rows = []))
+      rows.push(row)
+      if (this.#rowCount === 0) this.#flushAtMs = nowMs + this.#options.flushIntervalMs
       this.#rowCount += 1
-      this.#bytes += bytes
+      this.#bytes += row.bytes
     } catch (error) {
       if (!(error instanceof DataError)) throw error
       this.#badRecords.report(record, error)

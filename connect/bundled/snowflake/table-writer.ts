@@ -1,6 +1,7 @@
 import { ConnectError, DataError } from '../../api/errors.ts'
 import type { SinkRecord } from '../../api/plugin-types.ts'
 import { topicPartitionKey } from '../../../src/base/topic-partition.ts'
+import type { BufferedRow } from './row-encoder.ts'
 import { SnowflakeError, type Row, type Session } from './session.ts'
 
 const OFFSETS_TABLE = 'KAFKETTE_SINK_OFFSETS'
@@ -12,12 +13,6 @@ const NO_SUCH_OBJECT = '002003'
 const INVALID_VALUE = /^100\d{3}$/
 /** Snowflake recommends at most 1 MB for a statement and its bind values. */
 const STATEMENT_BYTES = 1_000_000
-
-export interface BufferedRow {
-  readonly record: SinkRecord
-  readonly json: string
-  readonly bytes: number
-}
 
 /** The stored offsets are not the expected ones, so the write must be repeated. */
 export class OffsetConflictError extends ConnectError {}

@@ -1,5 +1,5 @@
 import { DataError } from '../../api/errors.ts'
-import type { Properties, SinkTask } from '../../api/plugin-types.ts'
+import type { Properties } from '../../api/plugin-types.ts'
 import { isJsonArray, isJsonObject, type Json } from '../../../src/base/exact-json.ts'
 import { keyText } from '../search/bulk-operations.ts'
 import { parseResourceMapping } from '../search/common-settings.ts'
@@ -7,7 +7,6 @@ import { parseDocument, scalarText, TIMESTAMP_FIELD, withTimestamp } from '../se
 import { topicToIndex } from '../search/index-names.ts'
 import { errorPolicyOf, readErrorHandling } from '../search/rejected-records.ts'
 import { readTls } from '../search/search-client.ts'
-import { createSearchTask } from '../search/search-task.ts'
 import type { DataStreamOptions, IdStrategy, SinkOptions } from '../search/sink-options.ts'
 import {
   openSearchSettings,
@@ -21,11 +20,7 @@ import {
 const IDLE_TIMEOUT_MS = 60_000
 const TEMPLATE_PRIORITY = 200
 
-export function createOpenSearchTask(): SinkTask {
-  return createSearchTask(readOpenSearchOptions)
-}
-
-function readOpenSearchOptions(properties: Properties): SinkOptions {
+export function readOpenSearchOptions(properties: Properties): SinkOptions {
   const settings = openSearchSettings.read(properties)
   const tls = readTls(settings, properties, TLS_PREFIX)
   const isStream = usesDataStreams(settings)
@@ -39,6 +34,8 @@ function readOpenSearchOptions(properties: Properties): SinkOptions {
     idleTimeoutMs: IDLE_TIMEOUT_MS,
     batchBytes: Infinity,
     existingResources: isMapped ? parseResourceMapping(settings[RESOURCE_MAPPING]) : null,
+    requiresAliases: false,
+    originalTracksOffsets: false,
     dataStream: isStream ? templatedDataStream(settings) : null,
     isUpsert: settings['index.write.method'].toLowerCase() === 'upsert',
     keylessIdStrategy: settings['key.ignore.id.strategy'].toLowerCase() as IdStrategy,
@@ -60,6 +57,7 @@ function readOpenSearchOptions(properties: Properties): SinkOptions {
 function templatedDataStream(settings: OpenSearchValues): DataStreamOptions {
   const field = settings['data.stream.timestamp.field']
   return {
+    field,
     addTimestamp: (document, { timestampMs }) =>
       field === TIMESTAMP_FIELD ? withTimestamp(document, timestampMs, false) : document,
     templateOf: (stream) => ({
