@@ -15,14 +15,8 @@ const CUTOVER_DAYS = -141_427
 const JULIAN_EPOCH_DAYS = 719_470
 const YEAR_1900_MS = Date.UTC(1900, 0)
 const MODERN_SEASONS_MS = [Date.UTC(2037, 0), Date.UTC(2037, 6)]
-const YEAR_1900_MS = Date.UTC(1900, 0)
-const SEASONS_MS = [Date.UTC(2037, 0), Date.UTC(2037, 6)]
 const SQL_TIME =
   /^(?=-?\d\d+[-:])(?:(-?\d{4,6})-(\d\d)-(\d\d)[ T]?)?(?:(\d\d):(\d\d)(?::(\d\d)(?:\.(\d{1,9}))?)?)? ?(Z|[+-]\d\d(?::?\d\d){0,2})?( BC)?$/
-
-/** Continues "The column NAME", if `differsFromJavaAt` is true. */
-export const HISTORICAL_OFFSET =
-  "has a timestamp before 1900. It gets the historical offset of db.timezone here, but the original uses today's standard offset."
 
 /** An instant, divided as in java.sql.Timestamp: `nanos` includes the milliseconds. */
 export interface Timestamp {
@@ -112,14 +106,6 @@ export class SqlCalendar {
       time,
       offsetMs,
     }
-  }
-
-  /** Before 1900, java.util.TimeZone uses today's standard offset instead of the historical one. */
-  differsFromJavaAt(epochMs: number): boolean {
-    if (epochMs >= YEAR_1900_MS || this.#isProleptic) return false
-    return (
-      this.zone.offsetAt(epochMs) !== Math.min(...SEASONS_MS.map((ms) => this.zone.offsetAt(ms)))
-    )
   }
 
   #daysOf(year: number, month: number, day: number): number | null {

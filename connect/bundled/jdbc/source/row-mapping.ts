@@ -14,10 +14,11 @@ import { splitDays } from '../../../../src/base/dates/calendar.ts'
 import { isInt64 } from '../../../../src/base/int64.ts'
 import { UNSET_SCALE, type Cell, type ResultColumn, type Row, type ValueType } from '../dialect.ts'
 import {
+  calendarOf,
   dateTextOf,
   epochMicrosOf,
   epochNanosOf,
-  HISTORICAL_OFFSET,
+  type LocalTime,
   type Timestamp,
 } from '../sql-calendar.ts'
 import { UTC } from '../../common/time-zone.ts'
@@ -27,8 +28,6 @@ import type { SourceValues } from './source-settings.ts'
 
 const MAX_INTEGER_DIGITS = 18
 const DAY_MS = 86_400_000
-const GREGORIAN_START_MS = Date.UTC(1582, 9, 15)
-const EXPLICIT_OFFSET = /:\d\d(?:\.\d+)? ?[Z+-]/
 /** The milliseconds that PostgreSQL's JDBC driver returns for its infinite timestamps. */
 const INFINITIES = new Map<Cell, Instant>([
   ['infinity', new Instant(9_223_372_036_825_200_000n)],
@@ -263,18 +262,11 @@ function decimalConverter({ precision = 0, scale: declared = 0 }: ResultColumn):
 function timestampConverter({ values, database, differs }: ColumnOptions): Converter {
   const { dialect, calendar } = database
   const granularity = values['timestamp.granularity'].toLowerCase()
-  const parse = (cell: Cell): Timestamp => {
-    const timestamp = dialect.readTimestamp(cell, calendar)
-    if (
-      calendar.differsFromJavaAt(timestamp.epochMs) &&
-      typeof cell === 'string' &&
-      !EXPLICIT_OFFSET.test(cell)
-    )
-      differs(HISTORICAL_OFFSET)
-    return timestamp
-  }
   if (granularity === 'connect_logical') {
-    return [timestampSchema(), (cell) => INFINITIES.get(cell) ?? new Instant(parse(cell).epochMs)]
+    return [
+      timestampSchema(),
+      (cell) => INFINITIES.get(cell) ?? new Instant(dialect.readTimestamp(cell, calendar).epochMs),
+    ]
   }
 
   const isMicros = granularity.startsWith('micros')
@@ -282,7 +274,7 @@ function timestampConverter({ values, database, differs }: ColumnOptions): Conve
   const read = (cell: Cell): Timestamp => {
     if (INFINITIES.has(cell))
       differs(`has an infinite timestamp, for which the original delivers a finite ${granularity}`)
-    const timestamp = parse(cell)
+    const timestamp = dialect.readTimestamp(cell, calendar)
     if (isProleptic && timestamp.nanos % 1_000_000 !== 0) {
       differs(
         'has microseconds, which the original drops with date.calendar.system=PROLEPTIC_GREGORIAN',
@@ -310,15 +302,19 @@ function timestampConverter({ values, database, differs }: ColumnOptions): Conve
   }
   if (!granularity.includes('iso')) return [new Schema('STRING'), (cell) => String(count(cell))]
 
+  // The original parses with java.util.Calendar, but formats with java.time.
+  const modern = calendarOf({ ...values, 'date.calendar.system': 'PROLEPTIC_GREGORIAN' })
+  const format = (local: LocalTime): string =>
+    `${dateTextOf(local)}T${isMicros ? local.time.slice(0, -3) : local.time}`
   const decode: Decode = (cell) => {
     const timestamp = read(cell)
-    if (!isProleptic && timestamp.epochMs < GREGORIAN_START_MS) {
+    const text = format(calendar.localTimeOf(timestamp))
+    if (timestamp.epochMs < 0 && text !== format(modern.localTimeOf(timestamp))) {
       differs(
-        'has a timestamp before 15 October 1582, which the original shifts to the Gregorian calendar',
+        'has a timestamp before 1900, whose text the original shifts to another calendar or offset',
       )
     }
-    const local = calendar.localTimeOf(timestamp)
-    return `${dateTextOf(local)}T${isMicros ? local.time.slice(0, -3) : local.time}`
+    return text
   }
   return [new Schema('STRING'), decode]
 }
