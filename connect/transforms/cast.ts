@@ -10,7 +10,15 @@ import { isIntegral, javaClassText, inferSchemaType } from '../api/data/java-cla
 import { narrowInteger, parseFloating } from '../api/data/java-number.ts'
 import { javaText } from '../api/data/java-text.ts'
 import { Decimal, exactMsOf, Instant, logicalTypeOf } from '../api/data/logical.ts'
-import { FLOAT32_SCHEMA, FLOAT64_SCHEMA, Schema, type SchemaType } from '../api/data/schema.ts'
+import {
+  FLOAT32_SCHEMA,
+  FLOAT64_SCHEMA,
+  INT16_SCHEMA,
+  INT32_SCHEMA,
+  INT8_SCHEMA,
+  Schema,
+  type SchemaType,
+} from '../api/data/schema.ts'
 import { Struct } from '../api/data/struct.ts'
 import type { Value } from '../api/data/value.ts'
 import { DataError } from '../api/errors.ts'
@@ -33,7 +41,10 @@ const OUTPUTS = [
 const INPUTS: readonly SchemaType[] = [...OUTPUTS, 'BYTES']
 const ALL_TYPES: ReadonlySet<string> = new Set([...INPUTS, 'ARRAY', 'MAP', 'STRUCT'])
 const BITS = { INT8: 8, INT16: 16, INT32: 32, INT64: 64 } as const
-const FLOAT_HINTS: Readonly<Partial<Record<Target, Schema>>> = {
+const NUMBER_HINTS: Readonly<Partial<Record<Target, Schema>>> = {
+  INT8: INT8_SCHEMA,
+  INT16: INT16_SCHEMA,
+  INT32: INT32_SCHEMA,
   FLOAT32: FLOAT32_SCHEMA,
   FLOAT64: FLOAT64_SCHEMA,
 }
@@ -78,7 +89,7 @@ class Cast implements Transform {
       const from = schema ?? getFloatHint(record, this.#side.name)
       const result = this.#side.replace(record, changed, cast(from, value, this.#valueTarget))
       if (schema === null)
-        setFloatHint(result, this.#side.name, FLOAT_HINTS[this.#valueTarget] ?? null)
+        setFloatHint(result, this.#side.name, NUMBER_HINTS[this.#valueTarget] ?? null)
       return result
     }
     if (schema === null) {
@@ -86,7 +97,7 @@ class Cast implements Transform {
       const map = new Map(source)
       for (const [name, target] of this.#fields) {
         map.set(name, cast(getFloatHint(source, name), source.get(name) ?? null, target))
-        setFloatHint(map, name, FLOAT_HINTS[target] ?? null)
+        setFloatHint(map, name, NUMBER_HINTS[target] ?? null)
       }
       return this.#side.replace(record, null, map)
     }

@@ -2,6 +2,7 @@ import { ConfigDef, setting, type Config } from '../../src/base/config-def.ts'
 import { ConfigError } from '../../src/base/errors.ts'
 import type { ConnectRecord, SinkRecord, Transform } from '../api/plugin-types.ts'
 import { exactInteger } from '../api/data/java-number.ts'
+import { setFloatHint } from '../api/data/float-hints.ts'
 import { Instant, timestampSchema } from '../api/data/logical.ts'
 import { Schema, optionalSchema } from '../api/data/schema.ts'
 import { Struct } from '../api/data/struct.ts'
@@ -78,9 +79,10 @@ class InsertField implements Transform {
     if (value === null) return record
     if (schema === null) {
       const map = new Map(requireMap(value, PURPOSE))
-      for (const { kind, name } of this.#insertions) {
+      for (const { kind, name, schema: type } of this.#insertions) {
         const inserted = this.#valueOf(kind, record)
         if (inserted !== null) map.set(name, inserted)
+        if (inserted !== null && kind === 'partition') setFloatHint(map, name, type)
       }
       return this.#side.replace(record, null, map)
     }

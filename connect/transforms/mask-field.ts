@@ -1,6 +1,6 @@
 import { ConfigDef, setting, type Config } from '../../src/base/config-def.ts'
 import type { ConnectRecord, Transform } from '../api/plugin-types.ts'
-import { getFloatHint, setFloatHint } from '../api/data/float-hints.ts'
+import { getNumberHint, setFloatHint } from '../api/data/float-hints.ts'
 import { isIntegral, javaClassOf, javaClassText } from '../api/data/java-class.ts'
 import { narrowInteger } from '../api/data/java-number.ts'
 import { Decimal, Instant } from '../api/data/logical.ts'
@@ -63,7 +63,7 @@ class MaskField implements Transform {
       for (const name of this.#fields) {
         const item = source.get(name) ?? null
         const isFloat = typeof item === 'number' && !isIntegral(item)
-        const hint = getFloatHint(source, name) ?? (isFloat ? FLOAT64_SCHEMA : null)
+        const hint = getNumberHint(source, name) ?? (isFloat ? FLOAT64_SCHEMA : null)
         map.set(name, this.#masked(item, hint))
         if (hint !== null) setFloatHint(map, name, hint)
       }

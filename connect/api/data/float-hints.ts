@@ -7,7 +7,7 @@ import { isMap, type Value } from './value.ts'
 interface Hint {
   /** A hint no longer applies once a plugin has put another value into the slot. */
   readonly value: unknown
-  /** FLOAT32 or FLOAT64. Null marks an integer, so that the slot inherits no hint. */
+  /** A float or a narrow integer. Null marks an int64, so that the slot inherits no hint. */
   readonly schema: Schema | null
 }
 
@@ -16,6 +16,12 @@ const hints = new WeakMap<object, Map<Value, Hint>>()
 
 /** The float schema of the schemaless number in a slot, or null if it is not known as a float. */
 export function getFloatHint(holder: object, slot: Value): Schema | null {
+  const schema = getNumberHint(holder, slot)
+  return schema?.type === 'FLOAT32' || schema?.type === 'FLOAT64' ? schema : null
+}
+
+/** Like `getFloatHint`, for a format that also tells an int32 from an int64. */
+export function getNumberHint(holder: object, slot: Value): Schema | null {
   const hint = hints.get(holder)?.get(slot)
   return hint !== undefined && hint.value === readSlot(holder, slot) ? hint.schema : null
 }
@@ -29,7 +35,7 @@ export function setFloatHint(holder: object, slot: Value, schema: Schema | null)
 
 /** Call after moving a value from one slot to another. */
 export function copyFloatHint(from: object, fromSlot: Value, to: object, toSlot: Value): void {
-  if (hints.has(from)) setFloatHint(to, toSlot, getFloatHint(from, fromSlot))
+  if (hints.has(from)) setFloatHint(to, toSlot, getNumberHint(from, fromSlot))
 }
 
 /** Keeps the hints of numbers that stayed in place when a transform copied a record or map. */
