@@ -2,7 +2,12 @@
 import type { AnyPlugin, Properties } from '../api/plugin-types.ts'
 import { connectorSettings } from '../config/connector-settings.ts'
 import { listOf } from './checked-connector.ts'
-import { DELETE_MODE, replacementOf, type Replacement } from './debezium/migrations.ts'
+import {
+  adjustsFieldNames,
+  DELETE_MODE,
+  replacementOf,
+  type Replacement,
+} from './debezium/migrations.ts'
 
 /** These cannot change which data arrives where, in which form, or who can read it. */
 const INERT = [
@@ -53,6 +58,7 @@ export function isHarmless(owner: Owner, name: string): boolean {
   const text = settings[name] ?? ''
   if (text.trim() === '' || isInert(name)) return true
   if (WITHOUT_HISTORY.test(plugin?.className ?? '') && OF_MYSQL.test(name)) return true
+  if (name === 'sanitize.field.names' && adjustsFieldNames(settings)) return true
 
   // A connector for PostgreSQL captures only one database.
   const database = settings['database.dbname']?.trim()
@@ -82,7 +88,7 @@ export function hasValue({ plugin, settings }: Owner, name: string, text: string
 /** Another setting has taken over. A filter must still withhold all that the unread one would. */
 export function isSuperseded(name: string, unread: string, actual: string): boolean {
   const isSubset = (part: string, whole: string): boolean =>
-    new Set(listOf(part)).isSubsetOf(new Set(listOf(whole)))
+    listOf(part).every((each) => listOf(whole).includes(each))
 
   if (EXCLUDES.test(name)) return isSubset(unread, actual)
   return !INCLUDES.test(name) || isSubset(actual, unread)

@@ -43,7 +43,7 @@ export function addJarPlugins(
   overruled: ReadonlySet<string>,
 ): Plugins {
   if (standIns.length === 0) return plugins
-  const kept = plugins.ofKinds(ALL_KINDS).filter(({ className }) => !overruled.has(className))
+  const kept = listAll(plugins).filter(({ className }) => !overruled.has(className))
   // Of a converter that is listed as a header converter too, the first entry must win.
   return new Plugins([...kept, ...standIns].toReversed())
 }
@@ -60,12 +60,19 @@ export function addStandIns(
   for (const each of missing) reportMissing(each, plugins, findings)
   if (missing.length === 0) return plugins
   // An installed plugin wins if a stand-in has the same simple name.
-  return new Plugins([...missing.map(createStandIn), ...plugins.ofKinds(ALL_KINDS).toReversed()])
+  return new Plugins([...missing.map(createStandIn), ...listAll(plugins).toReversed()])
+}
+
+/** Lists a class once for each kind of plugin that it is. */
+function listAll(plugins: Plugins): readonly AnyPlugin[] {
+  return ALL_KINDS.flatMap((kind) => plugins.ofKinds([kind]))
 }
 
 function reportMissing(setting: ClassSetting, plugins: Plugins, findings: Findings): void {
   const { name, className, isInherited = false } = setting
   if (hasPlaceholder(className) && !isInherited) return
+  if (findings.has((each) => each.kind === 'invalid' && each.setting === name)) return
+
   const subject = `${isInherited ? "the worker's " : ''}${name}`
   const suggestion = intendedClass(setting, plugins)
   if (suggestion !== undefined) {

@@ -3,6 +3,7 @@
 import type { Properties } from '../../api/plugin-types.ts'
 
 export const DELETE_MODE = 'delete.tombstone.handling.mode'
+const AVRO_CONVERTER = /^io\.(?:confluent|apicurio)\..*\.AvroConverter$/
 
 export interface Replacement {
   readonly name: string
@@ -84,6 +85,13 @@ export function replacementOf(name: string, settings: Properties): Replacement |
     default:
       return null
   }
+}
+
+/** Every release adjusts field names if the connector's own settings name such a converter. */
+export function adjustsFieldNames(settings: Properties): boolean {
+  return ['key.converter', 'value.converter'].some((name) =>
+    AVRO_CONVERTER.test(settings[name] ?? ''),
+  )
 }
 
 function deleteModeOf(settings: Properties): string {

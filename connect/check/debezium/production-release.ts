@@ -1,6 +1,5 @@
 // Applies the production release of Debezium to each of a connector's Debezium plugins.
 import { addPrefix } from '../../../src/base/with-prefix.ts'
-import type { Properties } from '../../api/plugin-types.ts'
 import { ALL_KINDS, classNamed } from '../../config/plugin-settings.ts'
 import { simpleName } from '../../plugins/plugins.ts'
 import { classSettings, type ResolvedConnector } from '../checked-connector.ts'
@@ -33,7 +32,17 @@ export function applyRelease(
     const plugin = worker.plugins.lookUp(ALL_KINDS, successor ?? className)
     const { settings } = use
     const declared = jar?.names ?? new Set<string>()
-    const context = { release, history, plugin, prefix, settings, declared, findings, redactor }
+    const lineage = PluginHistory.of(successor ?? className) ?? history
+    const context = {
+      release,
+      history: lineage,
+      plugin,
+      prefix,
+      settings,
+      declared,
+      findings,
+      redactor,
+    }
     for (const own of Object.keys(settings)) delete properties[prefix + own]
     Object.assign(properties, addPrefix(prefix, toCurrentSettings(context)))
 

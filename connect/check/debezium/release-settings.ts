@@ -7,13 +7,18 @@ import type { AnyPlugin, Properties } from '../../api/plugin-types.ts'
 import type { FindingKind, Findings } from '../findings.ts'
 import { hasPlaceholder } from '../placeholders.ts'
 import { consequenceOf, isHarmless, isInert, isSameValue, isSuperseded } from '../setting-harm.ts'
-import { currentValue, DELETE_MODE, renamedTo, replacementOf } from './migrations.ts'
+import {
+  adjustsFieldNames,
+  currentValue,
+  DELETE_MODE,
+  renamedTo,
+  replacementOf,
+} from './migrations.ts'
 import { isBefore, type PluginHistory } from './releases.ts'
 import type { SettingFacts } from './setting-facts.ts'
 
 /** The newest release that a bundled plugin follows. */
 const BUNDLED_RELEASE = '3.7'
-const AVRO_CONVERTER = /^io\.(?:confluent|apicurio)\..*\.AvroConverter$/
 
 export interface ReleaseContext {
   readonly release: string
@@ -22,7 +27,7 @@ export interface ReleaseContext {
   readonly plugin: AnyPlugin | null
   readonly prefix: string
   readonly settings: Properties
-  /** The settings that the user's jar defines, and has validated. */
+  /** The settings that the user's jar defines. */
   readonly declared: ReadonlySet<string>
   readonly findings: Findings
   readonly redactor: Redactor
@@ -69,11 +74,10 @@ class Conversion {
   }
 
   #convert(name: string, text: string, facts: SettingFacts): void {
-    const { history, release, prefix, plugin, declared } = this.#context
-    const problem = hasPlaceholder(text) || declared.has(name) ? null : problemWith(text, facts)
+    const { history, release, plugin } = this.#context
+    const problem = hasPlaceholder(text) ? null : problemWith(text, facts)
     if (problem !== null) {
-      this.#add('invalid', name, `${prefix}${name} must be ${problem} in Debezium ${release}`)
-      delete this.#current[name]
+      this.#rejectValue(name, text, problem)
       return
     }
 
@@ -81,7 +85,20 @@ class Conversion {
     const isNewer = isBefore(BUNDLED_RELEASE, release) && !history.factsOf(name, BUNDLED_RELEASE)
     if (removal !== undefined) this.#replaceSetting(name, removal)
     else if (isNewer && plugin?.config.keys.has(name) === false) this.#omit(name)
-    else if (problemWith(text, facts) === null) this.#replaceValue(name, text)
+    else this.#replaceValue(name, text)
+  }
+
+  /** Some of Debezium's validators leave values to the task, so this also applies with a jar. */
+  #rejectValue(name: string, text: string, expected: string): void {
+    const { release, prefix, declared, findings } = this.#context
+    delete this.#current[name]
+    if (findings.has(({ kind, setting: each }) => kind === 'invalid' && each === prefix + name))
+      return
+
+    // The jar may be a patch version that already has the value of a later release.
+    const isNew = this.#findLater(name, (later) => later !== null && !problemWith(text, later))
+    const kind = declared.has(name) && isNew !== undefined ? 'unchecked' : 'invalid'
+    this.#add(kind, name, `${prefix}${name} must be ${expected} in Debezium ${release}`)
   }
 
   #replaceSetting(name: string, removal: string): void {
@@ -137,17 +154,11 @@ class Conversion {
   /** These changes do not show as a new default of one setting. */
   #keepImplicitBehavior(): void {
     const { settings, plugin, prefix } = this.#context
-    const keep = (old: string, name: string, text: string, change: string): void => {
-      if (this.#factsOf(old) === null) return
-      this.#current[name] = text
-      if (isSameValue(settings[name], text)) return
-      const removal = this.#findLater(old, (later) => later === null)
-      this.#add('upgrade', name, `upgrade to ${removal}: ${change}; set ${prefix}${name}=${text}`)
-    }
-
-    if (!(DELETE_MODE in this.#current)) {
-      const change = 'a delete becomes a record with a null value instead of being dropped'
-      keep('delete.handling.mode', DELETE_MODE, 'drop', change)
+    if (this.#factsOf('delete.handling.mode') !== null && !(DELETE_MODE in this.#current)) {
+      const removal = this.#findLater('delete.handling.mode', (later) => later === null)
+      const message = `upgrade to ${removal}: a delete becomes a record with a null value instead of being dropped; set ${prefix}${DELETE_MODE}=drop`
+      this.#current[DELETE_MODE] = 'drop'
+      if (!(DELETE_MODE in settings)) this.#add('upgrade', DELETE_MODE, message)
     }
 
     const headers = 'extended.headers.enabled'
@@ -159,16 +170,11 @@ class Conversion {
     }
 
     const mode = 'field.name.adjustment.mode'
-    const converters = [settings['key.converter'], settings['value.converter']]
-    if (plugin?.config.keys.has(mode) === false && this.#origins.has(mode)) {
+    if (plugin?.config.keys.has(mode) !== true) {
       // MongoDB's connector writes documents as text, so it has no field names to adjust.
-      delete this.#current[mode]
-    } else if (
-      plugin?.config.keys.has(mode) === true &&
-      this.#current[mode] !== 'avro' &&
-      converters.some((each) => AVRO_CONVERTER.test(each ?? ''))
-    ) {
-      keep('sanitize.field.names', mode, 'avro', 'field names are no longer adjusted for Avro')
+      if (this.#origins.has(mode)) delete this.#current[mode]
+    } else if (adjustsFieldNames(settings) && (this.#current[mode] ?? 'none') === 'none') {
+      this.#current[mode] = 'avro'
     }
   }
 

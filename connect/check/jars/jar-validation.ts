@@ -1,6 +1,6 @@
 // Validates a connector's settings, as the user wrote them, with the plugins in the user's jars.
 import { messageOf } from '../../../src/base/errors.ts'
-import type { Properties } from '../../api/plugin-types.ts'
+import type { AnyPlugin, Properties } from '../../api/plugin-types.ts'
 import { VersionRange } from '../../config/version-range.ts'
 import { Plugins, simpleName } from '../../plugins/plugins.ts'
 import { classSettings, versionSetting, type ResolvedConnector } from '../checked-connector.ts'
@@ -21,7 +21,7 @@ export async function validateWithJars(
   connector: ResolvedConnector,
   jars: PluginJars,
 ): Promise<ResolvedConnector> {
-  const jarPlugins = jars.classes.map(createStandIn)
+  const jarPlugins = jars.classes.map((each) => standInFor(each, jars.classes))
   const index = new Plugins(jarPlugins)
   const properties = { ...connector.properties }
 
@@ -42,6 +42,16 @@ export async function validateWithJars(
   const results = new Map<string, JarResult>()
   for (const validation of validations) results.set(validation.use.name, await validation.run())
   return { ...connector, properties, jarPlugins, jars: results }
+}
+
+function standInFor(plugin: JarClass, all: readonly JarClass[]): AnyPlugin {
+  const standIn = createStandIn(plugin)
+  const convertsHeaders = all.some(
+    ({ className, kind }) => className === plugin.className && kind === 'header-converter',
+  )
+  return standIn.kind === 'converter' && !convertsHeaders
+    ? { ...standIn, convertsHeaders }
+    : standIn
 }
 
 function kindsOf({ name, kind }: ClassSetting): readonly JarClass['kind'][] {
@@ -126,14 +136,18 @@ class JarValidation {
             reason: `its validator was not run, because it could send the unresolved ${open} to a server`,
           } as const)
         : await this.#jars.validate(plugin, this.#settings)
-    if (outcome.kind === 'returned') return this.#reportResult(outcome.result, open)
-
-    // The ConfigDef alone shows errors that do not depend on why the validator did not finish.
     const parsed = await this.#jars.parse(plugin, this.#settings)
+    const unparsable = (parsed.kind === 'returned' ? parsed.result : []).filter(
+      (problem) => !this.#isOpen(problem),
+    )
+    if (outcome.kind === 'returned') return this.#reportResult(outcome.result, unparsable, open)
+
+    // These errors do not depend on why the validator did not finish. It may waive a required setting.
     const reported = outcome.kind === 'blocked' ? outcome.result : undefined
-    const certain = (parsed.kind === 'returned' ? parsed.result : [])
-      .filter((problem) => !this.#isOpen(problem))
-      .filter(({ setting }) => reported?.some((each) => each.setting === setting) ?? true)
+    const certain = unparsable.filter(
+      ({ setting }) =>
+        setting in this.#settings || (reported?.some((each) => each.setting === setting) ?? true),
+    )
     for (const problem of certain) this.#reject(problem)
 
     if (outcome.kind === 'blocked') {
@@ -149,12 +163,26 @@ class JarValidation {
       return 'rejected'
     }
 
-    if (certain.length > 0) return 'rejected'
-    return outcome.kind === 'blocked' ? 'accepted' : 'unknown'
+    return certain.length > 0 ? 'rejected' : 'unknown'
   }
 
-  #reportResult(problems: readonly JarProblem[], open: string): JarResult['verdict'] {
-    if (problems.length === 0) return 'accepted'
+  #reportResult(
+    problems: readonly JarProblem[],
+    unparsable: readonly JarProblem[],
+    open: string,
+  ): JarResult['verdict'] {
+    if (problems.length === 0) {
+      // A connector may override its validator with one that ignores its ConfigDef.
+      for (const { setting, message } of unparsable) {
+        const text = `the validator accepts what the plugin's ConfigDef rejects, so a task may fail: ${message}`
+        this.#add(
+          setting in this.#settings ? 'unchecked' : 'doubtful',
+          this.use.prefix + setting,
+          text,
+        )
+      }
+      return 'accepted'
+    }
 
     const certain = problems.filter((problem) => !this.#isOpen(problem))
     for (const problem of certain) this.#reject(problem)

@@ -45,7 +45,6 @@ export interface JarResult {
   readonly version: string | null
   /** The settings in its ConfigDef. */
   readonly names: ReadonlySet<string>
-  /** `accepted` includes a validator that rejected nothing before its connection was blocked. */
   readonly verdict: 'accepted' | 'rejected' | 'unknown'
   /** Whether the settings were converted from the jar's release of Debezium to the current one. */
   readonly isConverted?: boolean

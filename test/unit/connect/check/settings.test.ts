@@ -12,13 +12,19 @@ import {
   type Settings,
 } from './check-files.ts'
 
-const ROUTER = { type: 'RegexRouter', regex: 'a', replacement: 'b' }
+const ROUTER = { type: 'RegexRouter', regex: 'orders', replacement: 'b' }
 const MONGODB = {
   name: 'cdc',
   'connector.class': 'MongoDbConnector',
   'mongodb.connection.string': 'mongodb://db.invalid/?replicaSet=rs0',
   'topic.prefix': 'shop',
 }
+const ELASTICSEARCH = {
+  ...FILE_SINK,
+  'connector.class': 'ElasticsearchSinkConnector',
+  'connection.url': 'http://search.invalid',
+}
+const UNWRAPPED = { ...POSTGRES, ...transforms({ u: { type: 'ExtractNewRecordState' } }) }
 const ENV = { 'config.providers': 'env', 'config.providers.env.class': 'EnvVarConfigProvider' }
 
 describe('the settings of a connector', () => {
@@ -31,7 +37,7 @@ describe('the settings of a connector', () => {
       ...registryConverter(),
       'consumer.override.auto.offset.reset': 'by_duration:P1D',
     },
-    { ...JDBC_SINK, 'table.name.format': 'copy_${topic}' },
+    { ...JDBC_SINK, topics: 'orders', 'table.name.format': 'copy_${topic}' },
   ])('pass if they are valid: %j', async (settings) => {
     const report = await check([settings])
     expect([report.verdict, ...summaryOf(report)]).toEqual(['passed'])
@@ -72,7 +78,7 @@ describe('the settings of a connector', () => {
       'predicates.p.name',
     ],
   ])('get a suggestion in %j for %s', async (base, setting, suggestion) => {
-    const { connectors } = await check([{ ...base, [setting]: 'true' }])
+    const { connectors } = await check([{ ...base, [setting]: 'false' }])
     const line = Object.keys(base).length + 1
     expect(connectors[0]?.findings).toMatchObject([
       { severity: 'error', kind: 'misspelled', setting, line, suggestion },
@@ -131,22 +137,54 @@ describe('the settings of a connector', () => {
       },
       'removed transforms.u.drop.tombstones',
     ],
-    [{ ...MONGODB, 'mongodb.name': 'shop' }, 'removed mongodb.name'],
-    [{ ...POSTGRES, 'database.history.kafka.topic': 'a' }, 'removed database.history.kafka.topic'],
     [{ ...FILE_SINK, 'no.such.setting': 'x' }, 'unknown no.such.setting'],
     [
       { ...FILE_SINK, 'value.converter.schemas.enable': 'false' },
       'ignored value.converter.schemas.enable',
     ],
     [{ ...FILE_SINK, 'transforms.a.type': 'Filter' }, 'ignored transforms.a.type'],
-    [{ ...FILE_SINK, 'producer.override.acks': '1' }, 'ignored producer.override.acks'],
     [
-      { ...FILE_SOURCE, 'errors.deadletterqueue.topic.name': 'bad' },
+      { ...FILE_SINK, 'producer.override.security.protocol': 'SSL' },
+      'ignored producer.override.security.protocol',
+    ],
+    [
+      { ...FILE_SOURCE, 'errors.tolerance': 'all', 'errors.deadletterqueue.topic.name': 'bad' },
       'ignored errors.deadletterqueue.topic.name',
     ],
   ])('fail in %j', async (settings, ...expected) => {
     const report = await check([settings])
     expect([report.verdict, ...summaryOf(report)]).toEqual(['failed', ...expected])
+  })
+
+  it.each<[severity: string, name: string, text: string, others: Settings]>([
+    ['warning', 'type.name', '_doc', ELASTICSEARCH],
+    ['error', 'topic.index.map', 'orders:sales', ELASTICSEARCH],
+    ['warning', 'mongodb.name', 'shop', MONGODB],
+    ['error', 'field.blacklist', 'shop.users.ssn', MONGODB],
+    ['warning', 'database.server.name', 'shop', POSTGRES],
+    ['warning', 'database.history.kafka.topic', 'a', POSTGRES],
+    ['warning', 'include.schema.changes', 'true', POSTGRES],
+    ['warning', 'database.whitelist', 'shop', POSTGRES],
+    ['error', 'database.whitelist', 'sales', POSTGRES],
+    ['warning', 'column.blacklist', '', POSTGRES],
+    ['warning', 'column.blacklist', 'a.b.c', { ...POSTGRES, 'column.exclude.list': 'a.b.c,a.b.d' }],
+    ['error', 'column.blacklist', 'a.b.c', { ...POSTGRES, 'column.exclude.list': 'a.b.d' }],
+    ['error', 'table.whitelist', 'a.b', { ...POSTGRES, 'table.include.list': 'a.b,a.c' }],
+    ['warning', 'sanitize.field.names', 'false', POSTGRES],
+    ['error', 'sanitize.field.names', 'true', POSTGRES],
+    ['error', 'truncate.handling.mode', 'include', { ...POSTGRES, 'skipped.operations': 't' }],
+    ['warning', 'transforms.u.delete.handling.mode', 'none', UNWRAPPED],
+    ['error', 'transforms.u.delete.handling.mode', 'rewrite', UNWRAPPED],
+    ['warning', 'producer.override.acks', '1', FILE_SINK],
+    ['warning', 'errors.deadletterqueue.topic.name', 'bad', FILE_SOURCE],
+    ['warning', 'internal.key.converter', 'JsonConverter', FILE_SINK],
+    ['warning', 'flush.timeout.ms', '5', FILE_SINK],
+    ['warning', 'task.max', '1', FILE_SINK],
+    ['error', 'task.max', '2', FILE_SINK],
+  ])('that have no effect follow the harm: %s for %s=%s', async (severity, name, text, others) => {
+    const { connectors } = await check([{ ...others, [name]: text }])
+    const own = connectors[0]?.findings.filter(({ setting }) => setting === name)
+    expect(own).toMatchObject([{ severity }])
   })
 
   it('only cause a warning if they are unknown without strict mode, and a note if allowed', async () => {
@@ -212,7 +250,9 @@ describe('a check', () => {
     [{ ...JDBC_SINK, 'connection.url': 'jdbc:sqlserver://db.invalid' }, 'connection.url'],
   ])('is incomplete for %j', async (settings, name) => {
     const report = await check([settings])
-    expect([report.verdict, ...summaryOf(report)]).toEqual(['incomplete', `unchecked ${name}`])
+    // A note may add that no record was processed.
+    const findings = summaryOf(report).filter((each) => each !== 'note null')
+    expect([report.verdict, ...findings]).toEqual(['incomplete', `unchecked ${name}`])
   })
 
   it('finds the other errors of a connector that it cannot check completely', async () => {
