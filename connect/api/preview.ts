@@ -77,8 +77,12 @@ export interface SourcePreview extends Preview {
   /**
    * One record of each kind that these settings can cause, with the sample's own record first. It
    * returns nothing if the connector does not write the sample's topic, and throws as a task would.
+   * With `isMainOnly`, the caller uses only the first record.
    */
-  emit(sample: PreviewSample): readonly PreviewRecord[] | Promise<readonly PreviewRecord[]>
+  emit(
+    sample: PreviewSample,
+    options?: { readonly isMainOnly: boolean },
+  ): readonly PreviewRecord[] | Promise<readonly PreviewRecord[]>
 }
 
 /** A part of a sink's output. */

@@ -2,18 +2,17 @@
 import type { CheckedConnector } from './checked-connector.ts'
 import { DEFAULT_TOPIC } from './fallback-preview.ts'
 import { isOpaque, judgeGenerated, type GeneratedRun } from './generated-problems.ts'
-import { BARE_ROW } from './generated-rows.ts'
 import { checkFilters } from './idle-filters.ts'
 import { Pipeline, type Entry } from './pipeline.ts'
 import { hasPlaceholder } from './placeholders.ts'
-import { problemsOf, reportObservations, type Observation } from './record-findings.ts'
+import { reportObservations, type Observation } from './record-findings.ts'
 import { listServerNeeds, reportGaps, reportUnreadSource } from './record-gaps.ts'
-import { scopeOf, searchRows } from './row-search.ts'
+import { firstRowOf, scopeOf, searchRows, type SearchResult } from './row-search.ts'
 import type { SampleRecord } from './sample-records.ts'
 import { runSamples, SAMPLE_SCOPE, type SampleRun } from './sample-runs.ts'
 import { checkClaims } from './shared-resources.ts'
 import { checkSubscription, topicsOf } from './sink-topics.ts'
-import type { Trace, TraceStep } from './trace-types.ts'
+import { problemsOf, type Trace, type TraceStep } from './trace-types.ts'
 
 export interface RecordResult {
   /** The steps of each sample that reached the connector, and then of the records that it causes. */
@@ -82,13 +81,15 @@ async function searchSources(
 
   const runs: GeneratedRun[] = []
   for (const connector of sources) {
-    const task = await pipeline.taskOf(connector, scopeOf(BARE_ROW))
+    const task = await pipeline.taskOf(connector, scopeOf(firstRowOf(connector)))
     if (task === null) continue
 
     const isRealistic = task.hasPreview || task.isApproximated
+    let result: SearchResult | undefined
     for (const input of task.source.inputs(topics)) {
       const entry = { ...input, connector }
-      runs.push({ entry, isRealistic, ...(await searchRows(pipeline, entry)) })
+      result = await searchRows(pipeline, entry, result)
+      runs.push({ ...result, entry, isRealistic })
     }
   }
   return runs
@@ -110,11 +111,13 @@ async function searchSinks(
       .map(({ written }) => written?.stored.topic)
     const inputs = topicsOf(connector)
 
+    let result: SearchResult | undefined
     for (const input of inputs.length > 0 ? inputs : [{ topic: DEFAULT_TOPIC, isAssumed: true }]) {
       if (input.isAssumed ? known.length > 0 : known.includes(input.topic)) continue
 
       const entry = { ...input, connector }
-      runs.push({ entry, isRealistic: true, ...(await searchRows(pipeline, entry)) })
+      result = await searchRows(pipeline, entry, result)
+      runs.push({ ...result, entry, isRealistic: true })
       known.push(input.topic)
     }
   }

@@ -1,10 +1,13 @@
-// Finds the conversions that succeed, but do not preserve the data.
+// Finds the converters that do not preserve the data, or do not agree on a topic's format.
 import { Struct } from '../api/data/struct.ts'
 import type { ConnectRecord } from '../api/plugin-types.ts'
 import type { Converter, ConverterName } from './checked-connector.ts'
 import { describeConverter, formatOf, SIDES } from './converter-formats.ts'
 import type { OfflineTask } from './offline-task.ts'
-import type { Written } from './trace-types.ts'
+import type { Problem, Trace, Written } from './trace-types.ts'
+
+/** The index of the step in which a sink's converters run. */
+const SINK_CONVERTERS = 1
 
 /** `record` is what the source's converters have accepted. */
 export function checkWriting(task: OfflineTask, record: ConnectRecord): void {
@@ -76,4 +79,28 @@ function differInRegistry(writer: Converter, reader: Converter): boolean {
 
   const useRegistry = formatOf(writer) === 'registry' && formatOf(reader) === 'registry'
   return useRegistry && urlOf(writer) !== urlOf(reader)
+}
+
+/** Whether the converters of a source and a sink disagree, whatever the data is. */
+export function concernsFormats(trace: Trace, problem: Problem): boolean {
+  return (
+    isInSinkConverter(trace, problem) &&
+    trace.written !== null &&
+    !hasUnknownContent(trace, problem)
+  )
+}
+
+export function isInSinkConverter({ connector }: Trace, { step }: Problem): boolean {
+  return connector.plugin.kind === 'sink' && step === SINK_CONVERTERS
+}
+
+/** Bytes can hold any format, and a string any JSON. */
+export function hasUnknownContent({ connector, written }: Trace, { setting }: Problem): boolean {
+  if (written === null || (setting !== 'key.converter' && setting !== 'value.converter'))
+    return false
+
+  const from = formatOf(written.source.converters[setting])
+  const data = written.record[setting === 'key.converter' ? 'key' : 'value']
+  const readsJson = formatOf(connector.converters[setting]).startsWith('json')
+  return from === 'bytes' || (from === 'string' && typeof data === 'string' && readsJson)
 }

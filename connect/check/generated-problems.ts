@@ -1,13 +1,11 @@
 // Decides what a problem of a generated row says about the user's records.
 import { formatOf } from './converter-formats.ts'
+import { concernsFormats, hasUnknownContent, isInSinkConverter } from './converter-problems.ts'
 import { fieldNamesOf, toSample, type Row } from './generated-rows.ts'
 import type { Entry, Pipeline } from './pipeline.ts'
-import { mentionedIn, problemsOf, type Observation } from './record-findings.ts'
+import { mentionedIn, type Observation } from './record-findings.ts'
 import { compareAt, scopeOf, type SearchResult } from './row-search.ts'
-import type { Problem, Trace } from './trace-types.ts'
-
-/** The index of the step in which a sink's converters run. */
-const SINK_CONVERTERS = 1
+import { problemsOf, type Problem, type Trace } from './trace-types.ts'
 
 export interface GeneratedRun extends SearchResult {
   readonly entry: Entry
@@ -113,36 +111,16 @@ async function compareFormats(
   pipeline: Pipeline,
   { entry, best }: GeneratedRun,
 ): Promise<readonly Observation[]> {
-  const options = { scope: `bypassed ${scopeOf(best.row)}`, bypassesFailures: true }
+  const options = {
+    isMainOnly: true,
+    scope: `bypassed ${scopeOf(best.row)}`,
+    bypassesFailures: true,
+  }
   const traces = await pipeline.run(entry, toSample(best.row), options)
 
   return traces.flatMap((trace) =>
     problemsOf(trace)
-      .filter((problem) => trace.isMain && concernsFormats(trace, problem))
+      .filter((problem) => concernsFormats(trace, problem))
       .map((problem): Observation => ({ trace, problem, evidence: 'every row' })),
   )
-}
-
-/** Whether the converters of a source and a sink disagree, whatever the data is. */
-function concernsFormats(trace: Trace, problem: Problem): boolean {
-  return (
-    isInSinkConverter(trace, problem) &&
-    trace.written !== null &&
-    !hasUnknownContent(trace, problem)
-  )
-}
-
-function isInSinkConverter({ connector }: Trace, { step }: Problem): boolean {
-  return connector.plugin.kind === 'sink' && step === SINK_CONVERTERS
-}
-
-/** Bytes can hold any format, and a string any JSON. */
-function hasUnknownContent({ connector, written }: Trace, { setting }: Problem): boolean {
-  if (written === null || (setting !== 'key.converter' && setting !== 'value.converter'))
-    return false
-
-  const from = formatOf(written.source.converters[setting])
-  const data = written.record[setting === 'key.converter' ? 'key' : 'value']
-  const readsJson = formatOf(connector.converters[setting]).startsWith('json')
-  return from === 'bytes' || (from === 'string' && typeof data === 'string' && readsJson)
 }

@@ -79,7 +79,8 @@ export function editedRows(row: Row): readonly Variant[] {
     }))
     return [...retyped, { row: { ...row, fields: fields.toSpliced(index, 1) }, isRetyped: false }]
   })
-  return [...edited, { row: { ...row, fields: BARE_ROW.fields }, isRetyped: false }]
+  const bare = { row: { ...row, fields: BARE_ROW.fields }, isRetyped: false }
+  return fields.length > 2 ? [...edited, bare] : edited
 }
 
 /** The other records that a producer could make of the same fields. */

@@ -16,45 +16,47 @@ export interface Entry extends PreviewInput {
 }
 
 export interface RunOptions {
-  /**
-   * Runs in one scope share their tasks and their registry, so a later record meets the schemas and
-   * tables that an earlier one has created.
-   */
+  /** Runs in one scope share their tasks, so a record meets the tables of the earlier ones. */
   readonly scope: string
   /** A source's transform that fails passes the record on unchanged. */
   readonly bypassesFailures?: boolean
+  readonly isMainOnly?: boolean
+  /** Limits the run to some kinds of record, and to some sinks. */
+  readonly selects?: (connector: CheckedConnector, kind: RecordKind) => boolean
 }
 
-interface Scope {
-  readonly registry: string
-  readonly tasks: Map<CheckedConnector, OfflineTask | null>
-}
-
-/** In-memory registries last until the process exits, so each scope needs a new name. */
+/** In-memory registries last until the process exits, so each pipeline needs a new name. */
 let registries = 0
 
 export class Pipeline {
   /** Why the converters or transforms of a connector could not be created. */
   readonly failures = new Map<CheckedConnector, string>()
   readonly #subscriptions: ReadonlyMap<CheckedConnector, (topic: string) => boolean>
-  readonly #scopes = new Map<string, Scope>()
+  readonly #readers = new Map<string, readonly CheckedConnector[]>()
+  readonly #scopes = new Map<string, Map<CheckedConnector, OfflineTask | null>>()
+  readonly #registry = `connect-check-${++registries}`
 
   constructor(sinks: readonly CheckedConnector[]) {
     this.#subscriptions = new Map(sinks.map((sink) => [sink, subscriptionOf(sink)]))
   }
 
   readersOf(topic: string): readonly CheckedConnector[] {
-    return [...this.#subscriptions].filter(([, reads]) => reads(topic)).map(([sink]) => sink)
+    const readers =
+      this.#readers.get(topic) ??
+      [...this.#subscriptions].filter(([, reads]) => reads(topic)).map(([sink]) => sink)
+    this.#readers.set(topic, readers)
+    return readers
   }
 
   /** Resolves to null if the connector has an entry in `failures`. */
   async taskOf(connector: CheckedConnector, scope: string): Promise<OfflineTask | null> {
-    const { registry, tasks } = this.#scope(scope)
+    const tasks = this.#scopes.get(scope) ?? new Map<CheckedConnector, OfflineTask | null>()
+    this.#scopes.set(scope, tasks)
     if (tasks.has(connector)) return tasks.get(connector) ?? null
 
     let task: OfflineTask | null = null
     try {
-      task = new OfflineTask(connector, registry)
+      task = new OfflineTask(connector, this.#registry)
     } catch (error) {
       this.failures.set(connector, connector.redactor.redact(messageOf(error)))
     }
@@ -65,7 +67,7 @@ export class Pipeline {
   }
 
   tasksOf(connector: CheckedConnector, scopes: Iterable<string>): readonly OfflineTask[] {
-    return [...scopes].flatMap((scope) => this.#scopes.get(scope)?.tasks.get(connector) ?? [])
+    return [...scopes].flatMap((scope) => this.#scopes.get(scope)?.get(connector) ?? [])
   }
 
   /** Rejects if the sample is not valid Connect data, or if a sink's converter cannot write it. */
@@ -83,30 +85,35 @@ export class Pipeline {
   }
 
   close(): void {
-    for (const { tasks } of this.#scopes.values()) for (const task of tasks.values()) task?.close()
+    for (const tasks of this.#scopes.values()) for (const task of tasks.values()) task?.close()
   }
 
   async #runSource(
     task: OfflineTask,
     topic: string,
     sample: SampleRecord,
-    { scope, bypassesFailures = false }: RunOptions,
+    options: RunOptions,
   ): Promise<readonly Trace[]> {
+    const { bypassesFailures = false, isMainOnly = false, selects } = options
     const input = toPreviewSample(task.connector, sample, topic)
     const reading = new RecordTracer(task, { kind: 'data', isMain: true })
     let emitted: readonly PreviewRecord[]
     try {
       emitted = input.isEmitted
         ? [emitUnchanged(task.connector, input)]
-        : await task.source.emit(input)
+        : await task.source.emit(input, { isMainOnly })
     } catch (error) {
       reading.failInConnector(error)
       return [reading.trace]
     }
 
     const traces: Trace[] = []
-    for (const [index, { record, ...described }] of emitted.entries()) {
+    for (const [index, { record, ...described }] of emitted
+      .slice(0, isMainOnly ? 1 : undefined)
+      .entries()) {
       const kind = { ...described, isMain: index === 0 }
+      if (selects?.(task.connector, kind) === false) continue
+
       const tracer = new RecordTracer(task, kind)
       const { trace } = tracer
       if (kind.isMain) trace.problems.push(...reading.trace.problems)
@@ -119,14 +126,20 @@ export class Pipeline {
       const { stored } = trace.written
       const timestampMs = stored.timestampMs ?? sample.timestampMs
       const written = { ...trace.written, stored: { ...stored, timestampMs } }
-      traces.push(...(await this.#runSinks(written, kind, scope)))
+      traces.push(...(await this.#runSinks(written, kind, options)))
     }
     return traces
   }
 
-  async #runSinks(written: Written, kind: RecordKind, scope: string): Promise<readonly Trace[]> {
+  async #runSinks(
+    written: Written,
+    kind: RecordKind,
+    { scope, selects }: RunOptions,
+  ): Promise<readonly Trace[]> {
     const traces: Trace[] = []
     for (const sink of this.readersOf(written.stored.topic)) {
+      if (selects?.(sink, kind) === false) continue
+
       const task = await this.taskOf(sink, scope)
       if (task === null) continue
 
@@ -135,14 +148,5 @@ export class Pipeline {
       traces.push(tracer.trace)
     }
     return traces
-  }
-
-  #scope(name: string): Scope {
-    const scope = this.#scopes.get(name) ?? {
-      registry: `connect-check-${++registries}`,
-      tasks: new Map(),
-    }
-    this.#scopes.set(name, scope)
-    return scope
   }
 }

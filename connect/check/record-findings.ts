@@ -5,7 +5,6 @@ import { describeConverters } from './converter-formats.ts'
 import { describeWriter } from './converter-problems.ts'
 import type { FindingKind } from './findings.ts'
 import { hasPlaceholder } from './placeholders.ts'
-import { firstError } from './row-search.ts'
 import type { Problem, Trace } from './trace-types.ts'
 
 /** The value of such a setting does not change what a connector does with a record. */
@@ -17,14 +16,6 @@ export interface Observation {
   readonly problem: Problem
   /** The records that have the problem: the user's, or generated rows. */
   readonly evidence: 'sample' | 'every row' | 'most rows' | 'one row'
-}
-
-/** Omits the problems that follow from an earlier one. */
-export function problemsOf(trace: Trace): readonly Problem[] {
-  const error = firstError(trace)
-  return trace.problems.filter(
-    ({ step, harm }) => error === undefined || step <= error.step || harm === 'exposes',
-  )
 }
 
 /** Adds one finding for all the records that have the same problem. */
@@ -71,8 +62,10 @@ const SEVERITY_ORDER: readonly FindingKind[] = [
   'note',
 ]
 
-function kindOf({ trace, problem: { harm }, evidence }: Observation): FindingKind | null {
+function kindOf({ trace, problem: { harm, message }, evidence }: Observation): FindingKind | null {
   const { isMain, isRare = false, connector, written } = trace
+  // The plugin has taken an unresolved value for a name.
+  if (hasUnknownSettings(connector) && hasPlaceholder(message)) return 'note'
   if (evidence === 'one row') return isMain && harm !== 'doubtful' ? 'note' : null
   if (isRare && !isMain) return harm === 'doubtful' ? null : 'note'
   if (harm === 'doubtful' || harm === 'exposes') return harm

@@ -1,5 +1,7 @@
 // Without a sample, the user's fields are not known. This searches for a row that the pipeline
 // accepts, and finds the problems that no change to the row affects.
+import type { CheckedConnector } from './checked-connector.ts'
+import { concernsFormats } from './converter-problems.ts'
 import {
   BARE_ROW,
   editedRows,
@@ -11,10 +13,11 @@ import {
   type Row,
   type Variant,
 } from './generated-rows.ts'
-import type { Entry, Pipeline } from './pipeline.ts'
-import type { Problem, Trace } from './trace-types.ts'
+import type { Entry, Pipeline, RunOptions } from './pipeline.ts'
+import { firstError, problemsOf, type Problem, type RecordKind, type Trace } from './trace-types.ts'
 
 const MAX_ATTEMPTS = 60
+const TOPIC_SETTING = /^(?:topic\.override\.|topic\.\w+\.ignore$|message\.key\.columns$)/
 
 export interface Attempt extends Variant {
   readonly traces: readonly Trace[]
@@ -29,58 +32,88 @@ export interface SearchResult {
   readonly hasAllFields: boolean
 }
 
-export async function searchRows(pipeline: Pipeline, entry: Entry): Promise<SearchResult> {
-  const tried = new Map<string, readonly Trace[]>()
-  const attempt = async (variant: Variant): Promise<Attempt> => {
-    const scope = scopeOf(variant.row)
+/** The row with which a search starts. */
+export function firstRowOf(connector: CheckedConnector): Row {
+  return withFields(BARE_ROW, fieldNamesOf(connector))
+}
+
+/** `earlier` is the result of another table or topic of the same connector. */
+export async function searchRows(
+  pipeline: Pipeline,
+  entry: Entry,
+  earlier?: SearchResult,
+): Promise<SearchResult> {
+  let attempts = 0
+  const run = (row: Row, limits: Partial<RunOptions> = {}): Promise<readonly Trace[]> => {
+    attempts += 1
     // A sink's converter may be unable to write the row, as Protobuf is for some names.
-    const traces =
-      tried.get(scope) ??
-      (await pipeline.run(entry, toSample(variant.row), { scope }).catch(() => []))
-    tried.set(scope, traces)
-    return { ...variant, traces }
+    return pipeline.run(entry, toSample(row), { ...limits, scope: scopeOf(row) }).catch(() => [])
+  }
+  const attempt = async (row: Row): Promise<Attempt> => ({
+    row,
+    isRetyped: false,
+    traces: await run(row),
+  })
+
+  // If a row takes the same path as in another table, so do its updates and deletes.
+  if (earlier !== undefined && !earlier.best.traces.some(hasTopicSettings)) {
+    const traces = await run(earlier.best.row, { isMainOnly: true })
+    const known = earlier.best.traces.filter(({ isMain }) => isMain)
+    const isSame =
+      traces.length === known.length && traces.every((trace, at) => isSamePath(trace, known[at]))
+    if (isSame) return { ...earlier, best: { ...earlier.best, traces } }
   }
 
-  const seen = new Set(BARE_ROW.fields.map(([name]) => name))
-  let best = await attempt({ row: BARE_ROW, isRetyped: false })
-  while (tried.size < MAX_ATTEMPTS) {
+  let best = await attempt(firstRowOf(entry.connector))
+  const seen = new Set(best.row.fields.map(([name]) => name))
+  while (attempts < MAX_ATTEMPTS) {
     // A row reaches further connectors as it improves, and needs their fields too.
     const reached = new Set(best.traces.map(({ connector }) => connector))
     const names = [...new Set([...reached].flatMap(fieldNamesOf))].filter((name) => !seen.has(name))
     if (names.length > 0) {
       for (const name of names) seen.add(name)
-      best = await attempt({ row: withFields(best.row, names), isRetyped: false })
+      best = await attempt(withFields(best.row, names))
       continue
     }
 
-    const others: Attempt[] = []
     const start = best
-    for (const variant of variantsOf(start, entry)) {
-      const other = await attempt(variant)
-      others.push(other)
-      if (progressOf(other) <= progressOf(start)) continue
+    const open = findOpenTraces(start.traces)
+    const selects: RunOptions['selects'] = (connector, kind) =>
+      open.some(
+        (trace) =>
+          roleOf(trace) === roleOf(kind) &&
+          (connector === entry.connector || connector === trace.connector),
+      )
 
-      best = other
+    const others: Attempt[] = []
+    for (const variant of variantsOf(start, open, entry)) {
+      const traces = await run(variant.row, {
+        selects,
+        isMainOnly: open.every(({ isMain }) => isMain),
+      })
+      others.push({ ...variant, traces })
+      if (
+        progressOf(traces) <=
+        progressOf(start.traces.filter((each) => selects(each.connector, each)))
+      )
+        continue
+
+      const whole = await attempt(variant.row)
+      if (progressOf(whole.traces) <= progressOf(start.traces)) continue
+
+      best = whole
       break
     }
-    if (best === start)
-      return {
-        best,
-        others,
-        hasAllFields: best.row.form === 'row' && best.row.fields.length === seen.size,
-      }
+
+    const hasAllFields = best.row.form === 'row' && best.row.fields.length === seen.size
+    if (best === start) return { best, others, hasAllFields }
   }
   return { best, others: null, hasAllFields: false }
 }
 
-/** Rows have different schemas, which a registry or a table would not accept one after another. */
+/** Rows have different schemas, which a table would not accept one after another. */
 export function scopeOf(row: Row): string {
   return JSON.stringify(row)
-}
-
-/** Later problems of a trace follow from this one. */
-export function firstError({ problems }: Trace): Problem | undefined {
-  return problems.find(({ harm }) => harm !== 'doubtful' && harm !== 'exposes')
 }
 
 /** What another run of the same entry did at the step of a problem. */
@@ -102,21 +135,56 @@ export function compareAt(
 }
 
 /** A sink's own sample stands for the same data as a source's insert. */
-function roleOf({ isMain, kind }: Trace): string {
+function roleOf({ isMain, kind }: RecordKind): string {
   return isMain && kind !== 'tombstone' ? 'data' : kind
 }
 
-function variantsOf({ row, traces }: Attempt, { connector }: Entry): readonly Variant[] {
-  const isBlocked = traces.length === 0 || traces.some((trace) => trace.isMain && firstError(trace))
-  if (!isBlocked && traces.every(({ problems }) => problems.length === 0)) return []
-
-  return [
-    ...(connector.plugin.kind === 'sink' ? otherForms(row) : []),
-    ...retypedRows(row),
-    ...(isBlocked ? editedRows(row) : []),
-  ]
+function hasTopicSettings({ connector }: Trace): boolean {
+  return Object.keys(connector.properties).some((name) => TOPIC_SETTING.test(name))
 }
 
-function progressOf({ traces }: Attempt): number {
+function isSamePath(trace: Trace, other: Trace | undefined): boolean {
+  const pathOf = ({ steps, problems }: Trace): string =>
+    JSON.stringify([steps.map(({ outcome }) => outcome), problems])
+  return trace.connector === other?.connector && pathOf(trace) === pathOf(other)
+}
+
+/** The traces whose problems another row might avoid. */
+function findOpenTraces(traces: readonly Trace[]): readonly Trace[] {
+  const blocked = traces.filter((trace) => trace.isMain && firstError(trace))
+  return traces
+    .filter(mayDependOnRow)
+    .filter((trace) => !blocked.some((main) => followsFrom(trace, main)))
+}
+
+/** Whether another kind of record fails where the row's own record does. */
+function followsFrom(trace: Trace, main: Trace): boolean {
+  return (
+    !trace.isMain &&
+    trace.connector === main.connector &&
+    firstError(trace)?.step === firstError(main)?.step
+  )
+}
+
+function mayDependOnRow(trace: Trace): boolean {
+  if (trace.isRare === true && !trace.isMain) return false
+  return problemsOf(trace).some((problem) => !concernsFormats(trace, problem))
+}
+
+function variantsOf(
+  { row, traces }: Attempt,
+  open: readonly Trace[],
+  { connector }: Entry,
+): readonly Variant[] {
+  const forms = connector.plugin.kind === 'sink' ? otherForms(row) : []
+  const isBlocked = traces.length === 0 || open.some((trace) => trace.isMain && firstError(trace))
+  if (isBlocked) return [...forms, ...retypedRows(row), ...editedRows(row)]
+
+  return open.length === 0
+    ? []
+    : [...forms, ...retypedRows(row).filter(({ isRetyped }) => isRetyped)]
+}
+
+function progressOf(traces: readonly Trace[]): number {
   return traces.reduce((sum, trace) => sum + (firstError(trace)?.step ?? trace.steps.length), 0)
 }

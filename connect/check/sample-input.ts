@@ -1,4 +1,5 @@
 // Turns a sample into the input of a source or a sink.
+import type { SchemaAndValue } from '../api/data/value.ts'
 import type { SourceRecord } from '../api/plugin-types.ts'
 import type { PreviewSample } from '../api/preview.ts'
 import type { CheckedConnector } from './checked-connector.ts'
@@ -20,7 +21,6 @@ export interface SourceInput extends PreviewSample {
   readonly isEmitted: boolean
 }
 
-/** Throws `DataError`. */
 export function toPreviewSample(
   { plugin }: CheckedConnector,
   sample: SampleRecord,
@@ -32,14 +32,20 @@ export function toPreviewSample(
   const isEmitted = value === null || isEvent
   const isOfDocument = isEmitted && plugin.className.startsWith('io.debezium.connector.mongodb.')
   const key = isOfDocument ? toDocumentKey(sample) : sample.key
+  const data: Partial<Record<Side, SchemaAndValue>> = {}
 
   return {
     topic,
     isEmitted,
     isGenerated: sample.isGenerated,
     timestampMs: sample.timestampMs,
-    key: toData(key, schemaName(topic, 'key')),
-    value: toData(sample.value, schemaName(topic, 'value')),
+    // A document may have no schema, as with an array of mixed types, and its source needs none.
+    get key() {
+      return (data.key ??= toData(key, schemaName(topic, 'key')))
+    },
+    get value() {
+      return (data.value ??= toData(sample.value, schemaName(topic, 'value')))
+    },
     json: { key: payloadOf(key), value },
     bytes: { key: toBytes(key, false), value: toBytes(sample.value, false) },
   }

@@ -3,7 +3,7 @@ import { catchPatternError } from '../../src/base/patterns/pattern-error.ts'
 import type { PreviewInput } from '../api/preview.ts'
 import { exampleMatches } from '../common/pattern-examples.ts'
 import { listOf, type CheckedConnector } from './checked-connector.ts'
-import { validateTopicName } from '../../src/base/topic-name.ts'
+import { isLegalTopicName, validateTopicName } from '../../src/base/topic-name.ts'
 import { anyNamePasses, nameCondition } from '../common/name-search.ts'
 import { hasPlaceholder } from './placeholders.ts'
 
@@ -31,7 +31,11 @@ export function topicsOf({
 /** The worker accepts a subscription that no topic can satisfy. */
 export function checkSubscription({ properties, findings, redactor }: CheckedConnector): void {
   const pattern = (properties['topics.regex'] ?? '').trim()
-  if (pattern !== '' && !canMatchTopic(pattern)) {
+  if (
+    pattern !== '' &&
+    !exampleMatches(pattern).some(isLegalTopicName) &&
+    !canMatchTopic(pattern)
+  ) {
     const message =
       'topics.regex can match no valid topic name, so the sink gets no records. It is one pattern; separate alternatives with |'
     findings.add('task-fails', 'topics.regex', message)

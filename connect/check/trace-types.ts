@@ -57,3 +57,16 @@ export interface Trace extends RecordKind {
   /** The output of a source, or the input of a sink that has a source. */
   written: Written | null
 }
+
+/** Later problems of a trace follow from this one. */
+export function firstError({ problems }: Trace): Problem | undefined {
+  return problems.find(({ harm }) => harm !== 'doubtful' && harm !== 'exposes')
+}
+
+/** Omits the problems that follow from an earlier one. */
+export function problemsOf(trace: Trace): readonly Problem[] {
+  const error = firstError(trace)
+  return trace.problems.filter(
+    ({ step, harm }) => error === undefined || step <= error.step || harm === 'exposes',
+  )
+}

@@ -46,14 +46,14 @@ export function createRelationalPreview(
 
   return {
     inputs: (topics) => tables.inputs(topics),
-    emit: async (sample: PreviewSample) => {
+    emit: async (sample: PreviewSample, options) => {
       const name = tables.tableOf(sample.topic)
       if (name === null) return []
 
       recorder.restart(sample.timestampMs)
       const given = tableFromSample(name, sample)
       const table = sample.isGenerated === true ? withNamedColumns(given, database.values) : given
-      const records = await recordsOf(table, database, recorder)
+      const records = await recordsOf(table, database, recorder, options?.isMainOnly === true)
       return sample.value.value === null
         ? records.filter(({ kind }) => kind === 'tombstone')
         : records
@@ -73,6 +73,7 @@ async function recordsOf(
   sample: SampleTable,
   database: PreviewDatabase,
   recorder: PreviewRecorder,
+  isMainOnly: boolean,
 ): Promise<readonly PreviewRecord[]> {
   const { values, readsRows, streams } = database
   const table = await database.createTable(sample)
@@ -94,6 +95,8 @@ async function recordsOf(
 
   const keys = keyNamesOf(sample, values)
   const inserts = await stream('insert', null, row)
+  if (isMainOnly && inserts.some(isData)) return inserts.filter(isData)
+
   const oldRow = values['skip.messages.without.change']
     ? earlierRow(row, (name) => !keys.includes(name))
     : row
