@@ -23,6 +23,12 @@ interface Member {
   lastText: string
 }
 
+interface Layout {
+  readonly members: readonly Member[]
+  /** The text of a struct that has the last value of every member, once it was needed. */
+  repeatedText: string | null
+}
+
 const MAX_REPEATED_LENGTH = 256
 
 /** JsonConverter's type names. */
@@ -49,7 +55,7 @@ const ESCAPED = /\\\\|[\ud800-\udfff]|\\u[0-9a-f]{4}/g
 /** Writes data and schemas byte for byte like Kafka's JsonConverter. Throws `DataError`. */
 export class JsonWriter {
   readonly #options: JsonWriterOptions
-  readonly #members = new WeakMap<Schema, readonly Member[]>()
+  readonly #layouts = new WeakMap<Schema, Layout>()
 
   constructor(options: JsonWriterOptions) {
     this.#options = options
@@ -189,35 +195,44 @@ export class JsonWriter {
     const isDefault = struct === schema.defaultValue
     if (!isDefault && !sameSchema(struct.schema, schema)) throw new DataError('Mismatching schema.')
     const values = fieldValuesOf(struct)
+    const layout = this.#layoutOf(schema)
+    const { members } = layout
+    if (repeatsAll(members, values)) {
+      // Unlike concatenation, `join` gives a flat string, which is copied in one step.
+      return (layout.repeatedText ??= `{${members.map(({ lastText }) => lastText).join('')}}`)
+    }
+
     let text = '{'
     let index = 0
-    for (const member of this.#membersOf(schema)) {
+    for (const member of members) {
       const value = values[index++] ?? null
-      if (value === member.lastValue) text += member.lastText
+      if (Object.is(value, member.lastValue)) text += member.lastText
       else {
         const written = member.prefix + this.value(member.schema, value)
         text += written
         if (isRepeatable(value)) {
           member.lastValue = value
           member.lastText = written
+          layout.repeatedText = null
         }
       }
     }
     return `${text}}`
   }
 
-  #membersOf(schema: Schema): readonly Member[] {
-    let members = this.#members.get(schema)
-    if (members === undefined) {
-      members = schema.fields.map((field, index) => ({
+  #layoutOf(schema: Schema): Layout {
+    let layout = this.#layouts.get(schema)
+    if (layout === undefined) {
+      const members = schema.fields.map((field, index) => ({
         prefix: `${index === 0 ? '' : ','}${quoted(field.name)}:`,
         schema: field.schema,
         lastValue: undefined,
         lastText: '',
       }))
-      this.#members.set(schema, members)
+      layout = { members, repeatedText: null }
+      this.#layouts.set(schema, layout)
     }
-    return members
+    return layout
   }
 }
 
@@ -230,10 +245,18 @@ export function quoted(text: string): string {
   })
 }
 
-/** Objects can change, and 0 equals -0, which is written differently. */
+/** `Object.is` distinguishes 0 from -0, which is written differently. */
+function repeatsAll(members: readonly Member[], values: readonly (Value | undefined)[]): boolean {
+  let index = 0
+  for (const { lastValue } of members)
+    if (!Object.is(values[index++] ?? null, lastValue)) return false
+  return true
+}
+
+/** Objects can change. */
 function isRepeatable(value: Value): boolean {
   if (typeof value === 'string') return value.length <= MAX_REPEATED_LENGTH
-  return value === null || (typeof value !== 'object' && value !== 0)
+  return value === null || typeof value !== 'object'
 }
 
 function numberText(value: number, isSingle: boolean): string {

@@ -6,6 +6,13 @@ export function plainInteger(value: bigint): number | bigint {
 
 /** Two's complement, big-endian, as few bytes as possible. */
 export function bytesOfInteger(value: bigint): Buffer {
+  const number = Number(value)
+  if (Math.abs(number) < 2 ** 31) {
+    const bytes = Buffer.allocUnsafe((40 - Math.clz32(number < 0 ? ~number : number)) >> 3)
+    bytes.writeIntBE(number, 0, bytes.length)
+    return bytes
+  }
+
   let count = Math.ceil((value < 0n ? ~value : value).toString(16).length / 2)
   if (BigInt.asIntN(count * 8, value) !== value) count += 1
   const hex = BigInt.asUintN(count * 8, value).toString(16)

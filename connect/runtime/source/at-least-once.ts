@@ -9,7 +9,7 @@ import { OffsetCommitter } from '../offsets/offset-committer.ts'
 import type { OffsetStore } from '../../store/offset-store.ts'
 import type { SourceDelivery } from './source-delivery.ts'
 import type { SourceOutput } from './source-output.ts'
-import { sourceDescriber, type SourceWork } from './source-pipeline.ts'
+import { sourceDescriber, sourceWork, type SourceWork } from './source-pipeline.ts'
 import { SubmittedOffsets } from './submitted-offsets.ts'
 import { settlesWithin } from '../waiting.ts'
 
@@ -72,8 +72,10 @@ export class AtLeastOnce implements SourceDelivery {
   send(original: SourceRecord, work: SourceWork): null {
     const { sourcePartition, sourceOffset } = original
     const submitted = this.#submitted.add(sourcePartition, sourceOffset)
+    // The callback must not keep the serialized key, value and headers alive.
+    const { record } = work
     this.#options.output.produce(work, (error, stored) => {
-      if (error !== null && !this.#tolerates(work, error)) return
+      if (error !== null && !this.#tolerates(sourceWork(record), error)) return
       submitted.isAcked = true
       this.#commitRecord(original, stored)
     })

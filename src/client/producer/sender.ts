@@ -93,6 +93,7 @@ export class Sender {
   readonly #sticky: StickyPartitioner
   readonly #partitions = new Map<string, ProducerPartition>()
   readonly #loads = new Map<BrokerId, BrokerLoad>()
+  #lastPartition: ProducerPartition | null = null
   #timer: Timer | null = null
   #wakeAtMs = Infinity
   #round = 0
@@ -164,12 +165,17 @@ export class Sender {
   }
 
   #partition(topic: string, partition: number): ProducerPartition {
+    // Consecutive records often share a partition, and a lookup builds and hashes a string.
+    const last = this.#lastPartition
+    if (last?.partition === partition && last.topic === topic) return last
+
     const key = topicPartitionKey(topic, partition)
-    const known = this.#partitions.get(key)
-    if (known !== undefined) return known
-    const created = new ProducerPartition(topic, partition, this.#options.identity)
-    this.#partitions.set(key, created)
-    return created
+    let found = this.#partitions.get(key)
+    if (found === undefined) {
+      found = new ProducerPartition(topic, partition, this.#options.identity)
+      this.#partitions.set(key, found)
+    }
+    return (this.#lastPartition = found)
   }
 
   #wakeAt(atMs: number): void {

@@ -220,19 +220,22 @@ export class TableCompiler {
   }
 
   #read<Raw>(schema: Schema, readers: readonly FieldReader<Raw>[], row: Row<Raw>): Struct {
-    const values: Value[] = []
-    for (const reader of readers) {
-      const { type } = reader
-      const raw = row[reader.index]
-      let value: Value
-      if (raw === null || raw === undefined) {
-        value = type.hasNoZero === true ? this.#substitute(reader, 'missing') : reader.missing
-      } else if (raw === UNAVAILABLE)
-        value = type.placeholder ?? this.#substitute(reader, 'unchanged TOAST')
-      else value = this.#convert(reader, raw)
-      values.push(type.rewrite === undefined ? value : type.rewrite(value))
-    }
-    return structOf(schema, values)
+    // Unlike `push`, `map` leaves no spare capacity in a record that waits in the queue.
+    return structOf(
+      schema,
+      readers.map((reader) => this.#readField(reader, row[reader.index])),
+    )
+  }
+
+  #readField<Raw>(reader: FieldReader<Raw>, raw: Row<Raw>[number]): Value {
+    const { type } = reader
+    let value: Value
+    if (raw === null || raw === undefined) {
+      value = type.hasNoZero === true ? this.#substitute(reader, 'missing') : reader.missing
+    } else if (raw === UNAVAILABLE) {
+      value = type.placeholder ?? this.#substitute(reader, 'unchanged TOAST')
+    } else value = this.#convert(reader, raw)
+    return type.rewrite === undefined ? value : type.rewrite(value)
   }
 
   /** For a value that Debezium leaves null, which a required field without a default rejects. */

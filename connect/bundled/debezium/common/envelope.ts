@@ -92,7 +92,7 @@ export class SourceBlock {
   ): Struct {
     if (epochMicros !== this.#lastMicros) this.#lastNanos = BigInt(epochMicros) * 1000n
     this.#lastMicros = epochMicros
-    return structOf(this.schema, [
+    const common: readonly Value[] = [
       this.#version,
       this.#connector,
       this.#serverName,
@@ -103,7 +103,8 @@ export class SourceBlock {
       sequence,
       epochMicros,
       epochMicros === 0 ? 0 : this.#lastNanos,
-      ...own,
-    ])
+    ]
+    // A spread would leave spare capacity in every queued record.
+    return structOf(this.schema, common.concat(own))
   }
 }
