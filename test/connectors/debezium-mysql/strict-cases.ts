@@ -1,5 +1,6 @@
-import { test } from 'vitest'
+import { expect, test } from 'vitest'
 import type { Side } from '../support/java-debezium.ts'
+import { valueAt } from '../support/record-differences.ts'
 import { expectStrictParity, type StrictCase } from '../support/strict-comparison.ts'
 import { runSql } from './database.ts'
 import { settingsWithHistory, type JavaSetup } from './java-comparison.ts'
@@ -18,6 +19,12 @@ const insertRows = (name: string, id: number) => `INSERT INTO ${name} VALUES
   (${id}, 2, -1, 3, 200, 0, 1.1, 1.1, 'é', 'é', '0001-02-03', '2021-01-01', '2020-01-01 01:02:03',
     '2020-01-01 01:02:03.123456', '2020-01-01 01:02:03.120', '2020-01-01'),
   (${id + 1}, NULL, 0, NULL, 0, NULL, NULL, NULL, NULL, NULL, 0, NULL, 0, 0, 0, 0);`
+
+const createLiterals = (name: string) => String.raw`CREATE TABLE ${name} (id INT PRIMARY KEY,
+  e ENUM('a\\b', 'c ', "it's") DEFAULT 'a\\b', s SET('a\nb', 'c') DEFAULT 'a\nb',
+  d DECIMAL(5,2) DEFAULT 1.005, f FLOAT(5,2) DEFAULT 0.1, y YEAR DEFAULT 99, b BINARY(2) DEFAULT 'a',
+  h VARBINARY(2) DEFAULT 0x61, v VARCHAR(9) DEFAULT 'it''s', bits BIT(4) DEFAULT 10,
+  zoned TIMESTAMP NULL); INSERT INTO ${name} (id, zoned) VALUES (1, '2020-01-01');`
 
 /** The first table of `counts` has rows in the snapshot. The table `''` stands for the schema changes. */
 const CASES: Record<string, StrictCase> = {
@@ -88,6 +95,28 @@ const CASES: Record<string, StrictCase> = {
       'definition of strict1.hidden is read from the server',
     ],
   },
+
+  'literals, a redefined key and swapped columns': {
+    setup: createLiterals('old') + 'CREATE TABLE swapped (a INT, b INT)',
+    settings: { 'database.connectionTimeZone': '-03:30' },
+    changes: [
+      createLiterals('new'),
+      'ALTER TABLE old CHANGE id ID BIGINT; INSERT INTO old (ID) VALUES (2)',
+    ],
+    counts: { old: 2, new: 1 },
+    kept: [['new', 0, `${AFTER}.e`, 'a\\b']],
+    failure: {
+      sql: 'ALTER TABLE swapped CHANGE a b INT, CHANGE b a INT; INSERT INTO swapped VALUES (1, 2)',
+      java: 'DebeziumException',
+      ours: 'depends on a later one',
+    },
+    warnings: [
+      'members of strict2.new.e',
+      'default of strict2.old.b is',
+      'key column strict2.old.ID',
+      'ALTER TABLE strict2.swapped',
+    ],
+  },
 }
 
 export function compareStrictMode(setup: () => JavaSetup): void {
@@ -111,5 +140,24 @@ export function compareStrictMode(setup: () => JavaSetup): void {
       topicOf,
     }
     await expectStrictParity(workers, name, database, testCase)
+  })
+
+  test("strict mode rejects a snapshot in another time zone than the server's", async () => {
+    const { server, workers } = setup()
+    await runSql(
+      server,
+      `CREATE DATABASE zones; CREATE TABLE zones.t (at TIMESTAMP);
+      INSERT INTO zones.t VALUES ('2020-01-01 12:00:00')`,
+    )
+    await using pair = await workers.run('zones', () => ({
+      ...settingsWithHistory(server, 'zones'),
+      'database.connectionTimeZone': 'Asia/Seoul',
+    }))
+
+    const [shifted] = await workers.java.read(pair.name, 'zones.zones.t', 1)
+    expect(valueAt(shifted, `${AFTER}.at`)).toBe('2020-01-01T03:00:00Z')
+    await expect(workers.ours.read(pair.name, 'zones.zones.t', 1)).rejects.toThrow(
+      "Asia/Seoul is not the server's time zone",
+    )
   })
 }

@@ -23,7 +23,7 @@ import { definitionOf } from './connect-types.ts'
 import { ConnectionZone } from './connection-zone.ts'
 import { ColumnConverters } from './converters.ts'
 import type { MysqlValues } from './mysql-settings.ts'
-import { publishedColumn } from './published-columns.ts'
+import { checkDefinition, publishedColumn } from './published-columns.ts'
 import { listTables, type Server } from './server.ts'
 
 const BUILT_IN_DATABASES = /^(?:mysql|performance_schema|sys|information_schema)$/i
@@ -123,12 +123,7 @@ export class CaptureScope {
 
   /** Maps the column types, and applies `converters`. */
   describe(table: Table): TableDefinition<Cell> {
-    if (table.hadDependentClauses === true) {
-      rejectDifference(
-        this.context,
-        `A clause of ALTER TABLE ${qualifiedName(table)} depends on a later one, as in a swap of two column names. ${ORIGINAL} applies the clauses one at a time, and then fails or publishes wrong columns or keys. Use separate statements.`,
-      )
-    }
+    checkDefinition(table, this.context)
 
     const published = this.asPublished(table)
     return this.#zone.guard(this.#converters.apply(published, definitionOf(published, this.values)))

@@ -1,14 +1,15 @@
 // Debezium derives some attributes of a column from its DDL differently than the server does.
 import { isDeepStrictEqual } from 'node:util'
-import { followsOriginal } from '../../../api/differences.ts'
+import { followsOriginal, rejectDifference } from '../../../api/differences.ts'
 import type { PluginContext } from '../../../api/plugin-types.ts'
 import { ORIGINAL } from '../common/original-validation.ts'
-import type { Column } from './catalog.ts'
+import { qualifiedName, type Column, type Table } from './catalog.ts'
 import type { Cell } from './cells.ts'
 import { defaultCellOf } from './default-cells.ts'
 
 interface Difference {
-  readonly message: string
+  /** Null if only the spelling in a schema change event differs. */
+  readonly message: string | null
   readonly original: Partial<Column>
 }
 
@@ -21,9 +22,29 @@ export function publishedColumn(
 ): Column {
   const published = { ...column }
   for (const { message, original } of differencesOf(column, id, hasComments)) {
-    if (followsOriginal(context, message)) Object.assign(published, original)
+    const applies = message === null ? context.strict === true : followsOriginal(context, message)
+    if (applies) Object.assign(published, original)
   }
   return published
+}
+
+/** Throws in strict mode if Debezium's definition of the table is not imitated, and otherwise warns. */
+export function checkDefinition(table: Table, context: PluginContext): void {
+  const id = qualifiedName(table)
+  if (table.hadDependentClauses === true) {
+    rejectDifference(
+      context,
+      `A clause of ALTER TABLE ${id} depends on a later one, as in a swap of two column names. ${ORIGINAL} applies the clauses one at a time, and then fails or publishes wrong columns or keys. Use separate statements.`,
+    )
+  }
+
+  for (const { name, typeName, charset } of table.columns) {
+    if (charset !== 'binary' || !/CHAR|TEXT/.test(typeName)) continue
+    rejectDifference(
+      context,
+      `${id}.${name} has the character set binary, so its values are bytes, as on the server. ${ORIGINAL} makes them strings if it reads the definition from the binlog.`,
+    )
+  }
 }
 
 function* differencesOf(column: Column, id: string, hasComments: boolean): Generator<Difference> {
@@ -53,10 +74,9 @@ function* differencesOf(column: Column, id: string, hasComments: boolean): Gener
   if (column.default !== undefined && column.default.kind !== 'now') {
     const { text, verbatim = text } = column.default
     const original = { default: { kind: 'verbatim', text: verbatim } } as const
-    if (isDeepStrictEqual(readDefault(column), readDefault({ ...column, ...original }))) return
-
+    const isSame = isDeepStrictEqual(readDefault(column), readDefault({ ...column, ...original }))
     const message = `The default of ${id} is that of the server. ${ORIGINAL} takes the text of the literal, without decoding or padding it.`
-    yield { message, original }
+    yield { message: isSame ? null : message, original }
   }
 }
 

@@ -14,7 +14,7 @@ export interface ColumnDefinition {
 
 interface QuotedText {
   readonly text: string
-  /** With its escape sequences, but without the outer quotes. */
+  /** With its escape sequences, as it would be between single quotes. */
   readonly verbatim: string
 }
 
@@ -86,8 +86,9 @@ export function readDefault(tokens: Tokens): Literal | undefined {
     return literalOf('text', text.toUpperCase() === 'TRUE' ? '1' : '0', text)
   }
   const sign = tokens.accept('-') ? '-' : ''
+  const plus = tokens.accept('+') ? '+' : ''
   const isNational = tokens.accept('N')
-  tokens.accept('+', 'DATE', 'TIME', 'TIMESTAMP')
+  tokens.accept('DATE', 'TIME', 'TIMESTAMP')
   if (tokens.current.kind === 'word' && tokens.current.text.startsWith('_')) tokens.next()
 
   const { kind, text, start, end } = tokens.current
@@ -98,7 +99,7 @@ export function readDefault(tokens: Tokens): Literal | undefined {
   }
 
   tokens.skip()
-  if (kind === 'number') return { kind: 'text', text: sign + text }
+  if (kind === 'number') return literalOf('text', sign + text, sign + plus + text)
   if (kind !== 'hex' && kind !== 'bits') return undefined
   // Debezium expects the form x'61', so it drops the last digit of 0x61.
   return literalOf(kind, text, tokens.sql.slice(start + 2, end - 1))
@@ -115,7 +116,8 @@ function readString(tokens: Tokens): QuotedText {
   while (tokens.current.kind === 'string') {
     const token = tokens.next()
     text += token.text
-    source += tokens.sql.slice(token.start, token.end)
+    const quoted = tokens.sql.slice(token.start, token.end)
+    source += quoted.startsWith('"') ? quoted.replaceAll("'", "''") : quoted
   }
   return { text, verbatim: source.slice(1, -1) }
 }

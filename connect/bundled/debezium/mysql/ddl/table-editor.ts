@@ -86,8 +86,7 @@ export class TableEditor {
       tokens.expect('TO')
       const newName = tokens.name()
       this.#edits.push({ name, changes: { name: newName } })
-      this.#order.drop(name)
-      this.#order.add(newName)
+      this.#order.define(newName, name)
     } else if (tokens.accept('ALTER')) {
       tokens.accept('COLUMN')
       tokens.accept('IF EXISTS')
@@ -143,7 +142,6 @@ export class TableEditor {
       return withCharset({ ...column, charset, isOptional, lacksNotNull }, this.#charset)
     })
     const key = [primary, keptKey].find(({ length }) => length > 0) ?? this.#uniqueKey(finished)
-    const isDependent = this.#table.columns.length > 0 && this.#order.hasDependentClauses
     return {
       database,
       name,
@@ -151,7 +149,7 @@ export class TableEditor {
       columns: finished,
       key,
       hasPrimaryKey: primary.length > 0,
-      hadDependentClauses: isDependent || this.#table.hadDependentClauses,
+      hadDependentClauses: this.#order.hasDependentClauses || this.#table.hadDependentClauses,
       comment: this.#comment,
     }
   }
@@ -247,8 +245,7 @@ export class TableEditor {
     const { column, after, index, replaces } = definition
     this.#definitions.push(definition)
 
-    if (replaces !== undefined) this.#order.drop(replaces)
-    this.#order.add(column.name, after)
+    this.#order.define(column.name, replaces, after)
     if (index === 'primary') this.#order.addPrimaryKey([column.name])
   }
 }

@@ -7,6 +7,7 @@ import {
   isDml,
 } from '../../../../../../connect/bundled/debezium/mysql/ddl/statements.ts'
 import { DEFAULT_SQL_MODE } from '../../../../../../connect/bundled/debezium/mysql/ddl/tokens.ts'
+import { checkDefinition } from '../../../../../../connect/bundled/debezium/mysql/published-columns.ts'
 
 const TABLE = 'CREATE TABLE t (id INT PRIMARY KEY, a INT)'
 
@@ -36,6 +37,39 @@ function summarize({ name, columns, key }: Table): string {
   })
   return `${name}(${summaries.join(', ')})`
 }
+
+describe('ALTER TABLE in strict mode', () => {
+  function check(clauses: string): void {
+    const { catalog } = apply(`${TABLE}; ALTER TABLE t ADD b INT; ALTER TABLE t ${clauses}`)
+    const restored = new Catalog(0)
+    restored.load(catalog.encode([() => true]))
+    checkDefinition(restored.tables[0]!, { strict: true, warn: () => undefined })
+  }
+
+  // Debezium 3.7.1 fails after these clauses, or publishes other columns than the server has.
+  it.for([
+    'CHANGE a b INT, CHANGE b a INT; ALTER TABLE t ADD c INT',
+    'RENAME COLUMN a TO B, DROP b',
+    'CHANGE a b INT, CHANGE b c INT',
+    'ADD a BIGINT, DROP a',
+    'ADD c INT AFTER x, CHANGE a x INT',
+    'ADD c INT AFTER a, DROP a, CHANGE b a INT',
+    'ADD PRIMARY KEY (a), DROP PRIMARY KEY',
+    'ADD c CHAR(2) CHARSET binary',
+  ])('names the difference of %s', (clauses) => {
+    expect(() => check(clauses)).toThrow('Strict mode rejects a difference')
+  })
+
+  it.for([
+    'CHANGE b c INT, CHANGE a b INT',
+    'DROP a, ADD a BIGINT',
+    'CHANGE a x INT, ADD a INT AFTER X',
+    'MODIFY a INT AFTER b, MODIFY B INT FIRST',
+    'DROP PRIMARY KEY, ADD PRIMARY KEY (c), ADD c BINARY(2)',
+  ])('accepts %s', (clauses) => {
+    expect(() => check(clauses)).not.toThrow()
+  })
+})
 
 describe('table definitions', () => {
   it.for([
