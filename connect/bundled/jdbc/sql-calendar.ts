@@ -16,7 +16,7 @@ const JULIAN_EPOCH_DAYS = 719_470
 const YEAR_1900_MS = Date.UTC(1900, 0)
 const MODERN_SEASONS_MS = [Date.UTC(2037, 0), Date.UTC(2037, 6)]
 const SQL_TIME =
-  /^(?=-?\d\d+[-:])(?:(-?\d{4,6})-(\d\d)-(\d\d)[ T]?)?(?:(\d\d):(\d\d)(?::(\d\d)(?:\.(\d{1,9}))?)?)? ?(Z|[+-]\d\d(?::?\d\d){0,2})?( BC)?$/
+  /^(?=-?\d+-|\d\d:)(?:(-?\d{4,6})-(\d\d)-(\d\d)[ T]?)?(?:(\d\d):(\d\d)(?::(\d\d)(?:\.(\d{1,9}))?)?)? ?(Z|[+-]\d\d(?::?\d\d){0,2})?( BC)?$/
 
 /** An instant, divided as in java.sql.Timestamp: `nanos` includes the milliseconds. */
 export interface Timestamp {

@@ -1,11 +1,9 @@
-import { rejectDifference } from '../../../api/differences.ts'
 import { ConnectError } from '../../../api/errors.ts'
-import type { PluginContext } from '../../../api/plugin-types.ts'
 import { JavaPattern } from '../../../../src/base/patterns/java-pattern.ts'
-import type { Database } from '../database.ts'
 import type { Session, TableColumn, TableId } from '../dialect.ts'
-import { isReservedWord } from '../preview/reserved-words.ts'
 import { findColumn, plainNameOf, storedNameOf } from '../table-names.ts'
+import { compareKeywords, compareName, compareTableName } from './original-names.ts'
+import type { SourceInput } from './source-input.ts'
 import { parseMapping, type SourceValues } from './source-settings.ts'
 
 /** The columns that select new rows. Bulk mode has none. */
@@ -14,15 +12,6 @@ export interface OffsetColumns {
   /** The incrementing column as the settings spell it. The original looks for this field. */
   readonly incrementingField: string | null
   readonly timestamps: readonly string[]
-}
-
-/** A table or the query, and the task that reads it. */
-export interface SourceInput {
-  /** Null for the connector's own query. */
-  readonly table: TableId | null
-  readonly values: SourceValues
-  readonly database: Database
-  readonly context: PluginContext
 }
 
 /** The offset columns that the settings name. An empty name stands for the auto-increment column. */
@@ -46,14 +35,8 @@ export async function findOffsetColumns(
   const { table, values, database } = input
   const names = offsetNamesOf(table, values)
   const [idName = null] = names.ids
-  for (const name of [table?.schema, table?.name]) {
-    if (typeof name === 'string') compareName(name, name, input)
-  }
-  // A keyword needs no quotes after a dot, and the original qualifies the columns of a table.
-  compareKeywords(
-    table === null ? [...names.ids, ...names.times] : [table.schema ?? table.name],
-    input,
-  )
+  if (table === null) compareKeywords([...names.ids, ...names.times], input)
+  else compareTableName(table, input)
 
   if (table === null || values.mode === 'bulk') {
     const stored = (name: string): string =>
@@ -96,35 +79,6 @@ export async function findOffsetColumns(
     incrementingField: idName === '' ? incrementing : idName,
     timestamps: times.map(({ name }) => name),
   }
-}
-
-/** The original puts `written` in its SQL, whereas Kafkette always quotes the `stored` name. */
-function compareName(written: string, stored: string, input: SourceInput): void {
-  const { values, database, context } = input
-  const isQuoted = values['quote.sql.identifiers'].toLowerCase() === 'always'
-  const ignoresCase = database.target.kind === 'mysql' || database.target.kind === 'sqlite'
-  const isFound = ignoresCase || database.dialect.storedName(written, isQuoted) === stored
-  if (isFound && (isQuoted || /^[\w$\u0080-\uffff]+$/.test(written))) return
-
-  rejectDifference(
-    context,
-    isQuoted
-      ? `The offset column ${written} matches ${stored} here, but the original needs the same case, and delivers nothing`
-      : `The name ${stored} is quoted here, but with quote.sql.identifiers=never the original cannot find it`,
-  )
-}
-
-function compareKeywords(
-  names: readonly string[],
-  { values, database, context }: SourceInput,
-): void {
-  const keyword = names.find((name) => isReservedWord(name, database.target))
-  if (keyword === undefined || values['quote.sql.identifiers'].toLowerCase() === 'always') return
-
-  rejectDifference(
-    context,
-    `The name ${keyword} is quoted here, but with quote.sql.identifiers=never it is a keyword in the original's SQL`,
-  )
 }
 
 function mappedColumns(

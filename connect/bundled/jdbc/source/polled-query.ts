@@ -4,9 +4,10 @@ import type { SourceMap, SourceRecord, SourceTaskContext } from '../../../api/pl
 import type { Cursor, ResultColumn, Row, Session, TableId } from '../dialect.ts'
 import { timestampOfMs, type Timestamp } from '../sql-calendar.ts'
 import { findColumn, plainNameOf, quotedNameOf } from '../table-names.ts'
-import type { OffsetColumns, SourceInput } from './offset-columns.ts'
+import type { OffsetColumns } from './offset-columns.ts'
 import { parseInt64, RowMapping } from './row-mapping.ts'
 import { SelectStatement, type Criteria } from './select-statement.ts'
+import type { SourceInput } from './source-input.ts'
 import { queryOf, type SourceValues } from './source-settings.ts'
 
 /** Text would be sorted differently from its offsets, and a date would skip the rest of its day. */
@@ -179,6 +180,17 @@ export class PolledQuery {
     if (isUnchecked || OFFSET_TYPES[expected].test(column.type ?? '')) {
       if (expected === 'an integer') this.#compareIdColumn(column)
       return columns.indexOf(column)
+    }
+
+    const granularity = this.#options.values['timestamp.granularity'].toLowerCase()
+    if (
+      expected === 'a timestamp' &&
+      granularity.endsWith(column.type === 'INT64' ? '_long' : '_string')
+    ) {
+      rejectDifference(
+        this.#options.context,
+        `The column ${name} is not a timestamp, which fails the task here. With timestamp.granularity=${granularity}, the original compares it with timestamps anyway.`,
+      )
     }
     throw new ConnectError(
       `The column ${name} must have ${expected} type to track offsets, but its type is ${column.type ?? 'not supported'}`,

@@ -23,7 +23,7 @@ import {
 } from '../sql-calendar.ts'
 import { UTC } from '../../common/time-zone.ts'
 import { complexConverter, type Converter, type Decode } from './complex-columns.ts'
-import type { SourceInput } from './offset-columns.ts'
+import type { SourceInput } from './source-input.ts'
 import type { SourceValues } from './source-settings.ts'
 
 const MAX_INTEGER_DIGITS = 18

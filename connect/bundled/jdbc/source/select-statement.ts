@@ -48,6 +48,12 @@ export class SelectStatement {
         )
       }
     }
+    if (this.#query.some((token) => token.text === ';' && token !== last)) {
+      rejectDifference(
+        context,
+        'The query has several statements, which the original cannot read. Use one SELECT.',
+      )
+    }
     this.#compareDriverSyntax(context)
 
     const query = render(this.#query.filter((token) => token !== terminator))
