@@ -107,7 +107,7 @@ class FileStreamSinkTask implements SinkTask {
   async #write(text: string): Promise<void> {
     this.#isDirty = true
     try {
-      if (this.#handle !== null) await this.#handle.appendFile(text, 'utf8')
+      if (this.#handle !== null) await append(this.#handle, Buffer.from(text))
       else await writeOut(text)
     } catch (error) {
       throw new ConnectError(`Couldn't write to ${this.#path}: ${messageOf(error)}`, {
@@ -115,6 +115,11 @@ class FileStreamSinkTask implements SinkTask {
       })
     }
   }
+}
+
+/** `appendFile` writes 512 KiB at a time, so another task could write in the middle of a line. */
+async function append(handle: FileHandle, bytes: Buffer): Promise<void> {
+  for (let at = 0; at < bytes.length;) at += (await handle.write(bytes, at)).bytesWritten
 }
 
 function writeOut(text: string): Promise<void> {

@@ -4,7 +4,18 @@ import { join } from 'node:path'
 import { afterAll, describe, expect, it } from 'vitest'
 import type { SinkRecord, SinkTask, SinkTaskContext } from '../../../../connect/api/plugin-types.ts'
 import { fileStreamSinkPlugin } from '../../../../connect/built-in/file-stream-sink.ts'
-import { INT32_SCHEMA, structSchema } from '../../../../connect/api/data/schema.ts'
+import {
+  Decimal,
+  decimalSchema,
+  Instant,
+  timestampSchema,
+} from '../../../../connect/api/data/logical.ts'
+import {
+  FLOAT32_SCHEMA,
+  INT32_SCHEMA,
+  Schema,
+  structSchema,
+} from '../../../../connect/api/data/schema.ts'
 import { Struct } from '../../../../connect/api/data/struct.ts'
 import type { Value } from '../../../../connect/api/data/value.ts'
 
@@ -58,6 +69,48 @@ describe('FileStreamSink', () => {
     await task.put(lines.map(record))
     await task.stop()
     expect(readFileSync(file, 'utf8')).toBe(`${lines.join('\n')}\n`)
+  })
+
+  it.for<[string, Schema, Value]>([
+    ['19.99', FLOAT32_SCHEMA, Math.fround(19.99)],
+    ['2.0', new Schema('FLOAT64'), 2],
+    ['9007199254740993', new Schema('INT64'), 2n ** 53n + 1n],
+    ['2.00', decimalSchema(2), Decimal.parse('2.00')],
+    ['Thu Jan 01 00:00:01 UTC 1970', timestampSchema(), new Instant(1000)],
+  ])('writes %s alone and in every container', async ([text, schema, value]) => {
+    const file = join(directory, `${schema.name ?? schema.type}.txt`)
+    const row = structSchema({ v: schema })
+    const map = new Schema('MAP', { keySchema: schema, valueSchema: schema })
+    const task = await startedTask(file)
+
+    await task.put([
+      { ...record(value), valueSchema: schema },
+      { ...record(new Struct(row, { v: value })), valueSchema: row },
+      { ...record([value]), valueSchema: new Schema('ARRAY', { valueSchema: schema }) },
+      { ...record(new Map([[value, value]])), valueSchema: map },
+    ])
+    await task.stop()
+
+    expect(readFileSync(file, 'utf8')).toBe(
+      `${text}\nStruct{v=${text}}\n[${text}]\n{${text}=${text}}\n`,
+    )
+  })
+
+  it('does not mix the lines of tasks that write large batches at once', async () => {
+    const file = join(directory, 'shared.txt')
+    const lines = ['a', 'b'].map((letter) => letter.repeat(999))
+    const tasks = await Promise.all(lines.map(() => startedTask(file)))
+
+    await Promise.all(
+      tasks.map(async (task, at) => {
+        await task.put(Array.from({ length: 3000 }, () => record(lines[at]!)))
+        await task.stop()
+      }),
+    )
+
+    const written = readFileSync(file, 'utf8').trimEnd().split('\n')
+    expect(written).toHaveLength(6000)
+    expect(new Set(written).size).toBe(2)
   })
 
   it('lets all its tasks write to one file', async () => {
