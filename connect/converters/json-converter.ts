@@ -19,6 +19,7 @@ import {
 } from './json-text.ts'
 import { jsonToData } from './json-value-reader.ts'
 import { JsonWriter } from './json-writer.ts'
+import { SchemalessReader } from './schemaless-reader.ts'
 
 const SCHEMAS = { group: 'Schemas', width: 'medium' } as const
 const SERIALIZATION = { group: 'Serialization', width: 'medium' } as const
@@ -89,6 +90,7 @@ class JsonConverter extends DataConverter {
   readonly #fixedSchema: Schema | null
   readonly #hasFixedDecimals: boolean
   readonly #writer: JsonWriter
+  readonly #schemalessReader = new SchemalessReader()
   /** `{"schema":...,"payload":` by schema. */
   readonly #envelopes = new WeakMap<Schema, string>()
   readonly #schemas = new Map<string, Schema | null>()
@@ -128,6 +130,8 @@ class JsonConverter extends DataConverter {
         reportLoss('empty data was read as null')
         return NULL_VALUE
       }
+      const value = this.#schemalessReader.read(bytes, text)
+      if (value !== undefined) return { schema: null, value }
       return jsonToData(null, parseData(text, mayContainIntegralFloat(text)), false)
     }
     const known = this.#readWithLastEnvelope(text)

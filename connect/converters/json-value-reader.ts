@@ -71,12 +71,7 @@ function decimalOf(schema: Schema, json: Json): Value {
 
 function schemaless(json: Json): Value {
   if (typeof json === 'string' || typeof json === 'number') return json
-  // Kafka reads floats through BigDecimal, which has no negative zero.
-  if (json instanceof ExactNumber) {
-    const number = float(json)
-    if (Object.is(number, -0)) reportLoss('-0.0 was read as 0.0')
-    return number || 0
-  }
+  if (json instanceof ExactNumber) return withoutNegativeZero(float(json))
   if (typeof json === 'bigint') return toInteger(64, json)
   if (isJsonArray(json)) {
     const items = json.map(schemaless)
@@ -106,9 +101,9 @@ function toBaseValue(schema: Schema, json: Json, replacesNull: boolean): Value {
       return toInteger(BITS[schema.type], json)
     case 'FLOAT32':
       if (exceedsFloat(float(json))) reportLoss(ROUNDED_NUMBER)
-      return Math.fround(float(json))
+      return Math.fround(withoutNegativeZero(float(json)))
     case 'FLOAT64':
-      return float(json)
+      return withoutNegativeZero(float(json))
     case 'BOOLEAN':
       return typeof json === 'boolean' ? json : replaceWith(false)
     case 'STRING':
@@ -146,6 +141,12 @@ function float(json: Json): number {
   const literal = json instanceof ExactNumber ? json.text : String(json)
   if (!fitsDouble(literal)) reportLoss(ROUNDED_NUMBER)
   return Number(literal)
+}
+
+/** Kafka reads floats through BigDecimal, which has no negative zero. */
+function withoutNegativeZero(number: number): number {
+  if (Object.is(number, -0)) reportLoss('-0.0 was read as 0.0')
+  return number || 0
 }
 
 function replaceWith<T>(fallback: T): T {
