@@ -2,6 +2,7 @@ import { warnOnce } from '../../api/differences.ts'
 import type { PluginContext } from '../../api/plugin-types.ts'
 import type { FileLayout } from '../storage/file-layout.ts'
 import { hdfsFormatOptions } from '../storage/formats/format-settings.ts'
+import { withJavaMapOrder } from '../storage/formats/java-map-order.ts'
 import type { LoadFormat } from '../storage/formats/load-format.ts'
 import { createLimitCheck } from '../storage/original-limits.ts'
 import { extractorKind } from '../storage/partitioners/partitioner-settings.ts'
@@ -18,10 +19,11 @@ export async function createHdfsLayout(
 
   const partitioner = createPartitioner(values, ':', context)
   const options = hdfsFormatOptions(values)
-  const checkLimits = createLimitCheck('HDFS', options.name, context)
+  const checkLimits = createLimitCheck('HDFS', options, context)
   return {
+    context,
     values,
-    format: await loadFormat(options),
+    format: withJavaMapOrder(await loadFormat(options), context),
     sideFiles: [],
     partitioner,
     tombstonePartition: null,

@@ -5,7 +5,7 @@ import { ConnectorSettings } from '../../api/connector-settings.ts'
 import type { SettingProblem, SettingTable } from '../../api/connector-settings.ts'
 import { HDFS_FORMAT_SETTINGS } from '../storage/formats/format-settings.ts'
 import { checkDirectorySetting, checkStorage } from '../storage/storage-settings.ts'
-import { STORAGE_SETTINGS } from '../storage/storage-settings.ts'
+import { findStorageRejections, STORAGE_SETTINGS } from '../storage/storage-settings.ts'
 import { parseHdfsUrl } from './hdfs-address.ts'
 
 const SETTINGS = {
@@ -87,6 +87,7 @@ export const hdfsSettings = new ConnectorSettings({
       ],
     },
   ],
+  rejectedByOriginal: (values) => findStorageRejections(values),
   check: (values) => [
     ...checkUrl(values),
     ...checkStorage(values),

@@ -1,7 +1,7 @@
-import { DataError } from '../../api/errors.ts'
 import type { TopicPartition } from '../../../src/base/topic-partition.ts'
 import { padOffset } from '../storage/storage-settings.ts'
 import type { FileNames } from '../storage/store.ts'
+import { UnreportedError } from '../storage/unreported-error.ts'
 import type { S3Values } from './s3-settings.ts'
 
 const MAX_KEY_BYTES = 1024
@@ -21,7 +21,7 @@ export function objectKeysOf({ topic, partition }: TopicPartition, values: S3Val
     checkDirectory: (directory) => {
       const key = keyOf(directory, Number.MAX_SAFE_INTEGER)
       if (Buffer.byteLength(key) + EXTENSION_BYTES <= MAX_KEY_BYTES) return
-      throw new DataError(`The record's object key would exceed ${MAX_KEY_BYTES} bytes`)
+      throw new UnreportedError(`The record's object key would exceed ${MAX_KEY_BYTES} bytes`)
     },
   }
 }

@@ -1,4 +1,5 @@
 import type { ValuesOf } from '../../api/defined-config.ts'
+import type { Properties } from '../../api/plugin-types.ts'
 import { ConnectorSettings } from '../../api/connector-settings.ts'
 import type { SettingProblem, SettingTable } from '../../api/connector-settings.ts'
 import {
@@ -7,8 +8,9 @@ import {
   S3_FORMAT_SETTINGS,
 } from '../storage/formats/format-settings.ts'
 import { checkDirectorySetting, checkStorage } from '../storage/storage-settings.ts'
-import { STORAGE_SETTINGS } from '../storage/storage-settings.ts'
+import { findStorageRejections, STORAGE_SETTINGS } from '../storage/storage-settings.ts'
 
+const STORAGE_CLASS = 'io.confluent.connect.s3.storage.S3Storage'
 const AVRO_FORMAT = 'io.confluent.connect.s3.format.avro.AvroFormat'
 const CANNED_ACLS = [
   'private',
@@ -250,7 +252,7 @@ export const s3Settings = new ConnectorSettings({
     {
       names: 'storage.class',
       reason: 'Only S3Storage is available.',
-      accepted: ['io.confluent.connect.s3.storage.S3Storage'],
+      accepted: [STORAGE_CLASS],
     },
     {
       names: 's3.credentials.provider.*',
@@ -262,6 +264,7 @@ export const s3Settings = new ConnectorSettings({
     },
     { names: 's3.proxy.*', reason: 'The connector connects to the server directly.' },
   ],
+  rejectedByOriginal: findRejections,
   check: (values) => [
     ...checkStorage(values),
     ...checkS3Format(values),
@@ -270,6 +273,30 @@ export const s3Settings = new ConnectorSettings({
     ...checkCombinations(values),
   ],
 })
+
+function findRejections(values: S3Values, properties: Properties): SettingProblem[] {
+  const problems = findStorageRejections(values)
+  const reject = (name: string, isRejected: boolean, problem: string): void => {
+    if (isRejected) problems.push({ name, message: `${name} ${problem}.` })
+  }
+
+  reject(
+    'storage.class',
+    (properties['storage.class'] ?? '').trim() === '',
+    `is required. Set it to ${STORAGE_CLASS}`,
+  )
+  reject(
+    'partitioner.class',
+    values['partitioner.class'].startsWith('io.confluent.connect.hdfs.'),
+    'belongs to the HDFS sink. Use the package io.confluent.connect.storage.partitioner',
+  )
+  reject(
+    's3.object.tagging.key.value.pairs',
+    values['s3.object.tagging.key.value.pairs'].some((pair) => /^[^:]+:+$/.test(pair)),
+    'must not have an empty value',
+  )
+  return problems
+}
 
 function checkCombinations(values: S3Values): SettingProblem[] {
   const problems: SettingProblem[] = []

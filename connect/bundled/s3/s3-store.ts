@@ -1,3 +1,5 @@
+import { followsOriginal } from '../../api/differences.ts'
+import type { PluginContext } from '../../api/plugin-types.ts'
 import type { TopicPartition } from '../../../src/base/topic-partition.ts'
 import { extractorKind, partitionerKind } from '../storage/partitioners/partitioner-settings.ts'
 import type { FinishedBatch, FinishedFile, Overlap } from '../storage/store.ts'
@@ -9,6 +11,8 @@ import type { S3Values } from './s3-settings.ts'
 
 const END_OFFSET = 'kafka-end-offset'
 const START_TIMESTAMP = 'kafka-start-timestamp'
+const TAG_DIFFERENCE =
+  'A value in s3.object.tagging.key.value.pairs contains ":". The original truncates it there'
 
 /**
  * Stores each record once, in one of two ways. If rotation is deterministic, a replay overwrites
@@ -18,12 +22,14 @@ const START_TIMESTAMP = 'kafka-start-timestamp'
 export class S3Store implements Store {
   readonly #bucket: Bucket
   readonly #values: S3Values
+  readonly #context: PluginContext
   readonly #isConditional: boolean
   readonly #limit = new UploadLimit()
 
-  constructor(bucket: Bucket, values: S3Values) {
+  constructor(bucket: Bucket, values: S3Values, context: PluginContext) {
     this.#bucket = bucket
     this.#values = values
+    this.#context = context
     this.#isConditional = values['enable.conditional.writes'] && rotatesByClock(values)
   }
 
@@ -106,8 +112,9 @@ export class S3Store implements Store {
     const names = ['startOffset', 'endOffset', 'recordCount'] as const
     const tags = new Map<string, string>(names.map((name) => [name, String(file[name])]))
     for (const pair of this.#values['s3.object.tagging.key.value.pairs']) {
-      const colon = pair.indexOf(':')
-      tags.set(pair.slice(0, colon), pair.slice(colon + 1))
+      const [key = '', value = '', ...rest] = pair.split(':')
+      const isTruncated = rest.length > 0 && followsOriginal(this.#context, TAG_DIFFERENCE)
+      tags.set(key, isTruncated ? value : [value, ...rest].join(':'))
     }
     return tags
   }

@@ -16,6 +16,6 @@ export function createS3Task(connect = openBucket): SinkTask {
     )
     if (usesParquet) requireDrivers('The S3 sink', ['@aws-sdk/client-s3', 'hyparquet-writer'])
     const layout = await createS3Layout(values, properties, context, loadFormat)
-    return { layout, store: new S3Store(await connect(values, context), values) }
+    return { layout, store: new S3Store(await connect(values, context), values, context) }
   })
 }

@@ -1,3 +1,4 @@
+import { getFloatHint } from '../../api/data/float-hints.ts'
 import { Schema, STRING_SCHEMA, structSchema } from '../../api/data/schema.ts'
 import { Struct } from '../../api/data/struct.ts'
 import { DataError } from '../../api/errors.ts'
@@ -21,10 +22,23 @@ export async function loadKeyFile(
   return {
     extension: `.keys${format.extension}`,
     format,
+    needsKeySchema: options.name === 'parquet',
     schemaOf: (record) => (hasFileSchema ? record.keySchema : null),
-    encode: ({ key, keySchema }) => {
+    checkPresence: ({ key }) => {
       if (key === null) throw new DataError('The key must not be null if store.kafka.keys=true')
-      if (options.name !== 'parquet' || keySchema === null) return format.encode(keySchema, key)
+    },
+    encode: (record) => {
+      const { key, keySchema } = record
+      if (options.name !== 'parquet') {
+        return format.encode(keySchema, key, getFloatHint(record, 'key'))
+      }
+
+      if (keySchema === null) {
+        throw new DataError(
+          'ParquetFormat needs a key with a schema. Use another key.converter or keys.format.class.',
+        )
+      }
+
       let envelope = envelopes.get(keySchema)
       if (envelope === undefined) {
         envelope = structSchema({ key: keySchema }, { name: 'RecordKey' })
@@ -45,11 +59,14 @@ export async function loadHeaderFile(
   return {
     extension: `.headers${format.extension}`,
     format,
+    needsKeySchema: false,
     schemaOf: () => null,
-    encode: (record) => {
+    checkPresence: (record) => {
       if (record.headers.length === 0) {
         throw new DataError('A record must have headers if store.kafka.headers=true')
       }
+    },
+    encode: (record) => {
       const headers = record.headers.map(({ key, schema, value }) => {
         const text = converter.fromConnectHeader(record.topic, key, schema, value)
         return new Struct(HEADER, { key, value: text?.toString() ?? null })

@@ -1,5 +1,7 @@
+import { getFloatHint } from '../../api/data/float-hints.ts'
 import type { Schema } from '../../api/data/schema.ts'
 import { sameSchema } from '../../api/data/struct.ts'
+import { rejectDifference } from '../../api/differences.ts'
 import { DataError } from '../../api/errors.ts'
 import type { SinkRecord } from '../../api/plugin-types.ts'
 import type { BadRecords } from '../common/bad-records.ts'
@@ -10,8 +12,15 @@ import { SchemaCompatibility } from './schema-compatibility.ts'
 import { Spool } from './spool.ts'
 import { projectsRecords } from './storage-settings.ts'
 import type { FileContent, FileNames, FinishedBatch, FinishedFile } from './store.ts'
+import { UnreportedError } from './unreported-error.ts'
 
 const DAY_MS = 86_400_000
+const NEW_KEY_SCHEMA =
+  "The files rotate here when the key's schema changes. The original keeps the first schema, and rejects a key that does not match it"
+const PROJECTED_KEY =
+  "The original drops the key's schema when it projects a value, and then cannot write the key as Parquet"
+const UNWRITABLE_SIDE =
+  'A record whose key or headers cannot be written is left out here. The original still writes its value, so its files no longer match'
 
 interface OpenFile extends FinishedFile {
   endOffset: number
@@ -94,6 +103,7 @@ export class BatchBuilder {
       return this.#write(record, nowMs)
     } catch (error) {
       if (!(error instanceof DataError)) throw error
+      if (error instanceof UnreportedError) this.#badRecords.compareWithOriginal(error, 'fails')
       this.#badRecords.report(record, error)
       return true
     }
@@ -115,7 +125,6 @@ export class BatchBuilder {
     if (last !== null && this.#mustRotate(last, file, partition, timeMs)) return false
     // tombstone.encoded.partition may also be the directory of values.
     if (file !== undefined && isTombstone !== (file.writer === null)) return false
-    if (file !== undefined && sideFiles.length > 0 && hasNewSideSchema(file, record)) return false
 
     let schema = record.valueSchema
     let encoded: unknown = null
@@ -124,9 +133,20 @@ export class BatchBuilder {
       const projection = this.#compatibility.findProjection(schema, target)
       if (projection !== null) schema = target
       else if (!this.isEmpty) return false
-      encoded = format.encode(schema, projection === null ? record.value : projection(record.value))
+      const value = projection === null ? record.value : projection(record.value)
+      if (!Object.is(value, record.value) && sideFiles.some((side) => side.needsKeySchema)) {
+        rejectDifference(this.#layout.context, PROJECTED_KEY)
+      }
+
+      const floatHint = typeof value === 'number' ? getFloatHint(record, 'value') : null
+      encoded = format.encode(schema, value, floatHint)
     }
-    const encodedSides = sideFiles.length === 0 ? NO_SIDES : encodeSides(sideFiles, record)
+
+    const encodedSides = sideFiles.length === 0 ? NO_SIDES : this.#encodeSides(record)
+    if (file !== undefined && sideFiles.length > 0 && hasNewSideSchema(file, record)) {
+      rejectDifference(this.#layout.context, NEW_KEY_SCHEMA)
+      return false
+    }
 
     file ??= this.#openFile(record, directory, partition, schema, isTombstone)
     file.writer?.write(encoded)
@@ -159,6 +179,19 @@ export class BatchBuilder {
   discard(): void {
     this.#spool.release()
     this.#reset()
+  }
+
+  #encodeSides(record: SinkRecord): readonly unknown[] {
+    const { sideFiles, context } = this.#layout
+    for (const side of sideFiles) side.checkPresence(record)
+
+    try {
+      return sideFiles.map((side) => side.encode(record))
+    } catch (error) {
+      // The original discards a file whose first record fails.
+      if (this.#badRecords.areTolerated && !this.isEmpty) rejectDifference(context, UNWRITABLE_SIDE)
+      throw error
+    }
   }
 
   #reset(): void {
@@ -220,6 +253,8 @@ export class BatchBuilder {
     // A transform can set the topic to any text.
     checkPathSegment('topic', topic)
     this.#names.checkDirectory(directory)
+    if (!isTombstone) this.#layout.checkDirectory?.(directory)
+
     const contents: FileContent[] = []
     const createWriter = (fileFormat: FileFormat, extension: string): FileWriter => {
       const data = this.#spool.createFile()
@@ -248,10 +283,6 @@ export class BatchBuilder {
 
 function hasNewSideSchema(file: OpenFile, record: SinkRecord): boolean {
   return file.sides.some(({ side, schema }) => !sameSchema(schema, side.schemaOf(record)))
-}
-
-function encodeSides(sideFiles: readonly SideFile[], record: SinkRecord): readonly unknown[] {
-  return sideFiles.map((side) => side.encode(record))
 }
 
 /** The next multiple of `intervalMs` after local midnight, but no later than the next midnight. */

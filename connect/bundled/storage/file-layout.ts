@@ -1,6 +1,6 @@
 import type { Schema } from '../../api/data/schema.ts'
 import { DataError } from '../../api/errors.ts'
-import type { SinkRecord } from '../../api/plugin-types.ts'
+import type { PluginContext, SinkRecord } from '../../api/plugin-types.ts'
 import type { BadRecords, OriginalTolerance } from '../common/bad-records.ts'
 import type { FileFormat } from './formats/file-format.ts'
 import type { Partitioner } from './partitioners/partitioner.ts'
@@ -10,14 +10,18 @@ import type { StorageValues } from './storage-settings.ts'
 export interface SideFile {
   readonly extension: string
   readonly format: FileFormat
+  readonly needsKeySchema: boolean
   /** The files rotate when the result changes. */
   schemaOf(record: SinkRecord): Schema | null
+  /** Throws `DataError` if the record has nothing for this file. */
+  checkPresence(record: SinkRecord): void
   /** Returns the result of `format.encode`. Throws `DataError`. */
   encode(record: SinkRecord): unknown
 }
 
 /** How a connector distributes records over files. */
 export interface FileLayout {
+  readonly context: PluginContext
   readonly values: StorageValues
   readonly format: FileFormat
   readonly sideFiles: readonly SideFile[]
@@ -32,6 +36,8 @@ export interface FileLayout {
   readonly maxOpenFiles: number
   /** What the original does with a record that it cannot write. */
   readonly originalTolerance: OriginalTolerance
+  /** Called before a file of values is opened. It may throw to fail the task. */
+  checkDirectory?(directory: string): void
   /** Whether to leave a record out. It may throw to fail the task. */
   isIgnored(record: SinkRecord, badRecords: BadRecords): boolean
 }

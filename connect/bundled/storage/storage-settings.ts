@@ -5,6 +5,7 @@ import {
   PARTITIONER_SETTINGS,
   partitionerKind,
 } from './partitioners/partitioner-settings.ts'
+import { isJodaTimeZone } from './partitioners/joda-zone.ts'
 import { findTimeZone } from '../common/time-zone.ts'
 
 /** The settings that the S3 and HDFS sinks share. */
@@ -69,6 +70,23 @@ export function checkStorage(values: StorageValues): SettingProblem[] {
   if (needsZone && !isReported && findTimeZone(values.timezone) === null) {
     const message = `rotate.schedule.interval.ms requires timezone to be an ID such as UTC or Europe/Paris, found "${values.timezone}".`
     problems.push({ name: 'timezone', message })
+  }
+  return problems
+}
+
+/** The settings that work here, and that both originals reject. */
+export function findStorageRejections(values: StorageValues): SettingProblem[] {
+  const { timezone } = values
+  const problems: SettingProblem[] = []
+  const isReported = checkStorage(values).some(({ name }) => name === 'timezone')
+  if (timezone !== '' && !isReported && !isJodaTimeZone(timezone)) {
+    const message = `timezone must be a case-sensitive ID such as UTC or Europe/Paris, or an offset such as +02:00, found "${timezone}".`
+    problems.push({ name: 'timezone', message })
+  }
+
+  const name = 'filename.offset.zero.pad.width'
+  if (values[name] === 0) {
+    problems.push({ name, message: `${name}=0 fails on the first record. Use 1 for no padding.` })
   }
   return problems
 }

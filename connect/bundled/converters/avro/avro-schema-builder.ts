@@ -30,14 +30,27 @@ type Attributes = Record<string, Json>
 /** The other converters give these names to different structs. */
 const FOREIGN_UNION = /^io\.confluent\.connect\.(?:json\.OneOf$|protobuf\.Union\.)/
 
+export interface NameRule {
+  isValid(name: string): boolean
+  /** The advice for an invalid name of a field or a type. */
+  readonly fix: string
+}
+
+const REGISTRY_NAMES: NameRule = {
+  isValid: (name) => avsc().isValidName(name),
+  fix: 'rename it or set scrub.invalid.names=true',
+}
+
 /** Translates one Connect schema into the JSON of an Avro schema, like Confluent's AvroData. */
 export class AvroSchemaBuilder {
   readonly #settings: AvroSettings
+  readonly #names: NameRule
   /** The first schema that was given each name. */
   readonly #defined = new Map<string, Schema>()
 
-  constructor(settings: AvroSettings) {
+  constructor(settings: AvroSettings, names: NameRule = REGISTRY_NAMES) {
     this.#settings = settings
+    this.#names = names
   }
 
   build(schema: Schema, depth = 0): Json {
@@ -114,7 +127,7 @@ export class AvroSchemaBuilder {
   }
 
   #field(name: string, schema: Schema, doc: string | null, depth: number): Json {
-    const field: Attributes = { name: checkName(scrubName(name, this.#settings)) }
+    const field: Attributes = { name: checkName(scrubName(name, this.#settings), this.#names) }
     const isRepeated = this.#defined.has(scrubFullName(schema.name ?? '', this.#settings))
     field.type = this.build(schema, depth)
     field.doc = this.#settings['discard.type.doc.default'] ? schema.doc : doc
@@ -143,7 +156,7 @@ export class AvroSchemaBuilder {
     return this.#define(fullName, schema, () => ({
       type: 'enum',
       doc: parameters[discards ? PARAMETERS.legacyEnumDoc : PARAMETERS.enumDoc + name] ?? null,
-      symbols: symbols.map(([symbol]) => checkName(symbol, 'rename the enum symbol')),
+      symbols: symbols.map(([symbol]) => checkName(symbol, this.#names, 'rename the enum symbol')),
       default: discards ? null : (parameters[PARAMETERS.enumDefault + name] ?? null),
     }))
   }
@@ -153,7 +166,7 @@ export class AvroSchemaBuilder {
     const known = this.#defined.get(fullName)
     if (known === undefined) {
       this.#defined.set(fullName, schema)
-      return { name: checkName(name), namespace, ...describe() }
+      return { name: checkName(name, this.#names), namespace, ...describe() }
     }
     if (this.#isSameType(known, schema)) return namespace === '' ? `.${name}` : fullName
     throw new DataError(`Two different schemas are named ${fullName}, but Avro names are unique`)
@@ -261,7 +274,7 @@ function integerParameter<Absent>(schema: Schema, key: string, absent: Absent): 
   throw new DataError(`The schema parameter ${key} is "${text}", expected an integer`)
 }
 
-function checkName(name: string, fix = 'rename it or set scrub.invalid.names=true'): string {
-  if (avsc().isValidName(name)) return name
+function checkName(name: string, rule: NameRule, fix: string = rule.fix): string {
+  if (rule.isValid(name)) return name
   throw new DataError(`"${name}" is not a valid Avro name; ${fix}`)
 }

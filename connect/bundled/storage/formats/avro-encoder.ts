@@ -14,11 +14,17 @@ import {
   InvalidSchemaError,
 } from '../../../../platform/registry/formats/schema-format.ts'
 import { jsonText } from '../../../../src/base/exact-json.ts'
-import { AvroSchemaBuilder } from '../../converters/avro/avro-schema-builder.ts'
+import { AvroSchemaBuilder, type NameRule } from '../../converters/avro/avro-schema-builder.ts'
 import { ANYTHING_TEXT, writeAnything } from '../../converters/avro/schemaless.ts'
 import { WriterCompiler, type Write } from '../../converters/avro/writer-compiler.ts'
 import { setBounded } from '../../../../src/base/bounded-map.ts'
 import type { FormatOptions } from './format-settings.ts'
+
+/** Unlike a schema registry, Java's Avro library accepts the letters of every script. */
+const FILE_NAMES: NameRule = {
+  isValid: (name) => /^[\p{L}_][\p{L}\p{Nd}_]*$/u.test(name),
+  fix: 'rename it with ReplaceField or SetSchemaMetadata',
+}
 
 /** A record in Avro's binary encoding. */
 export interface AvroRecord<Layout> {
@@ -32,7 +38,8 @@ interface CompiledSchema<Layout> {
   readonly schema: Schema | null
   readonly schemaText: string
   readonly layout: Layout
-  readonly write: Write
+  /** Null without a schema. */
+  readonly write: Write | null
 }
 
 export interface AvroEncoderOptions<Layout> {
@@ -56,12 +63,15 @@ export class AvroEncoder<Layout> {
   }
 
   /** Throws `DataError`. */
-  encode(schema: Schema | null, value: Value): AvroRecord<Layout> {
+  encode(schema: Schema | null, value: Value, floatHint?: Schema | null): AvroRecord<Layout> {
     try {
       const { schemaText, layout, write } = (this.#last = this.#find(schema))
       this.#output.reset()
       warnIfLossy(
-        () => write(this.#output, value),
+        () =>
+          write === null
+            ? writeAnything(this.#output, value, floatHint)
+            : write(this.#output, value),
         (loss) => `In an Avro or Parquet file, ${loss}`,
       )
       return { schemaText, layout, bytes: this.#output.copy() }
@@ -83,11 +93,13 @@ export class AvroEncoder<Layout> {
     const { avro } = this.#options
     const declared = this.#format.fileSchemaOf(schema)
     const parsed = parseAvroSchema(
-      declared === null ? ANYTHING_TEXT : jsonText(new AvroSchemaBuilder(avro).build(declared)),
+      declared === null
+        ? ANYTHING_TEXT
+        : jsonText(new AvroSchemaBuilder(avro, FILE_NAMES).build(declared)),
     )
     const type = rootTypeOf(parsed)
     const layout = this.#format.layoutOf(type)
-    const write = schema === null ? writeAnything : new WriterCompiler(avro).compile(schema, type)
+    const write = schema === null ? null : new WriterCompiler(avro).compile(schema, type)
     return { schema, schemaText: parsed.canonicalText, layout, write }
   }
 }

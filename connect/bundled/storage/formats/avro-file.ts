@@ -30,7 +30,7 @@ export function createAvroFileFormat(options: FormatOptions): FileFormat<AvroRec
   })
   return {
     extension: '.avro',
-    encode: (schema, value) => encoder.encode(schema, value),
+    encode: (schema, value, floatHint) => encoder.encode(schema, value, floatHint),
     describe: ({ schemaText }) => ({ name: 'Avro schema', text: schemaText }),
     createWriter: (emit) => new AvroFileWriter(options.avroCodec, emit),
   }

@@ -12,8 +12,11 @@ export type EmitChunk = (chunk: Buffer) => void
 export interface RecordEncoder<Encoded = unknown> {
   /** With the leading dot, such as `.json.gz`. */
   readonly extension: string
-  /** Throws `DataError`. Only the writers of this format accept the result. */
-  encode(schema: Schema | null, value: Value): Encoded
+  /**
+   * `floatHint` is the type of a value that is a float without a schema. Throws `DataError`. Only the
+   * writers of this format accept the result.
+   */
+  encode(schema: Schema | null, value: Value, floatHint?: Schema | null): Encoded
   /** The record's text, or its schema if the format is binary. */
   describe(record: Encoded): PreviewWrite
 }

@@ -1,9 +1,9 @@
 import { brotliCompressSync, constants, gzipSync, zstdCompressSync } from 'node:zlib'
 import type * as Hyparquet from 'hyparquet-writer'
 import type { Schema } from '../../../api/data/schema.ts'
-import { DataError } from '../../../api/errors.ts'
 import { BinaryReader } from '../../../../platform/registry/formats/avro/binary-reader.ts'
 import { loadDriver } from '../../common/drivers.ts'
+import { UnreportedError } from '../unreported-error.ts'
 import { AvroEncoder, checkFileSchema, type AvroRecord } from './avro-encoder.ts'
 import type { EmitChunk, FileFormat, FileWriter, RecordEncoder } from './file-format.ts'
 import type { FormatOptions, ParquetCodec } from './format-settings.ts'
@@ -43,7 +43,7 @@ export function createParquetEncoder(options: FormatOptions): RecordEncoder<Parq
     extension: `${hasCodecExtension ? CODECS[parquetCodec].extension : ''}.parquet`,
     encode(schema, value) {
       if (value !== null) return encoder.encode(schema, value)
-      throw new DataError('ParquetFormat needs a struct, found a null value')
+      throw new UnreportedError('ParquetFormat needs a struct, found a null value')
     },
     describe: ({ schemaText }) => ({ name: 'Avro schema', text: schemaText }),
   }
@@ -75,7 +75,7 @@ export async function loadParquetFormat(
 /** A row cannot be null, so an optional struct is declared as a required one. */
 function fileSchemaOf(schema: Schema | null): Schema {
   if (schema?.type === 'STRUCT') return schema.with({ optional: false })
-  throw new DataError(
+  throw new UnreportedError(
     `ParquetFormat needs a struct, found ${schema?.type ?? 'a value without a schema'}. Use a converter that provides struct schemas.`,
   )
 }

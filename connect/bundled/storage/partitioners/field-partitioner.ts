@@ -1,12 +1,14 @@
-import { rejectDifference } from '../../../api/differences.ts'
+import { followsOriginal, rejectDifference } from '../../../api/differences.ts'
 import { javaClassOf, schemaText } from '../../../api/data/java-class.ts'
+import { Instant } from '../../../api/data/logical.ts'
 import type { Schema } from '../../../api/data/schema.ts'
 import { Struct } from '../../../api/data/struct.ts'
 import type { Value } from '../../../api/data/value.ts'
 import { DataError } from '../../../api/errors.ts'
 import type { PluginContext, SinkRecord } from '../../../api/plugin-types.ts'
+import { UnreportedError } from '../unreported-error.ts'
 import type { PartitionerValues } from './partitioner-settings.ts'
-import { createEscaper } from './path-escaping.ts'
+import { createEscaper, isSafeUnescaped } from './path-escaping.ts'
 
 /** Encodes `name=value` for each field. The `=` keeps a directory from being empty or `..`. */
 export function createFieldEncoder(
@@ -21,22 +23,22 @@ export function createFieldEncoder(
     path: name.split('.'),
     prefix: `${index === 0 ? '' : delimiter}${escape(name)}=`,
   }))
+
+  const encode = (text: string, path: readonly string[]): string => {
+    const escaped = escape(text)
+    if (escaped === text || context === undefined) return escaped
+
+    const difference = `A value of the partition field "${path.join('.')}" is percent-encoded here. The original uses it unchanged, which gives another path or fails`
+    if (!isSafeUnescaped(text, reserved)) rejectDifference(context, difference)
+    return followsOriginal(context, difference) ? text : escaped
+  }
+
   return ({ value }) => {
     if (!(value instanceof Struct)) {
       throw new DataError(`FieldPartitioner needs a struct, found ${javaClassOf(value, null)}`)
     }
     let directory = ''
-    for (const { path, prefix } of fields) {
-      const text = readText(value, path)
-      const escaped = escape(text)
-      if (escaped !== text && context !== undefined) {
-        rejectDifference(
-          context,
-          `A value of the partition field "${path.join('.')}" is percent-encoded here. The original uses it unchanged, which gives another path or fails`,
-        )
-      }
-      directory += prefix + escaped
-    }
+    for (const { path, prefix } of fields) directory += prefix + encode(readText(value, path), path)
     return directory
   }
 }
@@ -47,14 +49,16 @@ function readText(struct: Struct, path: readonly string[]): string {
   for (const name of path) {
     const field = schema.field(name)
     if (field === null) {
-      throw new DataError(`The partition field "${path.join('.')}" is not in the record's schema`)
+      throw new UnreportedError(
+        `The partition field "${path.join('.')}" is not in the record's schema`,
+      )
     }
     schema = field.schema
     value = value instanceof Struct ? value.get(name) : null
   }
   if (value === null) return 'null'
   if (typeof value !== 'object' && !schema.type.startsWith('FLOAT')) return String(value)
-  throw new DataError(
+  throw new (value instanceof Instant ? UnreportedError : DataError)(
     `The partition field "${path.join('.')}" must be an integer, a string or a boolean, found ${schemaText(schema)}`,
   )
 }

@@ -8,6 +8,7 @@ import {
   type DateFields,
   type PatternField,
 } from '../../../../src/base/dates/pattern-fields.ts'
+import type { ConfigProblem } from '../../../../src/base/errors.ts'
 import { dateNamesOf, type DateNames } from './date-names.ts'
 import { isoWeekYearStart } from './iso-time.ts'
 import type { TimeZone } from '../../common/time-zone.ts'
@@ -17,20 +18,29 @@ const TOKEN = /([A-Za-z])\1*|(?:''|'(?:''|[^'])*'?|[^A-Za-z'])+/g
 
 type Token = string | PatternField
 
-/** Returns the rest of a sentence that starts with the setting's name, or null for a valid pattern. */
-export function findPatternProblem(pattern: string): string | null {
+/** The message is the rest of a sentence that starts with the setting's name. */
+export function findPatternProblem(pattern: string): ConfigProblem | null {
   const tokens = tokenize(pattern)
   for (const token of tokens) {
     if (typeof token === 'string' || LETTERS.includes(token.letter)) continue
     return token.letter === 'z'
-      ? 'does not support time zone names (z). Use Z for the offset or ZZZ for the ID'
-      : `has the illegal pattern letter "${token.letter}". Put literal text in single quotes`
+      ? {
+          kind: 'unsupported',
+          message: 'does not support time zone names (z). Use Z for the offset or ZZZ for the ID',
+        }
+      : {
+          message: `has the illegal pattern letter "${token.letter}". Put literal text in single quotes`,
+        }
   }
   const shape = tokens.map((token) => (typeof token === 'string' ? token : '0')).join('')
   const isSafe = shape.split('/').every((name) => !/^\.{0,2}$|[\\\p{Cc}]/u.test(name))
   return isSafe
     ? null
-    : 'must not produce an empty directory name, ".", "..", a backslash or a control character'
+    : {
+        kind: 'unsupported',
+        message:
+          'must not produce an empty directory name, ".", "..", a backslash or a control character',
+      }
 }
 
 /** The pattern must have passed `findPatternProblem`. */

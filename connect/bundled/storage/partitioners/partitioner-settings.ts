@@ -86,8 +86,12 @@ export function extractorKind(values: PartitionerValues): string | undefined {
 export function checkPartitioner(values: PartitionerValues): SettingProblem[] {
   const kind = partitionerKind(values)
   const problems: SettingProblem[] = []
-  const report = (name: keyof PartitionerValues, problem: string | null): void => {
-    if (problem !== null) problems.push({ name, message: `${name} ${problem}.` })
+  const report = (
+    name: keyof PartitionerValues,
+    problem: string,
+    problemKind?: SettingProblem['kind'],
+  ): void => {
+    problems.push({ name, kind: problemKind, message: `${name} ${problem}.` })
   }
   const required = `is required by ${kind}Partitioner`
   if (kind === 'Field') {
@@ -100,7 +104,8 @@ export function checkPartitioner(values: PartitionerValues): SettingProblem[] {
       report('partition.duration.ms', `${required} and must be positive`)
     }
     const pattern = pathPatternOf(values)
-    report('path.format', pattern === '' ? required : findPatternProblem(pattern))
+    const problem = pattern === '' ? { message: required } : findPatternProblem(pattern)
+    if (problem !== null) report('path.format', problem.message, problem.kind)
   }
   if (values.locale === '') report('locale', required)
   if (values.timezone === '') report('timezone', required)

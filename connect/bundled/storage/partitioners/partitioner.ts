@@ -34,23 +34,27 @@ export function createPartitioner(
   context?: PluginContext,
 ): Partitioner {
   const kind = partitionerKind(values)
-  if (kind === 'Default') {
-    return {
-      encodePartition: (record) => `partition=${record.kafkaPartition ?? record.originalPartition}`,
-      extractTimestamp: null,
-    }
-  }
+  if (kind === 'Default') return { encodePartition: createDefaultEncoder(), extractTimestamp: null }
   if (kind === 'Field') {
     return {
       encodePartition: createFieldEncoder(values, reserved, context),
       extractTimestamp: null,
     }
   }
-  const extractTimestamp = createTimestampExtractor(values)
+  const extractTimestamp = createTimestampExtractor(values, context)
   const encodeTime = createTimeEncoder(values, reserved)
   return {
     encodePartition: (record, nowMs) => encodeTime(extractTimestamp(record, nowMs)),
     extractTimestamp,
+  }
+}
+
+/** Reuses its strings, because the caller compares each one with the previous one. */
+function createDefaultEncoder(): (record: SinkRecord) => string {
+  const directories: string[] = []
+  return ({ kafkaPartition, originalPartition }) => {
+    const partition = kafkaPartition ?? originalPartition
+    return (directories[partition] ??= `partition=${partition}`)
   }
 }
 

@@ -9,6 +9,12 @@ export function createEscaper(reserved: string): (text: string) => string {
   return (text) => text.replace(unsafe, percentEncode)
 }
 
+/** Whether `name=text` is a valid path that stays within its parent. It may have several levels. */
+export function isSafeUnescaped(text: string, reserved: string): boolean {
+  const hasReserved = reserved.split('').some((character) => text.includes(character))
+  return !hasReserved && !/\/\.{0,2}(?:\/|$)|[\\\p{Cc}\p{Cs}]/u.test(text)
+}
+
 /** Encodes one UTF-16 code unit like UTF-8, even if it is a surrogate. */
 function percentEncode(character: string): string {
   const code = character.charCodeAt(0)

@@ -3,8 +3,10 @@ import { Instant, TIMESTAMP_NAME } from '../../../api/data/logical.ts'
 import type { Schema } from '../../../api/data/schema.ts'
 import { Struct } from '../../../api/data/struct.ts'
 import { isMap, type Value } from '../../../api/data/value.ts'
+import { rejectDifference } from '../../../api/differences.ts'
 import { DataError } from '../../../api/errors.ts'
-import type { SinkRecord } from '../../../api/plugin-types.ts'
+import type { PluginContext, SinkRecord } from '../../../api/plugin-types.ts'
+import { UnreportedError } from '../unreported-error.ts'
 import { parseIsoTime } from './iso-time.ts'
 import { extractorKind, type PartitionerValues } from './partitioner-settings.ts'
 
@@ -14,23 +16,31 @@ const MAX_EPOCH_MS = 8e15
 /** Returns milliseconds since the epoch. Throws `DataError`. */
 export type ExtractTimestamp = (record: SinkRecord, nowMs: number) => number
 
-export function createTimestampExtractor(values: PartitionerValues): ExtractTimestamp {
+export function createTimestampExtractor(
+  values: PartitionerValues,
+  context?: PluginContext,
+): ExtractTimestamp {
   const kind = extractorKind(values)
   if (kind === 'Wallclock') return (_record, nowMs) => nowMs
   if (kind === 'Record') {
     return ({ timestampMs }) => {
-      if (timestampMs !== null) return checkRange(timestampMs, "The record's timestamp")
+      if (timestampMs !== null) return checkRange(timestampMs, "The record's timestamp", context)
       throw new DataError('The record has no timestamp, which timestamp.extractor=Record needs')
     }
   }
   const path = values['timestamp.field'].split('.')
   const subject = `The timestamp field "${values['timestamp.field']}"`
-  return ({ value }) => checkRange(readTimestamp(value, path, subject), subject)
+  return ({ value }) => checkRange(readTimestamp(value, path, subject, context), subject, context)
 }
 
-function readTimestamp(root: Value, path: readonly string[], subject: string): number {
+function readTimestamp(
+  root: Value,
+  path: readonly string[],
+  subject: string,
+  context?: PluginContext,
+): number {
   if (!(root instanceof Struct) && !isMap(root)) {
-    throw new DataError(
+    throw new UnreportedError(
       `timestamp.extractor=RecordField needs a struct or a map, found ${javaClassOf(root, null)}. Use a converter that parses the value, or timestamp.extractor=Record.`,
     )
   }
@@ -46,10 +56,14 @@ function readTimestamp(root: Value, path: readonly string[], subject: string): n
       value = isMap(value) ? (value.get(name) ?? null) : null
     }
   }
-  if (value === null) throw new DataError(`${subject} is missing or null`)
+  if (value === null) throw new UnreportedError(`${subject} is missing or null`)
+  if (context !== undefined && (schema?.type === 'INT8' || schema?.type === 'INT16')) {
+    rejectDifference(context, `${subject} has the type ${schema.type}, which the original fails on`)
+  }
+
   const epochMs = toEpochMs(schema, value)
   if (epochMs !== null) return epochMs
-  throw new DataError(
+  throw new UnreportedError(
     `${subject} must be a Timestamp, milliseconds since the epoch, or an ISO 8601 string`,
   )
 }
@@ -65,7 +79,12 @@ function toEpochMs(schema: Schema | null, value: Value): number | null {
   return isNumber && schema?.type.startsWith('FLOAT') !== true ? Math.trunc(Number(value)) : null
 }
 
-function checkRange(epochMs: number, subject: string): number {
+function checkRange(epochMs: number, subject: string, context?: PluginContext): number {
   if (Math.abs(epochMs) <= MAX_EPOCH_MS) return epochMs
-  throw new DataError(`${subject} is out of range: expected milliseconds since the epoch`)
+
+  const problem = `${subject} is out of range: expected milliseconds since the epoch`
+  if (context !== undefined) {
+    rejectDifference(context, `${problem}. The original uses a year with six or more digits`)
+  }
+  throw new DataError(problem)
 }

@@ -143,7 +143,7 @@ describe('the S3 and HDFS sinks', () => {
   it.for([
     ['changed the topic', MemoryS3, {}, { topic: 'routed' }],
     ['changed the topic', MemoryHdfs, {}, { topic: 'routed' }],
-    ['percent-encoded', MemoryS3, byField, typed(path, { path: 'a/b' })],
+    ['percent-encoded', MemoryS3, byField, typed(path, { path: 'a/../b' })],
     ['percent-encoded', MemoryHdfs, byField, typed(path, { path: '12:00' })],
     ['list or map of structs', MemoryS3, {}, { valueSchema: rows, value: [] }],
     [
@@ -167,6 +167,15 @@ describe('the S3 and HDFS sinks', () => {
       records: [record, record],
     }
     expect(await inBothModes(given)).toMatchObject(failsOrWarns(containing(text)))
+  })
+
+  it('fail or warn on HDFS if a tombstone follows a value with a schema', async () => {
+    const given = {
+      sink: () => new MemoryHdfs().createTask(async () => {}),
+      settings: { ...new MemoryHdfs().settings, 'flush.size': '1' },
+      records: [typed(ROW, { id: 1 }), { value: null }],
+    }
+    expect(await inBothModes(given)).toMatchObject(failsOrWarns(containing('such as a tombstone')))
   })
 })
 

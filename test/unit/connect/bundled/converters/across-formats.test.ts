@@ -197,9 +197,12 @@ it.each(['AVRO', 'PROTOBUF'] as const)('writes a JSON Schema enum as a %s string
   expect(contents((await through(type, data, GENERALIZED)).value)).toEqual(contents(data.value))
 })
 
-it.each(['AVRO', 'PROTOBUF'] as const)('writes a lone surrogate as U+FFFD in %s', async (type) => {
+it.each([
+  ['AVRO', 'a?'],
+  ['PROTOBUF', 'a\ufffd'],
+] as const)('replaces a lone surrogate in %s', async (type, value) => {
   expect(await through(type, { schema: STRING_SCHEMA, value: 'a\ud800' })).toMatchObject({
-    value: 'a\ufffd',
+    value,
     losses: [UNPAIRED_SURROGATE],
   })
 })
