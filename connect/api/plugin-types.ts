@@ -424,6 +424,8 @@ export interface ConverterContext extends PluginContext {
 export interface AsyncConverterPlugin extends PluginBase {
   readonly kind: 'converter'
   readonly convertsHeaders: false
+  /** @internal For a converter that cannot write: the class of one that writes its format. */
+  readonly writerClassName?: string
   /** Receives the settings without their prefix. Throws `ConfigError` if they are invalid. */
   create(properties: Properties, use: 'key' | 'value', context: ConverterContext): AsyncConverter
   /** Checks settings that are valid according to `config`, when a connector is validated. */

@@ -45,6 +45,7 @@ export async function checkRecords(
   const results = new Map<CheckedConnector, RecordResult>()
   for (const connector of connectors) {
     const runs = fromSources.filter(({ entry }) => entry.connector === connector)
+    const tasks = pipeline.tasksOf(connector, scopes)
     const sampled = sampledTraces.get(connector) ?? []
     const traces = [...sampled, ...(otherTraces.get(connector) ?? [])]
     const isSource = connector.plugin.kind === 'source'
@@ -55,13 +56,13 @@ export async function checkRecords(
 
     checkFilters(connector, traces, { hasAllTopics, hasAllFields: !partial.has(connector) })
     if (!isSource) checkSubscription(connector)
-    reportGaps(pipeline, connector, samples.length === 0 ? null : sampled)
+    reportGaps(connector, tasks[0]?.failure ?? null, samples.length === 0 ? null : sampled)
     if (isSource && sinks.length > 0) reportUnreadSource(pipeline, connector, runs, sampled)
 
     results.set(connector, {
       records: await showTraces(sampled),
       recordKinds: [...new Set(traces.map(({ kind }) => kind))],
-      needsServer: listServerNeeds(connector, pipeline.tasksOf(connector, scopes)),
+      needsServer: listServerNeeds(connector, tasks),
     })
   }
 
@@ -82,7 +83,6 @@ async function searchSources(
   const runs: GeneratedRun[] = []
   for (const connector of sources) {
     const task = await pipeline.taskOf(connector, scopeOf(firstRowOf(connector)))
-    if (task === null) continue
 
     const isRealistic = task.hasPreview || task.isApproximated
     let result: SearchResult | undefined

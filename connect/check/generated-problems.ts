@@ -25,7 +25,7 @@ export async function judgeGenerated(
   const observations: Observation[] = []
   for (const trace of best.traces) {
     const task = await pipeline.taskOf(trace.connector, scopeOf(best.row))
-    const needsSample = task?.sink?.needsSample === true
+    const needsSample = task.sink?.needsSample === true
 
     for (const problem of problemsOf(trace)) {
       if ((!isRealistic || isOpaque(trace)) && !concernsFormats(trace, problem)) continue

@@ -1,3 +1,4 @@
+import { messageOf } from '../../src/base/errors.ts'
 import { addPrefix } from '../../src/base/with-prefix.ts'
 import type { Properties } from '../api/plugin-types.ts'
 import {
@@ -56,6 +57,50 @@ export function createOfflinePlugins(
   }
   const config = lenientConfig(plugin, { ...offline, ...changes })
   return createTaskPlugins(worker.config, config, plugins, context, context, context.warn)
+}
+
+/** A record has reached a converter or transform that could not be created. */
+export class UnavailableError extends Error {}
+
+/** Creates the plugins one by one. Those that fail throw `UnavailableError` for every record. */
+export function createAvailablePlugins(
+  connector: CheckedConnector,
+  options: OfflineOptions,
+): TaskPlugins {
+  const create = (changes: Properties): TaskPlugins => {
+    try {
+      return createOfflinePlugins(connector, changes, options)
+    } catch (error) {
+      return unavailablePlugins(connector.redactor.redact(messageOf(error)))
+    }
+  }
+
+  const transforms = connector.transforms.flatMap(
+    ({ alias }) => create({ ...NEUTRAL_CONVERTERS, transforms: alias }).transforms,
+  )
+  return { ...create({ transforms: '' }), transforms }
+}
+
+function unavailablePlugins(reason: string): TaskPlugins {
+  const fail = (): never => {
+    throw new UnavailableError(reason)
+  }
+  const plugin = {
+    className: 'unavailable',
+    instance: {
+      apply: fail,
+      fromConnectData: fail,
+      toConnectData: fail,
+      fromConnectHeader: fail,
+      toConnectHeader: fail,
+    },
+  }
+  return {
+    keyConverter: plugin,
+    valueConverter: plugin,
+    headerConverter: plugin,
+    transforms: [plugin],
+  }
 }
 
 export function usesRegistry({ plugin }: Component): boolean {

@@ -1,13 +1,15 @@
 // The parts of a task that need no server: its converters, its transforms and its preview.
 import { messageOf } from '../../src/base/errors.ts'
+import type { SchemaAndValue } from '../api/data/value.ts'
 import type { Properties } from '../api/plugin-types.ts'
 import type { PreviewContext, SinkPreview, SourcePreview } from '../api/preview.ts'
 import { problemFromError } from '../api/problem-kind.ts'
 import { pluginMode } from '../config/worker-config.ts'
 import { closeConverters, type TaskPlugins } from '../runtime/task-plugins.ts'
 import type { CheckedConnector } from './checked-connector.ts'
+import type { Side } from './converter-formats.ts'
 import { createFallbackPreview } from './fallback-preview.ts'
-import { createOfflinePlugins } from './offline-plugins.ts'
+import { createAvailablePlugins, createOfflinePlugins } from './offline-plugins.ts'
 import { findSubstitute, hasPlaceholder } from './placeholders.ts'
 import { reportSettingProblem } from './record-findings.ts'
 import { reportError } from './reported-errors.ts'
@@ -16,6 +18,9 @@ import type { Problem, RecordKind, Trace } from './trace-types.ts'
 export class OfflineTask {
   readonly connector: CheckedConnector
   readonly plugins: TaskPlugins
+  /** Why a converter or transform could not be created. Records stop there. */
+  readonly failure: string | null = null
+  readonly #registry: string
   source: SourcePreview
   sink: SinkPreview | null = null
   /** Whether the connector's own record code runs. */
@@ -25,7 +30,7 @@ export class OfflineTask {
   /** Receives the problems. Until there is a trace, they concern the settings. */
   #trace: Trace | null = null
 
-  /** `registry` names an in-memory registry. Throws if a converter or transform cannot be created. */
+  /** `registry` names an in-memory registry. */
   constructor(connector: CheckedConnector, registry: string) {
     const warn = (message: string): void => {
       // Validation has reported the warnings about settings.
@@ -33,8 +38,16 @@ export class OfflineTask {
     }
 
     this.connector = connector
-    this.plugins = createOfflinePlugins(connector, {}, { registry, warn, omitsNotices: true })
     this.source = createFallbackPreview(connector)
+    this.#registry = registry
+
+    const options = { registry, warn, omitsNotices: true }
+    try {
+      this.plugins = createOfflinePlugins(connector, {}, options)
+    } catch (error) {
+      this.plugins = createAvailablePlugins(connector, options)
+      this.failure = connector.redactor.redact(messageOf(error))
+    }
   }
 
   async loadPreview(): Promise<void> {
@@ -57,6 +70,28 @@ export class OfflineTask {
     }
 
     if (plugin.kind === 'source' && !this.hasPreview) await this.#approximate(properties, context)
+  }
+
+  /** Writes data in the format that the task's converter reads. */
+  async serialize(
+    side: Side,
+    topic: string,
+    { schema, value }: SchemaAndValue,
+  ): Promise<Buffer | null> {
+    const { plugin, setting, prefix } = this.connector.converters[`${side}.converter`]
+    const write = async (plugins: TaskPlugins): Promise<Buffer | null> =>
+      await plugins[`${side}Converter`].instance.fromConnectData(topic, schema, value)
+
+    const writer =
+      plugin !== null && 'writerClassName' in plugin ? plugin.writerClassName : undefined
+    if (writer === undefined) return await write(this.plugins)
+
+    const changes = { [setting]: writer, [`${prefix}schemas.enable`]: 'false', transforms: '' }
+    const plugins = createOfflinePlugins(this.connector, changes, {
+      registry: this.#registry,
+      warn: () => undefined,
+    })
+    return await write(plugins).finally(() => closeConverters(plugins))
   }
 
   startTrace(kind: RecordKind): Trace {

@@ -1,5 +1,4 @@
 // Runs a sample from a source through the sinks that read its topics, or through one sink.
-import { messageOf } from '../../src/base/errors.ts'
 import type { PreviewInput, PreviewRecord } from '../api/preview.ts'
 import type { CheckedConnector } from './checked-connector.ts'
 import { emitUnchanged } from './fallback-preview.ts'
@@ -29,11 +28,9 @@ export interface RunOptions {
 let registries = 0
 
 export class Pipeline {
-  /** Why the converters or transforms of a connector could not be created. */
-  readonly failures = new Map<CheckedConnector, string>()
   readonly #subscriptions: ReadonlyMap<CheckedConnector, (topic: string) => boolean>
   readonly #readers = new Map<string, readonly CheckedConnector[]>()
-  readonly #scopes = new Map<string, Map<CheckedConnector, OfflineTask | null>>()
+  readonly #scopes = new Map<string, Map<CheckedConnector, OfflineTask>>()
   readonly #registry = `connect-check-${++registries}`
 
   constructor(sinks: readonly CheckedConnector[]) {
@@ -48,21 +45,15 @@ export class Pipeline {
     return readers
   }
 
-  /** Resolves to null if the connector has an entry in `failures`. */
-  async taskOf(connector: CheckedConnector, scope: string): Promise<OfflineTask | null> {
-    const tasks = this.#scopes.get(scope) ?? new Map<CheckedConnector, OfflineTask | null>()
+  async taskOf(connector: CheckedConnector, scope: string): Promise<OfflineTask> {
+    const tasks = this.#scopes.get(scope) ?? new Map<CheckedConnector, OfflineTask>()
     this.#scopes.set(scope, tasks)
-    if (tasks.has(connector)) return tasks.get(connector) ?? null
+    const known = tasks.get(connector)
+    if (known !== undefined) return known
 
-    let task: OfflineTask | null = null
-    try {
-      task = new OfflineTask(connector, this.#registry)
-    } catch (error) {
-      this.failures.set(connector, connector.redactor.redact(messageOf(error)))
-    }
-
+    const task = new OfflineTask(connector, this.#registry)
     tasks.set(connector, task)
-    await task?.loadPreview()
+    await task.loadPreview()
     return task
   }
 
@@ -73,7 +64,6 @@ export class Pipeline {
   /** Rejects if the sample is not valid Connect data, or if a sink's converter cannot write it. */
   async run(entry: Entry, sample: SampleRecord, options: RunOptions): Promise<readonly Trace[]> {
     const task = await this.taskOf(entry.connector, options.scope)
-    if (task === null) return []
     if (entry.connector.plugin.kind === 'source') {
       return await this.#runSource(task, entry.topic, sample, options)
     }
@@ -85,7 +75,7 @@ export class Pipeline {
   }
 
   close(): void {
-    for (const tasks of this.#scopes.values()) for (const task of tasks.values()) task?.close()
+    for (const tasks of this.#scopes.values()) for (const task of tasks.values()) task.close()
   }
 
   async #runSource(
@@ -141,8 +131,6 @@ export class Pipeline {
       if (selects?.(sink, kind) === false) continue
 
       const task = await this.taskOf(sink, scope)
-      if (task === null) continue
-
       const tracer = new RecordTracer(task, kind)
       await tracer.throughSink(written.stored, written)
       traces.push(tracer.trace)

@@ -2,7 +2,7 @@
 import { Struct } from '../api/data/struct.ts'
 import { CONVERTERS, type CheckedConnector } from './checked-connector.ts'
 import { describeConverters } from './converter-formats.ts'
-import { describeWriter } from './converter-problems.ts'
+import { concernsFormats, describeWriter } from './converter-problems.ts'
 import type { FindingKind } from './findings.ts'
 import { hasPlaceholder } from './placeholders.ts'
 import type { Problem, Trace } from './trace-types.ts'
@@ -62,7 +62,8 @@ const SEVERITY_ORDER: readonly FindingKind[] = [
   'note',
 ]
 
-function kindOf({ trace, problem: { harm, message }, evidence }: Observation): FindingKind | null {
+function kindOf({ trace, problem, evidence }: Observation): FindingKind | null {
+  const { harm, message } = problem
   const { isMain, isRare = false, connector, written } = trace
   // The plugin has taken an unresolved value for a name.
   if (hasUnknownSettings(connector) && hasPlaceholder(message)) return 'note'
@@ -75,7 +76,8 @@ function kindOf({ trace, problem: { harm, message }, evidence }: Observation): F
   const isUncertain =
     evidence === 'most rows' ||
     (harm === 'corrupts' && evidence === 'sample') ||
-    [connector, written?.source ?? connector].some(hasUnknownSettings)
+    (!concernsFormats(trace, problem) &&
+      [connector, written?.source ?? connector].some(hasUnknownSettings))
   if (isMinor || isUncertain) return 'doubtful'
   return evidence === 'sample' ? 'record-fails' : 'mismatch'
 }

@@ -11,12 +11,11 @@ import type { Trace } from './trace-types.ts'
 
 /** `sampled` is null if the user gave no sample. */
 export function reportGaps(
-  pipeline: Pipeline,
   connector: CheckedConnector,
+  failure: string | null,
   sampled: readonly Trace[] | null,
 ): void {
   const { findings, plugin, converters } = connector
-  const failure = pipeline.failures.get(connector)
   const hasError = findings.has(({ severity }) => severity === 'error')
 
   if (plugin.preview === undefined && !isStandIn(plugin) && !hasError) {
@@ -25,8 +24,12 @@ export function reportGaps(
   }
 
   if (sampled === null) {
-    if (failure !== undefined && !hasError) {
-      findings.add('note', null, `no record was processed: ${failure}`)
+    if (
+      failure !== null &&
+      !hasError &&
+      !findings.has(({ severity }) => severity === 'unchecked')
+    ) {
+      findings.add('note', null, `records were not followed to the end: ${failure}`)
     }
     return
   }
@@ -36,7 +39,7 @@ export function reportGaps(
     findings.add('unchecked', setting, message)
   }
 
-  if (failure !== undefined) {
+  if (failure !== null) {
     findings.add('unchecked', null, `the sample record was not processed: ${failure}`)
   } else if (sampled.length === 0 && plugin.kind === 'sink') {
     findings.add('unchecked', null, 'no sample record reaches a topic of this sink')

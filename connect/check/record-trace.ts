@@ -3,6 +3,7 @@ import { messageOf } from '../../src/base/errors.ts'
 import { validateTopicName } from '../../src/base/topic-name.ts'
 import type { ConnectRecord, SinkRecord, SourceRecord } from '../api/plugin-types.ts'
 import { ToleratedError } from '../api/preview.ts'
+import { problemKindOf } from '../api/problem-kind.ts'
 import { simpleName } from '../plugins/plugins.ts'
 import { sinkStages, sinkWork } from '../runtime/sink/sink-pipeline.ts'
 import { sourceStages, sourceWork } from '../runtime/source/source-pipeline.ts'
@@ -10,6 +11,7 @@ import { runStages, StageFailure, type Stage } from '../runtime/stages.ts'
 import type { Aliased, CheckedConnector, Component } from './checked-connector.ts'
 import { describeConverter, describeConverters, formatOf, type Side } from './converter-formats.ts'
 import { checkReading, checkWriting } from './converter-problems.ts'
+import { UnavailableError } from './offline-plugins.ts'
 import type { OfflineTask } from './offline-task.ts'
 import { hasPlaceholder } from './placeholders.ts'
 import {
@@ -32,7 +34,8 @@ export class RecordTracer {
 
   constructor(task: OfflineTask, kind: RecordKind) {
     // An application inserts and deletes the rows of an outbox, but does not update them.
-    const isOutboxUpdate = kind.kind === 'update' && task.connector.transforms.some(isOutboxRouter)
+    const isOutboxUpdate =
+      ['update', 'replace'].includes(kind.kind) && task.connector.transforms.some(isOutboxRouter)
 
     this.trace = task.startTrace(isOutboxUpdate ? { ...kind, isRare: true } : kind)
     this.#task = task
@@ -91,6 +94,13 @@ export class RecordTracer {
   /** Ends the trace with an error of the connector's own code. */
   failInConnector(error: unknown): void {
     const name = simpleName(this.#connector.plugin.className)
+    if (problemKindOf(error) === 'unsupported') {
+      const message = this.#connector.redactor.redact(messageOf(error))
+      this.trace.steps.push({ stage: 'connector', name, outcome: 'unchecked', message })
+      this.#connector.findings.add('unchecked', null, `a record was not checked: ${message}`)
+      return
+    }
+
     const isTolerated = error instanceof ToleratedError
     this.#fail({ stage: 'connector', name }, 'connector.class', messageOf(error), isTolerated)
   }
@@ -190,7 +200,10 @@ export class RecordTracer {
   #failInPlugin(place: Place, involved: readonly Component[], error: Error): void {
     const cause = error.message.endsWith(': ') ? messageOf(error.cause) : ''
     const message = error.message + cause
-    if (involved.some(({ plugin }) => plugin !== null && isStandIn(plugin))) {
+    if (
+      error instanceof UnavailableError ||
+      involved.some(({ plugin }) => plugin !== null && isStandIn(plugin))
+    ) {
       this.trace.steps.push({ ...place, outcome: 'unchecked', message })
     } else this.#fail(place, involved[0]?.setting ?? null, message, this.#tolerates())
   }

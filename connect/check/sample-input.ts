@@ -65,12 +65,12 @@ export function withSampleMetadata(record: SourceRecord, sample: SampleRecord): 
 
 /** Resolves to the sample as a producer would write it for this sink. Rejects if it is invalid. */
 export async function serializeSample(
-  { connector, plugins }: OfflineTask,
+  task: OfflineTask,
   sample: SampleRecord,
   topic: string,
 ): Promise<StoredRecord> {
   const bytesOf = async (side: Side): Promise<Buffer | null> => {
-    const converter = connector.converters[`${side}.converter`]
+    const converter = task.connector.converters[`${side}.converter`]
     const format = formatOf(converter)
     // A user's JSON is the content of the topic, with or without the schema that the sink expects.
     const isJson = format === 'json' || (format === 'json-envelope' && !sample.isGenerated)
@@ -83,8 +83,7 @@ export async function serializeSample(
     const json = isNumber && sample.isGenerated ? 1 : sample[side]
     const { schema, value } = toData(json, schemaName(topic, side))
     // An inferred INT64 would not suit the other number converters.
-    const { instance } = plugins[`${side}Converter`]
-    return await instance.fromConnectData(topic, isNumber ? null : schema, value)
+    return await task.serialize(side, topic, { schema: isNumber ? null : schema, value })
   }
 
   const headers = sample.headers.map(([key, json]) => ({ key, value: toBytes(json, false) }))

@@ -3,6 +3,7 @@ import { messageOf } from '../../src/base/errors.ts'
 import type { CheckedConnector } from './checked-connector.ts'
 import { DEFAULT_TOPIC } from './fallback-preview.ts'
 import type { GeneratedRun } from './generated-problems.ts'
+import { UnavailableError } from './offline-plugins.ts'
 import type { Entry, Pipeline } from './pipeline.ts'
 import type { SampleRecord } from './sample-records.ts'
 import { topicsOf } from './sink-topics.ts'
@@ -81,6 +82,8 @@ async function runSample(
   try {
     return { entry, traces: await pipeline.run(entry, sample, { scope: SAMPLE_SCOPE }) }
   } catch (error) {
+    if (error instanceof UnavailableError) return { entry, traces: [] }
+
     const reason = connector.redactor.redact(messageOf(error))
     connector.findings.add('record-fails', null, `the sample record cannot be used: ${reason}`)
     return { entry, traces: [] }

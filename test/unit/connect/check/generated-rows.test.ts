@@ -163,6 +163,16 @@ describe('generated rows', () => {
       READER,
     ],
     [
+      'an unresolved transform',
+      'mismatch value.converter',
+      {
+        ...POSTGRES,
+        ...SCHEMALESS,
+        ...transforms({ c: { type: 'Cast$Value', spec: '${env:SPEC}' } }),
+      },
+      READER,
+    ],
+    [
       'a source that is not installed',
       'mismatch value.converter',
       { ...FILE_SOURCE, 'connector.class': 'com.example.OwnSource', ...SCHEMALESS },

@@ -94,6 +94,24 @@ describe('a sample record', () => {
     },
   )
 
+  it.for([
+    { 'value.converter': 'SnowflakeJsonConverter' },
+    registryConverter('SnowflakeAvroConverter'),
+  ])('is written for a converter that only reads (%#)', async (converter) => {
+    const { connectors } = await trace([{ ...FILE_SINK, ...converter }], '{"id":1}')
+    expect(connectors[0]?.records[0]?.at(-1)?.writes).toMatchObject([{ text: '{"id":1}' }])
+  })
+
+  it('may be a document with an array of mixed types', async () => {
+    const source = {
+      name: 'a',
+      'connector.class': 'MongoSource',
+      database: 'shop',
+      collection: 'orders',
+    }
+    expect(outcomesOf(await trace([source], '{"a":[1,"x"]}'))).toEqual(['input ok, converter ok'])
+  })
+
   it('is dropped or skips a transform, depending on a predicate', async () => {
     const filter = {
       ...transforms({ f: { type: 'Filter', predicate: 'p' } }),
