@@ -4,7 +4,8 @@ import { Recording, type Responses } from '../../../tools/recording.ts'
 import type { Setup } from './mongo-setup.ts'
 
 interface Comparison {
-  readonly kind: 'source' | 'sink'
+  readonly kind: 'source' | 'sink' | 'invalidation'
+  /** A case whose name starts with `strict` runs in strict mode. */
   readonly names: readonly string[]
   /** Runs a case on the worker of a cluster, and returns JSON data. */
   run(k: Cluster, name: string): Promise<unknown>
@@ -37,7 +38,7 @@ export function compareWithJava(setup: () => Setup, comparison: Comparison): voi
   })
 
   it.each(names)('has the same result as Java: %s', async (name) => {
-    const ours = await comparison.run(setup().k, name)
+    const ours = await comparison.run(name.startsWith('strict') ? setup().strict : setup().k, name)
     const java = recorded?.[name] ?? (await comparison.run(await setup().startJava(), name))
     if (recorded === null) live[name] = normalize(java)
     expect(recorded === null ? ours : normalize(ours)).toEqual(java)

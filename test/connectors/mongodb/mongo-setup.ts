@@ -26,6 +26,8 @@ export interface Setup {
   readonly server: ExternalServer
   readonly client: driver.MongoClient
   readonly k: Cluster
+  /** Its worker is in strict mode. */
+  readonly strict: Cluster
   /** Starts a cluster whose worker is Apache Kafka's, with MongoDB's jars, on the first call. */
   startJava(): Promise<Cluster>
 }

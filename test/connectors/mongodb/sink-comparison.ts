@@ -9,7 +9,16 @@ import {
   storedDocuments,
   type Setup,
 } from './mongo-setup.ts'
-import { SCHEMA_CASES, SCHEMALESS_CASES, TEXT_CASES, type TopicCase } from './sink-records.ts'
+import {
+  BATCH_CASES,
+  CAST_CASES,
+  CASTS,
+  SCHEMA_CASES,
+  SCHEMALESS_CASES,
+  typeCases,
+  TEXT_CASES,
+  type TopicCase,
+} from './sink-records.ts'
 
 const CREATED_AT_MS = 1_700_000_000_000
 const JSON_CONVERTERS = { 'key.converter': JSON_CONVERTER, 'value.converter': JSON_CONVERTER }
@@ -24,6 +33,12 @@ const CONNECTORS: Readonly<
   text: [TEXT_CASES, {}],
   schemaless: [SCHEMALESS_CASES, { ...JSON_CONVERTERS, ...SCHEMALESS }],
   structs: [SCHEMA_CASES, JSON_CONVERTERS],
+  'strict-types': [
+    typeCases(),
+    { ...JSON_CONVERTERS, 'value.converter.replace.null.with.default': false },
+  ],
+  casts: [CAST_CASES, { ...JSON_CONVERTERS, ...SCHEMALESS, ...CASTS }],
+  'strict-batches': [BATCH_CASES, {}],
 }
 /** The values that a sink generates: IDs other than those in the input, and the time of a write. */
 const GENERATED =
@@ -33,7 +48,9 @@ export function compareSinks(setup: () => Setup): void {
   async function run(k: Cluster, name: string) {
     const [cases, converters] = CONNECTORS[name]!
     const { client, server } = setup()
-    const database = client.db(`${name}-${k === setup().k ? 'ours' : 'java'}`)
+    const database = client.db(
+      `${name}-${[setup().k, setup().strict].includes(k) ? 'ours' : 'java'}`,
+    )
     const overrides = Object.entries(cases).flatMap(([topic, { settings = {} }]) =>
       Object.entries(settings).map(([setting, value]) => [
         `topic.override.${topic}.${setting}`,

@@ -23,6 +23,10 @@ const values = (...texts: Text[]) => texts.map((text) => [null, text] as const)
 const embedded = (op: string, field: string, text: string) => JSON.stringify({ op, [field]: text })
 
 const DELETES = { 'delete.on.null.values': true }
+const KEYED = { ...id('ProvidedInKey'), ...DELETES }
+const UNORDERED = { ...KEYED, 'bulk.write.ordered': false }
+const put = (key: number, value = '{n: 1}') => [`{_id: ${key}}`, value] as const
+const remove = (key: number) => [`{_id: ${key}}`, null] as const
 const NESTED = `{_id: 1, a: {x: 1, y: {z: 1}}, b: {x: 1, y: 2}, c: {d: {e: 1}}, list: [{x: 1, y: 2}, 3],
   pre1: {x: 1}, pre2: 1, s: {t: 1}, other: 1}`
 const UUID = '00112233-4455-6677-8899-aabbccddeeff'
@@ -129,6 +133,20 @@ export const TEXT_CASES: Readonly<Record<string, TopicCase>> = {
   unordered: {
     settings: { ...model('InsertOneDefault'), 'bulk.write.ordered': false },
     records: values('{_id: 1}', '{_id: 1}', '{_id: 2}'),
+  },
+  recreated: { settings: UNORDERED, records: [remove(1), put(1)] },
+  sequence: {
+    settings: KEYED,
+    records: [
+      put(1),
+      put(1, '{n: 2}'),
+      put(2),
+      remove(2),
+      remove(3),
+      put(3),
+      remove(3),
+      put(3, '{n: 3}'),
+    ],
   },
   allowed: {
     settings: {
@@ -258,6 +276,58 @@ export const TEXT_CASES: Readonly<Record<string, TopicCase>> = {
   },
 }
 
+/** The result for a record depends on the others in its batch. */
+export const BATCH_CASES: Readonly<Record<string, TopicCase>> = {
+  dollar: {
+    settings: { ...KEYED, 'max.batch.size': 3 },
+    records: [put(1), put(2, '{$schema: 1}'), put(3), put(4, '{a: {$b: 1}, $ref: 1}')],
+  },
+  zeroByte: {
+    settings: { ...KEYED, 'max.batch.size': 2 },
+    records: [put(1), put(2, String.raw`{a: {"b\u0000": 1}}`), put(3)],
+  },
+  earlierCommands: {
+    settings: KEYED,
+    records: [put(1), remove(9), put(2), put(3, '{$schema: 1}'), remove(1)],
+  },
+  laterCommands: { settings: KEYED, records: [put(1), put(2, '{_id: [1]}'), put(3), remove(1)] },
+  regrouped: {
+    settings: UNORDERED,
+    records: [put(1), put(2), put(3, '{_id: [1]}'), remove(1), put(1)],
+  },
+  deletesFirst: { settings: UNORDERED, records: [remove(2), put(1), remove(1)] },
+  noOperators: {
+    settings: handler('debezium.mongodb.MongoDbHandler'),
+    records: ['{"_id": 1}', '{"$set": {"a": 1}}', '{"b": 1}'].map((patch) => [
+      '{id: "1"}',
+      embedded('u', 'patch', patch),
+    ]),
+  },
+}
+
+export const CASTS = {
+  transforms: 'cast,insert,rename,mask',
+  'transforms.cast.type': 'org.apache.kafka.connect.transforms.Cast$Value',
+  'transforms.cast.spec': 'a:int8,b:int16,c:int32,d:int64,e:float32,f:float64',
+  'transforms.insert.type': 'org.apache.kafka.connect.transforms.InsertField$Value',
+  'transforms.insert.partition.field': 'partition',
+  'transforms.insert.offset.field': 'offset',
+  'transforms.rename.type': 'org.apache.kafka.connect.transforms.ReplaceField$Value',
+  'transforms.rename.renames': 'c:renamed',
+  'transforms.mask.type': 'org.apache.kafka.connect.transforms.MaskField$Value',
+  'transforms.mask.fields': 'b',
+}
+
+export const CAST_CASES: Readonly<Record<string, TopicCase>> = {
+  cast: {
+    records: values(
+      '{"_id": 1, "a": 1, "b": 2, "c": 3, "d": 4.5, "e": 19.99, "f": 6}',
+      '{"_id": 2, "more": [-0.0, 1e20, 9007199254740993, 9007199254740992.0, 19.99, -0]}',
+      '{"_id": {"$oid": "0123456789abcdef01234567"}}',
+    ),
+  },
+}
+
 export const SCHEMALESS_CASES: Readonly<Record<string, TopicCase>> = {
   plain: {
     settings: id('FullKey'),
@@ -294,6 +364,60 @@ const FIELDS: readonly (readonly [string, object, unknown])[] = [
     { zebra: 1, ant: 2, moth: 3 },
   ],
 ]
+
+const decimal = (scale: number) => ({
+  ...logical('Decimal', 'bytes'),
+  parameters: { scale: String(scale) },
+})
+/** A schema, and values as JSON text. */
+const TYPED_VALUES: readonly (readonly [object, string])[] = [
+  [{ type: 'int8' }, '-128'],
+  [{ type: 'int16' }, '32767'],
+  [{ type: 'int32' }, '-2147483648'],
+  [{ type: 'int64' }, '0 9007199254740993 -9223372036854775808'],
+  [{ type: 'float' }, '19.99 2 -0.0 1.4e-45 16777217'],
+  [{ type: 'double' }, '19.99 2 -0.0 4.9e-324 1e400'],
+  [{ type: 'boolean' }, 'false'],
+  [{ type: 'string' }, String.raw`"" "\u0000😀"`],
+  [{ type: 'bytes' }, '"" "AQID/w=="'],
+  [decimal(2), `"AMg=" "AA==" 19.990 ${'1'.repeat(35)} 1${'0'.repeat(40)}`],
+  [decimal(-3), '"/w=="'],
+  [logical('Date', 'int32'), '-719162 2932896'],
+  [logical('Time', 'int32'), '86399999'],
+  [logical('Timestamp', 'int64'), '-1 253402300799999'],
+  [{ type: 'int64', name: 'io.debezium.time.MicroTimestamp' }, '1700000000000001'],
+  [{ type: 'int32', optional: true }, 'null'],
+  [{ type: 'int32', optional: true, default: 7 }, 'null'],
+  [{ type: 'map', keys: { type: 'int32' }, values: { type: 'int32' } }, '[[1,2]] []'],
+  [{ type: 'struct', fields: [{ field: 'n', type: 'float' }] }, '{"n":19.99}'],
+]
+
+/** Each value as a field, an array item and a map value, and in a map that is the whole value. */
+export function typeCases(): Record<string, TopicCase> {
+  const envelope = (schema: object, payload: string) =>
+    `{"schema": ${JSON.stringify(schema)}, "payload": ${payload}}`
+
+  const texts = TYPED_VALUES.flatMap(([schema, list]) => {
+    const map = { type: 'map', keys: { type: 'string' }, values: schema }
+    const fields = [
+      { field: 'field', ...schema },
+      { field: 'array', type: 'array', items: schema },
+      { field: 'map', ...map },
+    ]
+    return list
+      .split(' ')
+      .flatMap((value) => [
+        envelope(
+          { type: 'struct', fields },
+          `{"field": ${value}, "array": [${value}], "map": {"k": ${value}}}`,
+        ),
+        envelope(map, `{"k": ${value}}`),
+      ])
+  })
+  return {
+    typed: { settings: { ...id('KafkaMetaData'), 'max.batch.size': 1 }, records: values(...texts) },
+  }
+}
 
 export const SCHEMA_CASES: Readonly<Record<string, TopicCase>> = {
   struct: {

@@ -160,7 +160,7 @@ function keepPaths(document: BsonDocument, paths: readonly string[], prefix = ''
 }
 
 /** Returns a copy. An undefined value removes the field. */
-function withField(
+export function withField(
   document: BsonDocument,
   path: string,
   value: BsonValue | undefined,

@@ -1,11 +1,12 @@
 // Converts the key and the value of a record to BSON.
-import { getFloatHint } from '../../../api/data/float-hints.ts'
+import { getNumberHint } from '../../../api/data/float-hints.ts'
 import { Decimal, exactMsOf, Instant } from '../../../api/data/logical.ts'
 import type { Schema } from '../../../api/data/schema.ts'
 import { Struct } from '../../../api/data/struct.ts'
 import { isList, isMap, type Value } from '../../../api/data/value.ts'
+import { rejectDifference } from '../../../api/differences.ts'
 import { DataError } from '../../../api/errors.ts'
-import type { SinkRecord } from '../../../api/plugin-types.ts'
+import type { PluginContext, SinkRecord } from '../../../api/plugin-types.ts'
 import { messageOf } from '../../../../src/base/errors.ts'
 import { namesInHashOrder } from '../../../../src/base/java-hash-map.ts'
 import {
@@ -22,13 +23,18 @@ import { parseBsonDocument } from '../../databases/bson/json-parser.ts'
 import { BSON_TYPE, RawValue } from '../../databases/bson/raw-bson.ts'
 import type { RecordPart } from './topic-settings.ts'
 
+const STRUCT_IN_MAP =
+  'A key or value that is a map may contain structs here. The original cannot convert them.'
+
 /** A part is converted on first use, so a key that nothing reads need not be a document. */
 export class RecordDocuments {
   readonly record: SinkRecord
+  readonly #context: PluginContext
   readonly #converted: Partial<Record<RecordPart, BsonDocument>> = {}
 
-  constructor(record: SinkRecord) {
+  constructor(record: SinkRecord, context: PluginContext) {
     this.record = record
+    this.#context = context
   }
 
   /** Returns null for a null key or value. Callers edit the document in place. */
@@ -36,7 +42,11 @@ export class RecordDocuments {
     const data = this.record[part]
     if (data === null) return null
     try {
-      return (this.#converted[part] ??= toDocument(this.record[`${part}Schema`], data))
+      return (this.#converted[part] ??= toDocument(
+        this.record[`${part}Schema`],
+        data,
+        this.#context,
+      ))
     } catch (cause) {
       const message = `Could not convert the ${part} into a BSON document: ${messageOf(cause)}`
       throw new DataError(message, { cause })
@@ -50,15 +60,23 @@ export class RecordDocuments {
   }
 }
 
-function toDocument(schema: Schema | null, data: Value): BsonDocument {
+function toDocument(schema: Schema | null, data: Value, context: PluginContext): BsonDocument {
   if (typeof data === 'string') return parseBsonDocument(data)
   if (Buffer.isBuffer(data)) return decodeDocument(data)
-  const value = toBson(schema, data)
+  if (isMap(data) && containsStruct(data)) rejectDifference(context, STRUCT_IN_MAP)
+
+  const value = toBson(schema, data, false)
   if (isDocument(value)) return value
   throw new DataError('Expected a struct, a map, JSON text or BSON bytes')
 }
 
-function toBson(schema: Schema | null, value: Value): BsonValue {
+function containsStruct(value: Value): boolean {
+  if (!isMap(value) && !isList(value)) return value instanceof Struct
+  for (const item of value.values()) if (containsStruct(item)) return true
+  return false
+}
+
+function toBson(schema: Schema | null, value: Value, isInStruct: boolean): BsonValue {
   if (typeof value === 'number') return toNumber(schema, value)
   if (value === null || typeof value !== 'object') return value
   if (Buffer.isBuffer(value)) return bsonBinary(value)
@@ -66,17 +84,22 @@ function toBson(schema: Schema | null, value: Value): BsonValue {
   if (value instanceof Decimal) return new RawValue(BSON_TYPE.decimal128, encodeDecimal128(value))
   if (value instanceof Struct) {
     const { fields } = value.schema
-    return new Map(fields.map((field) => [field.name, toBson(field.schema, value.get(field.name))]))
+    return new Map(
+      fields.map((field) => [field.name, toBson(field.schema, value.get(field.name), true)]),
+    )
   }
   const itemOf = (item: Value, slot: Value): BsonValue =>
-    toBson(schema?.valueSchema ?? getFloatHint(value, slot), item)
+    toBson(schema?.valueSchema ?? getNumberHint(value, slot), item, isInStruct)
   if (isList(value)) return value.map(itemOf)
   const names = isMap(value) ? [...value.keys()] : []
   if (!names.every((name) => typeof name === 'string'))
     throw new DataError('The keys of a map must be strings')
+
+  // As in the original, the default replaces a null in a struct's map, but not in its array.
+  const fallback = (isInStruct ? schema?.valueSchema.defaultValue : null) ?? null
   // Java's converters return a HashMap. Its order matters, because MongoDB compares IDs by it.
   return new Map(
-    namesInHashOrder(names).map((name) => [name, itemOf(value.get(name) ?? null, name)]),
+    namesInHashOrder(names).map((name) => [name, itemOf(value.get(name) ?? fallback, name)]),
   )
 }
 

@@ -66,8 +66,7 @@ function checkId(id: BsonValue | undefined): void {
 function checkUpdate(operators: BsonDocument): void {
   const paths = [...operators.values()].filter(isDocument).flatMap((fields) => [...fields.keys()])
   for (const [index, path] of paths.entries()) {
-    if (path.split('.').includes('') || isOperator(path))
-      throw rejection(`the field name "${path}" in an update`)
+    if (path.split('.').includes('')) throw rejection(`the field name "${path}" in an update`)
     if (paths.some((other, at) => at !== index && `${other}.`.startsWith(`${path}.`)))
       throw rejection(`an update that changes the field ${path} twice`)
   }

@@ -40,13 +40,28 @@ export function createMongoSinkPreview(
       'the login and its privileges',
       "the collection's indexes, validator and shard key",
     ],
+    get needsSample() {
+      return [...topics.values()].some((topic) => topic.needsSample)
+    },
     write: (record) =>
       getOrInsert(topics, record.topic, () => previewOf(record.topic)).write(record),
   }
 }
 
+/** Whether a write needs an `_id`, the fields of a change event, or a date. */
+function readsUnnamedFields(values: TopicValues): boolean {
+  return (
+    idStrategyOf(values).includes('Provided') ||
+    values['writemodel.strategy'].includes('BusinessKey') ||
+    values['change.data.capture.handler'] !== '' ||
+    values['timeseries.timefield'] !== ''
+  )
+}
+
 /** The counterpart of `TopicWriter`, with the same planner. */
 class TopicPreview {
+  /** It becomes false when a record has had the fields that the sink reads. */
+  needsSample: boolean
   readonly #properties: Properties
   readonly #context: PreviewContext
   readonly #workerErrors: PreviewBadRecords
@@ -59,6 +74,7 @@ class TopicPreview {
     this.#workerErrors = workerErrors
     this.#values = readTopicValues(properties)
     this.#planner = new WritePlanner(this.#values, FIXED_VALUES, context)
+    this.needsSample = readsUnnamedFields(this.#values)
   }
 
   write(record: SinkRecord): readonly PreviewWrite[] {
@@ -69,6 +85,7 @@ class TopicPreview {
     const parts = this.#guard(() => encodeModel(model), this.#context.strict === true)
     this.#guard(() => checkServerLimits(write, this.#values['timeseries.timefield']))
     this.#reportDoubts(record, model)
+    this.needsSample &&= record.value === null
 
     const upsert = 'upsert' in model && model.upsert ? ' with upsert' : ''
     return [

@@ -23,10 +23,12 @@ export interface GeneratedValues extends IdGenerator {
 /** Decides the namespace and the write for each record of one topic. */
 export class WritePlanner {
   readonly #values: TopicValues
+  readonly #context: PluginContext
   readonly #modelOf: CdcHandler
 
   constructor(values: TopicValues, generated: GeneratedValues, context: PluginContext) {
     this.#values = values
+    this.#context = context
     const handler = values['change.data.capture.handler']
     if (handler !== '') {
       this.#modelOf = createCdcHandler(sinkClassOf('sink.cdc', handler), {
@@ -46,7 +48,7 @@ export class WritePlanner {
 
   /** Returns null if the record needs no write. Throws if the record is invalid. */
   plan(record: SinkRecord): PlannedWrite | null {
-    const documents = new RecordDocuments(record)
+    const documents = new RecordDocuments(record, this.#context)
     const database = this.#mappedName(documents, 'database') ?? this.#values.database
     const collection =
       this.#mappedName(documents, 'collection') ?? (this.#values.collection || record.topic)

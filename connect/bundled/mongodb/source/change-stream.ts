@@ -12,6 +12,8 @@ import { idOf } from './event-records.ts'
 import { startTimeOf, type SourceValues } from './source-settings.ts'
 
 const RETRY_BACKOFF_MS = 500
+/** The size of the first batch if a command names none, as the original's does by default. */
+const SERVER_BATCH_SIZE = 101
 const INVALID_RESUME_TOKEN = 260
 /** Also ChangeStreamFatalError, ChangeStreamHistoryLost and BSONObjectTooLarge. */
 const CANNOT_RESUME = new Set([INVALID_RESUME_TOKEN, 280, 286, 10_334])
@@ -20,7 +22,7 @@ const FATAL = new Set([13, 18, 20, 8000, 40_415])
 /** CursorNotFound, and the errors of a server that is shutting down or is not the primary. */
 const TRANSIENT = new Set([43, 91, 189, 10_107, 11_600, 11_602, 13_435, 13_436])
 const INVALIDATED =
-  'A drop or a rename has invalidated the change stream, which continues right after that event. The original starts again without a resume token, and misses the changes in between.'
+  'A drop or a rename has invalidated the change stream, which continues right after that event. The original starts again without a resume token, and can miss the changes on both sides of it.'
 const REPLAYED =
   'A drop or a rename has invalidated the change stream, which continues right after that event. The original starts again at the time in startup.mode.timestamp.start.at.operation.time, and repeats the same changes without end.'
 
@@ -39,6 +41,8 @@ export class ChangeStream {
   #token: Buffer | null
   #reader: BatchReader | null = null
   #isInvalidated = false
+  /** Whether the next batch is the first after a stored offset. */
+  #isResuming: boolean
   #outageSinceMs: number | null = null
 
   constructor(options: Options, token: Buffer | null) {
@@ -46,6 +50,7 @@ export class ChangeStream {
     this.#options = options
     this.#database = options.connection.client.db(database === '' ? 'admin' : database)
     this.#token = token
+    this.#isResuming = token !== null
   }
 
   /** The resume token as it appears in offsets. */
@@ -81,13 +86,22 @@ export class ChangeStream {
       if (isLast) this.#reader = null
       this.#isInvalidated = isLast
       this.#outageSinceMs = null
-      return documents
+      return this.#skipsBatch(documents) ? [] : documents
     } catch (error) {
       const hasOpened = this.#reader?.hasOpened ?? false
       this.#reader = null
       await this.#recover(error, hasOpened)
       return []
     }
+  }
+
+  /** The original does not read the cursor that it opens at the start if that is already closed. */
+  #skipsBatch(documents: readonly Buffer[]): boolean {
+    const { context, values } = this.#options
+    const isFirst =
+      this.#isResuming && documents.length <= (values['batch.size'] || SERVER_BATCH_SIZE)
+    this.#isResuming = false
+    return isFirst && this.#isInvalidated && followsOriginal(context, INVALIDATED)
   }
 
   #chooseRestart(): void {

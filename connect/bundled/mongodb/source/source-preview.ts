@@ -26,10 +26,12 @@ import type { Namespace } from '../../databases/mongodb.ts'
 import { parseDocumentSetting, parseListSetting } from '../shared-settings.ts'
 import { EventRecords } from './event-records.ts'
 import { insertEventStages } from './existing-data.ts'
+import { withSchemaFields } from './schema-examples.ts'
 import { mongoSourceSettings, startupModeOf, type SourceValues } from './source-settings.ts'
 import { TopicMapper } from './topic-mapper.ts'
 
 const COPY_PATTERN = 'startup.mode.copy.existing.namespace.regex'
+const FIELD_REFERENCE = /:\s*["']\$/
 const POSITION = documentJson(encodeDocument(SAMPLE_TOKEN))
 
 /** Passes the events of a sample document to the task's `EventRecords`. */
@@ -80,14 +82,27 @@ export class MongoSourcePreview implements SourcePreview {
     const namespace = this.#namespaceOf(sample.topic)
     if (namespace === undefined) return []
 
-    const document = sampleDocument(sample)
+    const given = sampleDocument(sample)
+    const document = sample.isGenerated === true ? withSchemaFields(given, this.#values) : given
     const options = { ...this.#images, namespace, document, timestampMs: sample.timestampMs }
-    const records = [...DOCUMENT_OPERATIONS, 'drop'].flatMap((operation) =>
-      this.#convert(operation, applyToEvent(this.#stages, sampleEvent(operation, options))),
+    const events = new Map(
+      [...DOCUMENT_OPERATIONS, 'drop'].map((operation) => [
+        operation,
+        applyToEvent(this.#stages, sampleEvent(operation, options)),
+      ]),
+    )
+    if (startupModeOf(this.#values) === 'copy_existing')
+      events.set('copied document', this.#copy(namespace, document))
+
+    // A generated document lacks the fields that a stage refers to.
+    const pipelines = this.#values.pipeline + this.#values['startup.mode.copy.existing.pipeline']
+    const lacksFields = sample.isGenerated === true && FIELD_REFERENCE.test(pipelines)
+    const records = [...events].flatMap(([kind, event]) =>
+      event === null
+        ? []
+        : this.#convert(kind, event.document, kind === 'drop' || lacksFields || !event.isExact),
     )
 
-    if (startupModeOf(this.#values) === 'copy_existing')
-      records.push(...this.#convert('copied document', this.#copy(namespace, document)))
     if (this.#values['heartbeat.interval.ms'] > 0) {
       const record = this.#records.heartbeat(POSITION)
       records.push({ kind: 'heartbeat', record, disabledBy: 'heartbeat.interval.ms=0' })
@@ -103,12 +118,9 @@ export class MongoSourcePreview implements SourcePreview {
     return result && { ...result, isExact: result.isExact && event.isExact }
   }
 
-  #convert(kind: string, event: PipelineResult | null): PreviewRecord[] {
-    if (event === null) return []
-    const isRare = kind === 'drop' || !event.isExact
-
+  #convert(kind: string, event: BsonDocument, isRare: boolean): PreviewRecord[] {
     try {
-      const record = this.#records.recordOf(encodeDocument(event.document), { _id: POSITION })
+      const record = this.#records.recordOf(encodeDocument(event), { _id: POSITION })
       if (record === null) return []
       if (record.value !== null) return [{ kind, record, isRare }]
 
@@ -117,7 +129,7 @@ export class MongoSourcePreview implements SourcePreview {
     } catch (error) {
       if (kind === 'insert' && !isRare) throw error
 
-      const message = `The task fails on each ${kind} event: ${messageOf(error)}`
+      const message = `The task ${isRare ? 'can fail' : 'fails'} on each ${kind} event: ${messageOf(error)}`
       this.#context.report(isRare ? 'doubtful' : 'fails', null, message)
       return []
     }

@@ -17,6 +17,7 @@ import type { Json } from '../../../../../src/base/exact-json.ts'
 const SINK = 'com.mongodb.kafka.connect.sink'
 const PLACEHOLDER = '${file:/secrets:uri}'
 const DOCUMENT = { _id: 1, total: 2.5, card: '4111' }
+const GENERATED = { sample_id: 1 }
 const CHANGES = ['insert', 'update', 'replace', 'delete']
 
 const id = (name: string) => ({
@@ -45,6 +46,7 @@ async function emit(plugin: SourceConnectorPlugin, properties: Properties, value
     key: NULL_VALUE,
     value: NULL_VALUE,
     json,
+    isGenerated: value === GENERATED,
   })
   return { preview, reports, first: records[0], kinds: records.map(({ kind }) => kind) }
 }
@@ -87,6 +89,17 @@ describe('the preview of the MongoDB sink', () => {
     const result = write(settings, value, 'order-1')
     await expect(result).rejects.toThrow(message)
     await expect(result).rejects.not.toBeInstanceOf(ToleratedError)
+  })
+
+  it('needs a sample until a record has had an _id', async () => {
+    const properties = { topics: 't', database: 'd', ...id('ProvidedInValue') }
+    const preview = await mongoSinkPlugin.preview!(properties, createContext().context)
+    const recordOf = (value: string) => ({ topic: 't', key: null, value }) as SinkRecord
+
+    expect(() => preview.write(recordOf('{}'))).toThrow('needs an _id')
+    expect(preview.needsSample).toBe(true)
+    await preview.write(recordOf('{_id: 1}'))
+    expect(preview.needsSample).toBe(false)
   })
 
   it('says if the task would continue', async () => {
@@ -147,6 +160,17 @@ describe('the preview of the MongoDB source', () => {
       `{"_id": {"$oid": "${'0'.repeat(24)}"}, "at": {"$date": 1000}}`,
     )
     await expect(run({}, [1])).rejects.toThrow('must be a document')
+  })
+
+  it('adds the fields of the schema to a generated document only', async () => {
+    const schema = { type: 'record', name: 'V', fields: [{ name: 'order.paid', type: 'boolean' }] }
+    const settings = {
+      ...ONLY_DOCUMENTS,
+      'output.format.value': 'schema',
+      'output.schema.value': JSON.stringify(schema),
+    }
+    expect((await run(settings, GENERATED)).kinds).toContain('insert')
+    await expect(run(settings)).rejects.toThrow('order.paid')
   })
 
   it('does not vouch for the result of an expression', async () => {

@@ -2,6 +2,7 @@ import * as driver from 'mongodb'
 import { describe, expect, it } from 'vitest'
 import type { Properties, SinkRecord, SinkTaskContext } from '../../../../../connect/plugin-api.ts'
 import { TopicWriter } from '../../../../../connect/bundled/mongodb/sink/topic-writer.ts'
+import { splitIntoCommands } from '../../../../../connect/bundled/mongodb/sink/write-commands.ts'
 
 const PACKAGE = 'com.mongodb.kafka.connect.sink'
 
@@ -87,6 +88,20 @@ describe('TopicWriter', () => {
     const plan = () => createWriter({}).writer.plan(record)
     expect(plan).toThrow('Cannot write offset 7 of t-0')
     expect(plan).toThrow(reason)
+  })
+
+  it('skips only the record with an operator, and warns of the difference', () => {
+    const { writer, warnings } = createWriter({ 'errors.tolerance': 'all' })
+    expect(writer.plan(recordOf('{"$schema": 1}'))).toBeNull()
+    expect(warnings[0]).toContain('The original rejects its whole batch')
+  })
+
+  it('keeps the order of an unordered bulk write, and warns of the difference', () => {
+    const writes = [{ kind: 'replace' }, { kind: 'delete' }, { kind: 'replace' }] as const
+    const warnings: string[] = []
+    const commands = splitIntoCommands(writes, false, { warn: (text) => warnings.push(text) })
+    expect(commands).toEqual(writes.map((write) => [write]))
+    expect(warnings).toEqual([expect.stringContaining('an older write can undo a newer one')])
   })
 
   it('deletes by a business key', () => {
