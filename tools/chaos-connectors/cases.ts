@@ -199,6 +199,7 @@ const BUNDLED: Readonly<Record<string, Case>> = {
       sink('io.confluent.connect.s3.S3SinkConnector', {
         ...PLAIN_JSON,
         'store.url': `http://127.0.0.1:${port}`,
+        'storage.class': 'io.confluent.connect.s3.storage.S3Storage',
         's3.bucket.name': 'archive',
         's3.region': 'us-east-1',
         'aws.access.key.id': USER,

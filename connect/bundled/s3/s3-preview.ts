@@ -1,5 +1,6 @@
 import type { Properties } from '../../api/plugin-types.ts'
 import type { Claim, PreviewContext, SinkPreview } from '../../api/preview.ts'
+import { PreviewBadRecords } from '../common/bad-records.ts'
 import { createFilePreview, pickRecordSettings } from '../storage/file-preview.ts'
 import { S3_FORMAT_SETTINGS } from '../storage/formats/format-settings.ts'
 import { objectKeysOf } from './object-keys.ts'
@@ -12,8 +13,13 @@ export async function createS3Preview(
   properties: Properties,
   context: PreviewContext,
 ): Promise<SinkPreview> {
-  const settings = pickRecordSettings(properties, RECORD_SETTINGS)
-  const values = s3Settings.read({ ...settings, 's3.bucket.name': 'unused' })
+  const { areTolerated } = new PreviewBadRecords(properties, context)
+  const values = s3Settings.read({
+    ...pickRecordSettings(properties, RECORD_SETTINGS),
+    's3.bucket.name': 'unused',
+    // A null value that the user chose to ignore is not an error, even in the dead letter queue.
+    ...(areTolerated && { 'report.null.values.to.dlq': 'false' }),
+  })
   const preview = await createFilePreview(properties, context, (loadFormat) =>
     createS3Layout(values, properties, context, loadFormat),
   )

@@ -300,8 +300,13 @@ function findRejections(values: S3Values, properties: Properties): SettingProble
 
 function checkCombinations(values: S3Values): SettingProblem[] {
   const problems: SettingProblem[] = []
-  const reject = (name: keyof S3Values, isInvalid: boolean, problem: string): void => {
-    if (isInvalid) problems.push({ name, message: `${name} ${problem}.` })
+  const reject = (
+    name: keyof S3Values,
+    isInvalid: boolean,
+    problem: string,
+    kind?: 'unsupported',
+  ): void => {
+    if (isInvalid) problems.push({ name, kind, message: `${name} ${problem}.` })
   }
   const url = values['store.url'] ?? ''
   const customerKey = values['s3.sse.customer.key'] ?? ''
@@ -310,6 +315,8 @@ function checkCombinations(values: S3Values): SettingProblem[] {
     'store.url',
     url !== '' && !(/^https?:\/\/[^@?#]+$/i.test(url) && URL.canParse(url)),
     'must be an http:// or https:// URL without credentials or a query',
+    // The original adds a missing scheme.
+    /^[\w.-]+$/.test(url) ? 'unsupported' : undefined,
   )
   reject(
     'aws.secret.access.key',

@@ -10,12 +10,12 @@ import { extractorKind, PARTITIONER_SETTINGS } from './partitioners/partitioner-
 import { projectsRecords } from './storage-settings.ts'
 import type { FileNames, FinishedFile } from './store.ts'
 
-const SHARED_SETTINGS = [
+const SHARED_SETTINGS = new Set([
   ...Object.keys(PARTITIONER_SETTINGS),
   'topics.dir',
   'schema.compatibility',
   'filename.offset.zero.pad.width',
-]
+])
 /** The years 2001 to 2286 in seconds since the epoch. */
 const MIN_PLAUSIBLE_SECONDS = 1e9
 const MAX_PLAUSIBLE_SECONDS = 1e10
@@ -33,7 +33,7 @@ export type FilePreview = (record: SinkRecord, names: FileNames) => readonly Pre
 /** Keeps the shared settings that affect a single record, and `names`. Others may be placeholders. */
 export function pickRecordSettings(properties: Properties, names: readonly string[]): Properties {
   const entries = Object.entries(properties).filter(
-    ([name]) => SHARED_SETTINGS.includes(name) || names.includes(name),
+    ([name]) => SHARED_SETTINGS.has(name) || names.includes(name),
   )
   return { ...Object.fromEntries(entries), 'flush.size': '1' }
 }

@@ -1,8 +1,12 @@
 import type { ValuesOf } from '../../../api/defined-config.ts'
 import type { Properties } from '../../../api/plugin-types.ts'
 import { assert } from '../../../../src/base/assert.ts'
+import type { ConfigProblem } from '../../../../src/base/errors.ts'
 import type { SettingProblem, SettingTable } from '../../../api/connector-settings.ts'
 import { AVRO_SETTINGS, type AvroSettings } from '../../converters/avro/avro-settings.ts'
+import { unknownClassProblem } from '../custom-class.ts'
+
+type Check = (value: unknown) => ConfigProblem | null
 
 export type FormatName = 'avro' | 'json' | 'parquet' | 'bytes' | 'string'
 export type AvroCodec = 'null' | 'deflate' | 'snappy'
@@ -52,7 +56,8 @@ const AVRO_FILE_SETTINGS = {
   'avro.codec': {
     type: 'string',
     default: 'null',
-    valid: '[null, deflate, snappy]',
+    valid: '[null, deflate, snappy, bzip2]',
+    check: rejectCodecs('avro.codec', ['bzip2']),
     documentation: 'The compression codec of Avro files.',
   },
   'enhanced.avro.schema.support': {
@@ -77,7 +82,8 @@ export const S3_FORMAT_SETTINGS = {
   'parquet.codec': {
     type: 'string',
     default: 'snappy',
-    valid: '(case insensitive) [none, snappy, gzip, brotli, zstd]',
+    valid: '(case insensitive) [none, snappy, gzip, brotli, zstd, lz4, lzo]',
+    check: rejectCodecs('parquet.codec', ['lz4', 'lzo']),
     documentation: 'The compression codec of Parquet files: none, snappy, gzip, brotli or zstd.',
   },
   'json.decimal.format': {
@@ -191,9 +197,20 @@ function sharedOptions(
   }
 }
 
-function checkClass(formats: ReadonlyMap<string, FormatName>): (value: unknown) => string | null {
+function checkClass(formats: ReadonlyMap<string, FormatName>): Check {
   return (value) =>
     formats.has(String(value))
       ? null
-      : `Unsupported format.class "${String(value)}". Expected one of: ${[...formats.keys()].join(', ')}`
+      : unknownClassProblem(
+          value,
+          `Unsupported format.class "${String(value)}". Expected one of: ${[...formats.keys()].join(', ')}`,
+        )
+}
+
+/** For the codecs that only the original has. */
+function rejectCodecs(name: string, codecs: readonly string[]): Check {
+  return (value) =>
+    codecs.includes(String(value).toLowerCase())
+      ? { kind: 'unsupported', message: `${name}=${String(value)} is not supported. Use snappy.` }
+      : null
 }

@@ -1,5 +1,6 @@
 import type { ValuesOf } from '../../../api/defined-config.ts'
 import type { SettingProblem, SettingTable } from '../../../api/connector-settings.ts'
+import { unknownClassProblem } from '../custom-class.ts'
 import { findPatternProblem } from './joda-pattern.ts'
 import { findTimeZone } from '../../common/time-zone.ts'
 
@@ -16,7 +17,10 @@ export const PARTITIONER_SETTINGS = {
     check: (value) =>
       PARTITIONER.test(String(value))
         ? null
-        : 'partitioner.class must be DefaultPartitioner, FieldPartitioner, TimeBasedPartitioner, DailyPartitioner or HourlyPartitioner in io.confluent.connect.storage.partitioner',
+        : unknownClassProblem(
+            value,
+            'partitioner.class must be DefaultPartitioner, FieldPartitioner, TimeBasedPartitioner, DailyPartitioner or HourlyPartitioner in io.confluent.connect.storage.partitioner',
+          ),
     documentation: 'Selects the directory of a record: by Kafka partition, by field or by time.',
   },
   'partition.field.name': {
@@ -50,7 +54,10 @@ export const PARTITIONER_SETTINGS = {
     check: (value) =>
       EXTRACTOR.test(String(value))
         ? null
-        : 'timestamp.extractor must be Wallclock, Record or RecordField',
+        : unknownClassProblem(
+            value,
+            'timestamp.extractor must be Wallclock, Record or RecordField',
+          ),
     documentation: 'The source of the time of a record: Wallclock, Record or RecordField.',
   },
   'timestamp.field': {

@@ -29,3 +29,34 @@ it.each([
 ])('rejects %o', (settings, message) => {
   expect(() => s3Settings.read({ ...BASE, ...settings })).toThrow(message)
 })
+
+it.each([
+  ['partitioner.class', 'com.example.Partitioner', 'unsupported'],
+  ['partitioner.class', 'io.confluent.connect.storage.partitioner.Hourly', undefined],
+  ['timestamp.extractor', 'com.example.Extractor', 'unsupported'],
+  ['timestamp.extractor', 'WallClock', undefined],
+  ['format.class', 'com.example.CsvFormat', 'unsupported'],
+  ['parquet.codec', 'LZ4', 'unsupported'],
+  ['avro.codec', 'bzip2', 'unsupported'],
+  ['avro.codec', 'gzip', 'unknown-choice'],
+  ['store.url', 'localhost', 'unsupported'],
+])('tells whether %s=%s can work in production', (name, value, kind) => {
+  const problem =
+    s3Settings.config.findProblem(name, value) ?? s3Settings.problems({ ...BASE, [name]: value })[0]
+  expect(problem).toMatchObject({ kind })
+})
+
+it.each([
+  ['storage.class', ''],
+  ['partitioner.class', 'io.confluent.connect.hdfs.partitioner.DefaultPartitioner'],
+  ['timezone', 'Europe/PARIS'],
+])('warns about %s=%s, which only strict mode rejects', (name, value) => {
+  const settings = {
+    ...BASE,
+    'storage.class': 'io.confluent.connect.s3.storage.S3Storage',
+    [name]: value,
+  }
+  expect(s3Settings.problems(settings)).toEqual([])
+  expect(s3Settings.warnings(settings)).toEqual([expect.stringContaining(name)])
+  expect(s3Settings.problems(settings, { strict: true })).toMatchObject([{ name }])
+})

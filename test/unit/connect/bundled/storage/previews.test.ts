@@ -85,6 +85,15 @@ describe('the preview of a storage sink', () => {
     ],
     [{ 'behavior.on.null.values': 'ignore' }, TOMBSTONE, []],
     [
+      {
+        'behavior.on.null.values': 'ignore',
+        'errors.tolerance': 'all',
+        'errors.log.enable': 'true',
+      },
+      TOMBSTONE,
+      [],
+    ],
+    [
       { 'behavior.on.null.values': 'write', 'store.kafka.keys': 'true' },
       TOMBSTONE,
       ['topics/orders/tombstone/orders+0+0000000007.keys.avro', '"string"'],
@@ -150,8 +159,8 @@ describe('the preview of a storage sink', () => {
     const first = await preview(settings, {})
     const second = await preview({ ...settings, ...changes }, { offset: 8 })
 
-    const resources = first.claims.map(({ resource }) => resource)
-    const shared = second.claims.filter(({ resource }) => resources.includes(resource))
+    const resources = new Set(first.claims.map(({ resource }) => resource))
+    const shared = second.claims.filter(({ resource }) => resources.has(resource))
     expect(shared.map(({ setting }) => setting)).toEqual(expected)
   })
 })
