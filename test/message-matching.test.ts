@@ -56,6 +56,7 @@ const FORMATTING: Exceptions = {
     1,
     'forwards log lines of the level warning',
   ],
+  'connect/check/jars/jar-validation.ts': [1, "finds the user's placeholder in a Java error"],
   'connect/check/reported-errors.ts': [1, "does not repeat a setting's name"],
   'connect/bundled/debezium/mongodb/transforms/mongo-event-router.ts': [
     1,

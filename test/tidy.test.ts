@@ -277,6 +277,7 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   ],
   fixture: [
     'src/base',
+    'connect/check/jars/plugin-jars.ts',
     'src/ports',
     'src/real',
     'src/sim',

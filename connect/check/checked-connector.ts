@@ -218,10 +218,10 @@ function withoutVersions(
   { properties, findings, jars }: ResolvedConnector,
   classes: readonly ClassSetting[],
 ): Properties {
-  const checked = classes.filter(({ name }) => jars.has(name)).map(versionSetting)
+  const checked = new Set(classes.filter(({ name }) => jars.has(name)).map(versionSetting))
   const entries = Object.entries(properties).filter(([name, text]) => {
     if (!VERSION_SETTING.test(name)) return true
-    if (checked.includes(name) && !hasPlaceholder(text)) return false
+    if (checked.has(name) && !hasPlaceholder(text)) return false
     findings.add('unchecked', name, `${name}: the plugin versions on the worker are not known`)
     return false
   })

@@ -41,7 +41,7 @@ export function reportError(
   const skip = (reason: string): void =>
     findings.add('unchecked', name, `${name} was not checked: Kafkette ${reason}`)
   if (plugin === null || worker.userPlugins.includes(plugin)) findings.add(kind, name, message)
-  else if (own === 'connection.url' && OTHER_DATABASE.test(text)) skip('has no dialect for it')
+  else if (lacksDialect(plugin, own, text)) skip('has no dialect for it')
   else if (problem.kind === 'unknown-choice' && isOriginalChoice(plugin, own, text)) {
     skip('does not implement this value')
   } else if (LIMITATIONS.has(problem.kind)) {
@@ -73,7 +73,7 @@ function yieldsToJar(connector: CheckedConnector, name: string, problem: ConfigP
 
   const text = settings[own]
   const isDeclared = jar.names.has(written.slice(prefix.length))
-  const isLimitation = LIMITATIONS.has(problem.kind) || OTHER_DATABASE.test(text ?? '')
+  const isLimitation = LIMITATIONS.has(problem.kind) || lacksDialect(plugin, own, text ?? '')
   // Debezium validates the settings that it does not declare only when a task starts.
   if (prefix === '' && jar.isConverted === true && !isDeclared && !isLimitation) return false
 
@@ -103,6 +103,12 @@ function yieldsToJar(connector: CheckedConnector, name: string, problem: ConfigP
     )
   }
   return true
+}
+
+function lacksDialect({ className }: AnyPlugin, name: string, url: string): boolean {
+  // Of Kafkette's JDBC connectors, only those that follow Confluent's support Oracle.
+  const lacksOracle = className.startsWith('io.debezium.') && url.startsWith('jdbc:oracle:')
+  return name === 'connection.url' && (lacksOracle || OTHER_DATABASE.test(url))
 }
 
 /** Whether the worker defines the setting for every plugin of this kind. */

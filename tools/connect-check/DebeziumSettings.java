@@ -79,14 +79,15 @@ public class DebeziumSettings {
     for (Object field : (Iterable<?>) fields) addField(settings, field);
     addKeys(settings, ((Connector) type.getConstructor().newInstance()).config());
 
-    // Unlike the connector's validator, this does not connect to a database.
-    Class<?> configuration = loader.loadClass("io.debezium.config.Configuration");
-    Object empty = configuration.getMethod("empty").invoke(null);
-    var results = (Map<?, ?>) configuration.getMethod("validate", fields.getClass()).invoke(empty, fields);
-    for (Object result : results.values()) {
-      var value = (ConfigValue) result;
-      if (!value.errorMessages().isEmpty()) settings.get(value.name()).put("isRequired", true);
+    for (String name : rejectedNames(fields, Map.of())) settings.get(name).put("isRequired", true);
+
+    // This list has a validator, but recommends no values.
+    String skipped = "skipped.operations";
+    var entries = new ArrayList<String>();
+    for (String entry : List.of("c", "d", "none", "r", "t", "u")) {
+      if (!rejectedNames(fields, Map.of(skipped, entry)).contains(skipped)) entries.add(entry);
     }
+    if (settings.containsKey(skipped)) settings.get(skipped).put("entries", entries);
 
     String common = "config|heartbeat|pipeline|schema";
     String shared = switch (type.getSimpleName()) {
@@ -106,6 +107,19 @@ public class DebeziumSettings {
     String unused = type.getSimpleName().equals("PostgresConnector") ? "database" : "schema";
     settings.keySet().removeIf(name -> name.matches(unused + "\\..*list"));
     return settings;
+  }
+
+  /** Unlike the connector's validator, this does not connect to a database. */
+  private List<String> rejectedNames(Object fields, Map<String, String> settings) throws Exception {
+    Class<?> type = loader.loadClass("io.debezium.config.Configuration");
+    Object configuration = type.getMethod("from", Map.class).invoke(null, settings);
+    var results = (Map<?, ?>) type.getMethod("validate", fields.getClass()).invoke(configuration, fields);
+
+    return results.values().stream()
+        .map(ConfigValue.class::cast)
+        .filter(value -> !value.errorMessages().isEmpty())
+        .map(ConfigValue::name)
+        .toList();
   }
 
   private Map<String, Map<String, Object>> describeTransform(Class<?> type) throws Exception {

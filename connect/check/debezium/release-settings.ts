@@ -4,6 +4,7 @@ import { ConfigDef, setting } from '../../../src/base/config-def.ts'
 import { javaHash } from '../../../src/base/java-hash.ts'
 import type { Redactor } from '../../../src/base/redaction.ts'
 import type { AnyPlugin, Properties } from '../../api/plugin-types.ts'
+import { listOf } from '../checked-connector.ts'
 import type { FindingKind, Findings } from '../findings.ts'
 import { hasPlaceholder } from '../placeholders.ts'
 import { consequenceOf, isHarmless, isInert, isSameValue, isSuperseded } from '../setting-harm.ts'
@@ -280,7 +281,11 @@ class Conversion {
 }
 
 /** Returns what was expected, or null if the value is valid. */
-function problemWith(text: string, { choices, type }: SettingFacts): string | null {
+function problemWith(text: string, { choices, entries, type }: SettingFacts): string | null {
+  if (entries !== undefined) {
+    const isListed = listOf(text.toLowerCase()).every((each) => entries.includes(each))
+    return isListed ? null : `a list of ${entries.join(', ')}`
+  }
   if (choices !== undefined) {
     const isListed = choices.some((each) => each.toLowerCase() === text.trim().toLowerCase())
     return isListed ? null : `one of ${choices.join(', ')}`

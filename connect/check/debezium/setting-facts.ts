@@ -5,6 +5,8 @@ export interface SettingFacts {
   readonly default?: string
   /** In lower case. */
   readonly choices?: readonly string[]
+  /** The choices for each entry of a list. */
+  readonly entries?: readonly string[]
   readonly isRequired?: boolean
 }
 

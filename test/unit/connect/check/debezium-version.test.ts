@@ -92,6 +92,7 @@ it.each<[string, string[], Settings]>([
   ],
   ['1.9', ['invalid table.whitelist'], { ...OLD_POSTGRES, 'table.whitelist': '(' }],
   ['2.0', ['removed column.blacklist'], { ...POSTGRES, 'column.blacklist': 'a.b.c' }],
+  ['1.2', ['invalid skipped.operations'], { ...OLD_POSTGRES, 'skipped.operations': 'u,t' }],
   ['2.5', ['invalid snapshot.mode'], { ...POSTGRES, 'snapshot.mode': 'no_data' }],
   [
     '2.4',

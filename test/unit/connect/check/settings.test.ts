@@ -248,6 +248,15 @@ describe('a check', () => {
     [{ ...POSTGRES, 'database.socketFactory': 'a.B' }, 'database.socketFactory'],
     [{ ...POSTGRES, 'post.processors': 'own', 'own.type': 'com.example.Mine' }, 'post.processors'],
     [{ ...JDBC_SINK, 'connection.url': 'jdbc:sqlserver://db.invalid' }, 'connection.url'],
+    [
+      {
+        ...FILE_SINK,
+        'connector.class': 'io.debezium.connector.jdbc.JdbcSinkConnector',
+        'connection.url': 'jdbc:oracle:thin:@db.invalid:1521/shop',
+        'connection.username': 'app',
+      },
+      'connection.url',
+    ],
   ])('is incomplete for %j', async (settings, name) => {
     const report = await check([settings])
     // A note may add that no record was processed.
