@@ -2,6 +2,7 @@
 import { isJsonArray, isJsonObject, type Json } from '../../../src/base/exact-json.ts'
 import { quoted } from '../../converters/json-writer.ts'
 import { scalarText } from './documents.ts'
+import type { SinkOptions } from './sink-options.ts'
 
 const METADATA_FIELD = /^_(?:id|index|source|routing|version|seq_no|field_names|ignored)$/
 const DETECTED_DATE = /^\d{4}-\d\d-\d\d(?:T\d\d:\d\d[\d:.,]*(?:Z|[+-][\d:]+)?)?$/
@@ -26,6 +27,11 @@ export function fieldNameProblem(names: readonly string[]): string | null {
 export class PredictedMapping {
   /** By dotted path. */
   readonly #types = new Map<string, string>()
+  readonly #product: SinkOptions['product']
+
+  constructor(product: SinkOptions['product']) {
+    this.#product = product
+  }
 
   declare({ properties = {} }: Mapping, prefix = ''): void {
     for (const [name, mapping] of Object.entries(properties)) {
@@ -50,6 +56,9 @@ export class PredictedMapping {
     const type = this.#types.get(path) ?? dynamicTypeOf(value)
     this.#types.set(path, type)
     if (!accepts(type, value)) return [`the value of ${quoted(path)} does not fit the type ${type}`]
+    if (type === 'date' && this.#product === 'Elasticsearch' && Number(scalarText(value)) < 0) {
+      return [`${quoted(path)} is a date before 1970, which version 7 cannot read as a number`]
+    }
     return isJsonObject(value) ? this.add(value, `${path}.`) : []
   }
 

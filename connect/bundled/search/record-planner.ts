@@ -10,7 +10,7 @@ import {
 } from './bulk-operations.ts'
 import { DocumentEncoder } from './documents.ts'
 import type { Indices } from './indices.ts'
-import type { RejectedRecords } from './rejected-records.ts'
+import { alwaysSkips, type RejectedRecords } from './rejected-records.ts'
 import { followsConfluent, type SinkOptions } from './sink-options.ts'
 
 /** Transforms such as TimestampRouter produce ever more topic names. */
@@ -97,8 +97,11 @@ export class RecordPlanner {
 
       const handling =
         error instanceof MalformedDocumentError ? onMalformedDocument : onInvalidRecord
-      const isSkipped = handling.policy === 'ignore' || handling.policy === 'warn'
-      if (isSkipped && product === 'Elasticsearch' && error instanceof UnsendableRecordError) {
+      if (
+        alwaysSkips(handling) &&
+        product === 'Elasticsearch' &&
+        error instanceof UnsendableRecordError
+      ) {
         rejectDifference(
           this.#context,
           `This record is skipped here, but fails the original's task. ${error.message}`,

@@ -10,8 +10,8 @@ import type { BadRecords } from '../common/bad-records.ts'
 import type { CommonValues } from './common-settings.ts'
 import type { ErrorHandling, ErrorPolicy, SinkOptions } from './sink-options.ts'
 
-const REPORTED_WITHOUT_TOLERANCE =
-  'A skipped record is not reported here. The original reports it to the error log or dead letter queue, which fails the task unless errors.tolerance=all'
+export const REPORTED_WITHOUT_TOLERANCE =
+  'A record that behavior.on.* or drop.invalid.message skips is not reported here. The original reports it to the error log or dead letter queue, which fails the task unless errors.tolerance=all'
 
 type ReportingContext = PluginContext & Pick<SinkTaskContext, 'errantRecords'>
 
@@ -24,6 +24,10 @@ interface Decision {
 /** The default of a `behavior.on.*` setting is `fail`, but only an explicit one beats tolerance. */
 export function errorPolicyOf(properties: Properties, name: string): ErrorPolicy {
   return (properties[name]?.trim().toLowerCase() ?? 'unset') as ErrorPolicy
+}
+
+export function alwaysSkips({ policy }: ErrorHandling): boolean {
+  return policy === 'ignore' || policy === 'warn'
 }
 
 /** Reads the error settings that both connectors have. */

@@ -20,7 +20,7 @@ import {
 } from './indices.ts'
 import { fieldNameProblem, PredictedMapping, type Mapping } from './predicted-mapping.ts'
 import { RecordPlanner } from './record-planner.ts'
-import { RejectedRecords } from './rejected-records.ts'
+import { alwaysSkips, RejectedRecords, REPORTED_WITHOUT_TOLERANCE } from './rejected-records.ts'
 import type { ErrorHandling, SinkOptions } from './sink-options.ts'
 
 /** These may be placeholders or name files, and do not affect a record. */
@@ -68,11 +68,21 @@ class SearchPreview implements SinkPreview, Indices {
     const topics = properties.topics?.split(',') ?? []
     const assigned = topics.map((topic) => ({ topic: topic.trim(), partition: 0 }))
     const taskContext = { ...context, errantRecords: null, assignment: () => assigned }
-    this.#rejected = new PreviewRejections(new PreviewBadRecords(properties, context), taskContext)
+    const badRecords = new PreviewBadRecords(properties, context)
+    this.#rejected = new PreviewRejections(badRecords, taskContext)
     this.#planner = new RecordPlanner(options, this, this.#rejected, taskContext)
 
     this.needsSample = options.versionHeader !== null || options.routingOf !== undefined
     if (options.existingResources !== null) this.needsServer.push('the mapped resources')
+
+    const reportsSkipped = [
+      options.onNullValue,
+      options.onInvalidRecord,
+      options.onMalformedDocument,
+    ].some((each) => each !== 'delete' && each.alwaysReports && alwaysSkips(each))
+    if (reportsSkipped && badRecords.areReported && !badRecords.areTolerated) {
+      context.report('doubtful', 'errors.tolerance', REPORTED_WITHOUT_TOLERANCE)
+    }
   }
 
   async write(record: SinkRecord): Promise<readonly PreviewWrite[]> {
@@ -94,7 +104,7 @@ class SearchPreview implements SinkPreview, Indices {
     const { existingResources, dataStream } = this.#options
     if (existingResources !== null || this.#mappings.has(name)) return
 
-    const mapping = new PredictedMapping()
+    const mapping = new PredictedMapping(this.#options.product)
     if (dataStream !== null) {
       mapping.declare({ properties: { [dataStream.field]: { type: 'date' } } })
     }

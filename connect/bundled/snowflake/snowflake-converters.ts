@@ -19,6 +19,7 @@ const jsonPlugin: AsyncConverterPlugin = {
   kind: 'converter',
   convertsHeaders: false,
   className: `${PACKAGE}.SnowflakeJsonConverter`,
+  writerClassName: 'org.apache.kafka.connect.json.JsonConverter',
   version: CONNECT_VERSION,
   config: defineConfig({}),
   create: () => ({
@@ -46,6 +47,7 @@ const registryPlugin = definePlugin(
 
 const avroPlugin: AsyncConverterPlugin = {
   ...registryPlugin,
+  writerClassName: 'io.confluent.connect.avro.AvroConverter',
   create: (properties, use, context) => {
     const converter = registryPlugin.create(properties, use, context)
     let schema = JSON_TEXT

@@ -65,10 +65,13 @@ function toleranceCases(s: SearchSetup) {
     const given = {
       sink: ELASTIC,
       settings,
-      records: [{ topic: 'deleted', key: 'a', value: null }],
+      records: [{ topic: 'deleted', originalTopic: 'deleted', key: 'a', value: null }],
     }
     await s.rest('PUT', 'deleted/_doc/a', { n: 1 })
-    expect((await writeOnce(given, true)).error).toBe('')
+    expect(await writeOnce(given, true)).toMatchObject({
+      error: '',
+      differences: [expect.stringContaining('accepts only Elasticsearch')],
+    })
     expect(await s.documents('deleted')).toEqual({ a: { n: 1 } })
     expect((await writeOnce(given, false)).differences).toEqual([
       expect.stringContaining('loses it'),

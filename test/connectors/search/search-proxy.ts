@@ -8,9 +8,11 @@ import { gunzipSync } from 'node:zlib'
 export interface Reply {
   readonly status: number
   readonly text: string
+  readonly headers?: Readonly<Record<string, string>>
 }
 
 export interface ProxiedRequest {
+  readonly method?: string
   readonly path: string
   readonly headers: IncomingMessage['headers']
   /** Decompressed. */
@@ -41,8 +43,9 @@ export async function startProxy(upstream: string, intercept: Intercept, tls?: S
     }
     const body = String(encoding === 'gzip' ? gunzipSync(bytes) : bytes)
     const isBulk = path.startsWith('/_bulk')
-    const { status, text } = await intercept({ path, headers, body, isBulk, forward })
-    response.writeHead(status, { 'content-length': Buffer.byteLength(text) }).end(text)
+    const reply = await intercept({ method, path, headers, body, isBulk, forward })
+    const length = Buffer.byteLength(reply.text)
+    response.writeHead(reply.status, { ...reply.headers, 'content-length': length }).end(reply.text)
   }
   const server = tls === undefined ? createServer() : createTlsServer(tls)
   server.on('request', (incoming: IncomingMessage, response: ServerResponse) => {

@@ -96,14 +96,7 @@ export class SearchSetup {
   }
 
   async rest(method: string, path: string, body?: object) {
-    const response = await fetch(`${this.server.url}/${path}`, {
-      method,
-      headers: { 'content-type': 'application/json' },
-      body: JSON.stringify(body),
-    })
-    const text = await response.text()
-    if (!response.ok) throw new Error(text)
-    return text
+    return await request(this.server.url, method, path, body)
   }
 
   async hits(index: string) {
@@ -119,11 +112,26 @@ export class SearchSetup {
 
   /** The offsets of the records in the queue that `deadLetterQueue` configures. */
   async deadLetters(name: string) {
-    const records = await this.k.read(`${name}-dlq`)
-    return records
-      .map(({ headers }) => Number(headers['__connect.errors.offset']))
-      .sort((a, b) => a - b)
+    return await readDeadLetters(this.k, `${name}-dlq`)
   }
+}
+
+export async function request(url: string, method: string, path: string, body?: object) {
+  const response = await fetch(`${url}/${path}`, {
+    method,
+    headers: { 'content-type': 'application/json' },
+    body: JSON.stringify(body),
+  })
+  const text = await response.text()
+  if (!response.ok) throw new Error(text)
+  return text
+}
+
+export async function readDeadLetters(k: Cluster, topic: string) {
+  const records = await k.read(topic)
+  return records
+    .map(({ headers }) => Number(headers['__connect.errors.offset']))
+    .sort((a, b) => a - b)
 }
 
 export function deadLetterQueue(name: string) {

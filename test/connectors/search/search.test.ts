@@ -3,6 +3,7 @@ import { env } from 'node:process'
 import { afterAll, beforeAll, describe } from 'vitest'
 import { documentCases } from './document-cases.ts'
 import { errorCases } from './error-cases.ts'
+import { originalCases } from './original-cases.ts'
 import { crashCases, transportCases } from './transport-cases.ts'
 import { SearchSetup } from './search-setup.ts'
 
@@ -20,6 +21,9 @@ describe.concurrent('bad records', () => {
 })
 describe.concurrent('requests', () => {
   transportCases(setup)
+})
+describe.concurrent("Confluent's recorded results", () => {
+  originalCases(setup)
 })
 describe('overload and crashes', () => {
   crashCases(setup)

@@ -190,8 +190,9 @@ function securityCases(s: SearchSetup) {
 export function crashCases(s: SearchSetup) {
   test("the server's own 429 responses are retried", async () => {
     let rejections = 0
-    const intercept = onBulk(async ({ forward }) => {
-      const reply = await forward()
+    const intercept = onBulk(async ({ body, forward }, n) => {
+      // Doubling the first request causes a rejection even if no two requests overlap.
+      const reply = await forward(n === 1 ? body.repeat(2) : body)
       if (reply.text.includes('"status":429')) rejections += 1
       return reply
     })

@@ -2,6 +2,7 @@ import { expect, test } from 'vitest'
 import { elasticsearchSettings } from '../../../../../connect/bundled/elasticsearch/elasticsearch-settings.ts'
 import { openSearchSettings } from '../../../../../connect/bundled/opensearch/opensearch-settings.ts'
 
+const WITHOUT_PATH = { 'connection.url': 'http://search.invalid' }
 const BASE = { topics: 'a,b', 'connection.url': 'localhost:9200,https://[::1]/search/' }
 const STREAM = { 'data.stream.type': 'logs', 'data.stream.dataset': 'shop' }
 const MAPPING = 'topic.to.external.resource.mapping'
@@ -50,11 +51,19 @@ test('settings that the originals ignore cause only a warning', () => {
   const aiven = { ...BASE, 'index.prefix': 'x-', 'write.method': 'index' }
   expect(openSearchSettings.problems(aiven)).toEqual([])
   expect(openSearchSettings.warnings(aiven)).toHaveLength(2)
-  expect(elasticsearchSettings.warnings({ ...BASE, 'type.name': '_doc' })).toHaveLength(1)
+  expect(elasticsearchSettings.warnings({ ...WITHOUT_PATH, 'type.name': '_doc' })).toHaveLength(1)
 })
 
 test('the OpenSearch sink rejects an unknown ID strategy', () => {
   expect(() => openSearchSettings.read({ ...BASE, 'key.ignore.id.strategy': 'random' })).toThrow(
     'must be one of (case insensitive): topic.partition.offset, record.key, none',
   )
+})
+
+test('only strict mode rejects a URL with a path', () => {
+  const settings = { 'connection.url': 'http://search.invalid/es' }
+  expect(elasticsearchSettings.problems(settings)).toEqual([])
+  expect(elasticsearchSettings.problems(settings, { strict: true })).toMatchObject([
+    { name: 'connection.url' },
+  ])
 })
