@@ -57,6 +57,7 @@ const FORMATTING: Exceptions = {
     'forwards log lines of the level warning',
   ],
   'connect/check/jars/jar-validation.ts': [1, "finds the user's placeholder in a Java error"],
+  'connect/check/record-findings.ts': [1, "finds the user's fields and settings in an error"],
   'connect/check/reported-errors.ts': [1, "does not repeat a setting's name"],
   'connect/bundled/debezium/mongodb/transforms/mongo-event-router.ts': [
     1,

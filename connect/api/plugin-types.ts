@@ -6,51 +6,11 @@ import type { Metric } from './metric.ts'
 import type { PreviewContext, SinkPreview, SourcePreview } from './preview.ts'
 import type { Schema } from './data/schema.ts'
 import type { SchemaAndValue, Value } from './data/value.ts'
+import type { PluginContext, PluginMode, Properties } from './plugin-context.ts'
+import type { ConnectRecord, SinkRecord, SourceMap, SourceRecord } from './record-types.ts'
 
-/** Unparsed settings by name, as in a properties file. */
-export type Properties = Readonly<Record<string, string>>
-
-export interface Header {
-  readonly key: string
-  readonly schema: Schema | null
-  readonly value: Value
-}
-
-/** The fields common to source and sink records. A null schema marks schemaless data. */
-export interface ConnectRecord {
-  readonly topic: string
-  /** The partition that a sink read from or a source writes to. Null lets the producer choose. */
-  readonly kafkaPartition: number | null
-  readonly keySchema: Schema | null
-  readonly key: Value
-  readonly valueSchema: Schema | null
-  readonly value: Value
-  /** Milliseconds since the epoch. If it is null in a source record, the producer sets it. */
-  readonly timestampMs: number | null
-  readonly headers: readonly Header[]
-}
-
-/** A source partition or a source offset: a flat map of primitive values. */
-export type SourceMap = Readonly<Record<string, string | number | bigint | boolean | null>>
-
-/** A record that a source task writes to Kafka. See `sourceRecord`. */
-export interface SourceRecord extends ConnectRecord {
-  /** Identifies the input that the record came from, such as `{ filename }`. */
-  readonly sourcePartition: SourceMap
-  /** The position in that input to resume from after this record, such as `{ position }`. */
-  readonly sourceOffset: SourceMap
-}
-
-/**
- * A record read from Kafka. Transforms may change `topic`, but not `originalTopic`,
- * `originalPartition` or `offset`.
- */
-export interface SinkRecord extends ConnectRecord {
-  readonly originalTopic: string
-  readonly originalPartition: number
-  readonly offset: number
-  readonly timestampType: 'CreateTime' | 'LogAppendTime'
-}
+export type * from './plugin-context.ts'
+export type * from './record-types.ts'
 
 /** The position and timestamp of a record that was written to Kafka (Java's RecordMetadata). */
 export interface StoredAt {
@@ -64,27 +24,6 @@ export interface StoredAt {
 export interface TopicOffset extends TopicPartition {
   /** The offset of the next record to read. */
   readonly offset: number
-}
-
-export interface PluginMode {
-  /**
-   * Whether the worker is in strict mode (`kafkette.strict`), in which a reimplementation of a Java
-   * plugin must not be more lenient than the original.
-   */
-  readonly strict?: boolean
-  /** Whether the plugin may contact Amazon Web Services (`kafkette.allow.aws`). */
-  readonly allowsAws?: boolean
-}
-
-/** What the contexts of connectors, tasks, converters and transforms have in common. */
-export interface PluginContext extends PluginMode {
-  warn(message: string): void
-  /** @internal Logs a `plugin.differs` warning. See `followsOriginal`. */
-  readonly reportDifference?: (message: string, setting?: string) => void
-  /** @internal The caller reports notices and unknown settings itself, so the plugin does not. */
-  readonly omitsNotices?: boolean
-  /** @internal Logs at the level `info`. */
-  readonly inform?: (message: string) => void
 }
 
 /** The services that the worker provides to every task. */

@@ -1,7 +1,8 @@
 // A preview runs a connector's own record code without a server, a driver or a file.
 import type { SchemaAndValue } from './data/value.ts'
 import type { Json } from '../../src/base/exact-json.ts'
-import type { PluginContext, Properties, SinkRecord, SourceRecord } from './plugin-types.ts'
+import type { PluginContext, Properties } from './plugin-context.ts'
+import type { SinkRecord, SourceRecord } from './record-types.ts'
 
 /**
  * `fails`: a task fails, or delivers nothing. `exposes`: data is published that a setting should

@@ -1,5 +1,5 @@
 // Reports the transforms and predicates that select nothing, or drop everything.
-import { isDeepStrictEqual } from 'node:util'
+import { jsonText, type Json } from '../../src/base/exact-json.ts'
 import type { ConnectRecord } from '../api/plugin-types.ts'
 import { simpleName } from '../plugins/plugins.ts'
 import type { Aliased, CheckedConnector } from './checked-connector.ts'
@@ -152,7 +152,11 @@ function changesTopic({ before, step: { record = before } }: Visit): boolean {
 }
 
 function changesData({ before, step: { record = before } }: Visit): boolean {
-  return !isDeepStrictEqual(viewRecord(before), viewRecord(record))
+  const textOf = (each: ConnectRecord): string => {
+    const { key, value } = viewRecord(each)
+    return jsonText([key, value] as Json)
+  }
+  return textOf(before) !== textOf(record)
 }
 
 function nameOf({ plugin }: Aliased): string {
