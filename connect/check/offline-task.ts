@@ -11,7 +11,6 @@ import type { Side } from './converter-formats.ts'
 import { createFallbackPreview } from './fallback-preview.ts'
 import { createAvailablePlugins, createOfflinePlugins } from './offline-plugins.ts'
 import { findSubstitute, hasPlaceholder } from './placeholders.ts'
-import { reportSettingProblem } from './record-findings.ts'
 import { reportError } from './reported-errors.ts'
 import type { Problem, RecordKind, Trace } from './trace-types.ts'
 
@@ -145,4 +144,15 @@ function reportStartFailure(connector: CheckedConnector, error: unknown): void {
     const reason = redactor.redact(messageOf(error))
     findings.add('note', null, `the connector's record code was not run: ${reason}`)
   } else reportError(connector, 'task-fails', null, problemFromError(error))
+}
+
+/** For a problem that a preview finds without a record. */
+function reportSettingProblem(
+  { findings, properties }: CheckedConnector,
+  harm: Problem['harm'],
+  setting: string | null,
+  message: string,
+): void {
+  if (hasPlaceholder(properties[setting ?? ''])) return
+  findings.add(harm === 'exposes' || harm === 'doubtful' ? harm : 'task-fails', setting, message)
 }

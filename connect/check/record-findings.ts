@@ -35,17 +35,6 @@ export function reportObservations(observations: readonly Observation[]): void {
   }
 }
 
-/** For a problem that a preview finds without a record. */
-export function reportSettingProblem(
-  { findings, properties }: CheckedConnector,
-  harm: Problem['harm'],
-  setting: string | null,
-  message: string,
-): void {
-  if (hasPlaceholder(properties[setting ?? ''])) return
-  findings.add(harm === 'exposes' || harm === 'doubtful' ? harm : 'task-fails', setting, message)
-}
-
 /** Returns the first name that a plugin's message has as a whole word. */
 export function mentionedIn({ message }: Problem, names: readonly string[]): string | undefined {
   return names.find((name) => {

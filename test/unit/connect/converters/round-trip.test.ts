@@ -84,11 +84,14 @@ it.each<[string, Properties, fc.Arbitrary<Buffer>]>([
 it('JsonConverter reports every number that it changes', () => {
   fc.assert(
     fc.property(numberLiteral, (literal) => {
-      fc.pre(exactValue(literal) !== '0' && Math.abs(Number(literal)) !== Number.MIN_VALUE)
+      fc.pre(exactValue(literal) !== '0')
       const { copy, losses } = open('JsonConverter', SCHEMALESS)
       const copied = String(copy(Buffer.from(`[${literal}]`))).slice(1, -1)
-      expect(exactValue(copied) !== exactValue(literal)).toBe(losses.length > 0)
+      // Java prints at least two digits, so the same double is 7e-323 here and 6.9E-323 there.
+      const forms = [copied, String(Number(copied))].map(exactValue)
+      expect(!forms.includes(exactValue(literal))).toBe(losses.length > 0)
     }),
+    { examples: [['-7e-323'], ['5e-324'], ['3e-324']] },
   )
 })
 
