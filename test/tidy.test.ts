@@ -311,6 +311,18 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
     'connect/bundled',
     'platform/registry/formats',
   ],
+  // A sink's input is written with the worker's own converters.
+  'scenarios/chaos/connect/systems/tables': [
+    'src',
+    'scenarios/chaos',
+    'scenarios/chaos/connect/systems',
+    'scenarios/chaos/external/sql-sink.ts',
+    'fixture',
+    'connect/api',
+    'connect/bundled',
+    'connect/plugins',
+    'connect/main',
+  ],
   'scenarios/chaos/external/sql-sink.ts': [
     'src',
     'scenarios/chaos',
