@@ -210,6 +210,10 @@ function connectorOptions(): readonly Option[] {
       '--plugin-path <path>',
       'load JavaScript or TypeScript plugins from this file, directory or package; may be repeated',
     ).argParser(collect),
+    new Option(
+      '--restart-failed-tasks',
+      'declare that something in production restarts failed tasks, which are otherwise a violation',
+    ),
     javaPluginPathOption(),
     strictOption(),
   ]

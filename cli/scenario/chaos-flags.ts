@@ -50,6 +50,7 @@ export interface ChaosFlags extends RunFlags, AppFlags {
   readonly pluginPath?: readonly string[]
   readonly javaPluginPath?: readonly string[]
   readonly strict?: boolean
+  readonly restartFailedTasks?: boolean
   readonly schedule?: '1' | '2' | '3' | '1,2'
   readonly faults?: readonly FaultKind[]
   readonly skipFaults?: readonly FaultKind[]
@@ -100,7 +101,10 @@ const REQUIRED_BY: readonly (readonly [Name, readonly Name[]])[] = [
   ['workloadHttp', ['workloadMethod', 'workloadHeader', 'workloadBody']],
   ['sinkSql', ['database']],
   ['database', ['sinkSql']],
-  ['connector', ['workers', 'workerConfig', 'pluginPath', 'javaPluginPath', 'strict']],
+  [
+    'connector',
+    ['workers', 'workerConfig', 'pluginPath', 'javaPluginPath', 'strict', 'restartFailedTasks'],
+  ],
   ['simulate', ['budget', 'pairs', 'sample', 'jobs', 'replay']],
 ]
 

@@ -42,6 +42,7 @@ export async function runConnectorChaos(flags: ChaosFlags): Promise<void> {
     workload: workloadOf(flags),
     sink,
     database: flags.sinkSql === undefined ? flags.database : undefined,
+    restartFailedTasks: flags.restartFailedTasks,
     proxies: flags.proxy,
     allowUntested: flags.allowUntested,
     ignoreTopics: flags.ignoreTopic,

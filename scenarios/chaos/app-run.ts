@@ -134,11 +134,19 @@ class AppRun {
     const problems = (await this.#close()).map(
       (message) => ({ kind: 'error', atMs: endMs, message }) as const,
     )
+    // A violation or an interrupt would hide what the cleanup has left behind.
+    for (const { message } of problems) {
+      this.#options.onProgress?.({ kind: 'log', atMs: null, text: this.#redactor.redact(message) })
+    }
     signal?.throwIfAborted()
 
     const rules = this.#session?.rules ?? rulesOf(scenario, this.#plan)
+    const judgement = judge({ events: [...events, ...problems], faults, contents }, rules)
     return {
-      judgement: judge({ events: [...events, ...problems], faults, contents }, rules),
+      judgement: {
+        ...judgement,
+        conclusion: this.#session?.app.explain?.(judgement) ?? judgement.conclusion,
+      },
       rules,
       faults,
       endMs,
@@ -223,7 +231,7 @@ class AppRun {
     await workload?.awaitAccepted(1)
     if (flow !== null) await awaitFirstOutput(flow, isReplay ? REPLAY_HINT : '')
     await this.#call('ready')
-    await app.awaitSteady()
+    await app.awaitSteady(async () => flow?.reader.read())
     this.#progress('The application is running', { kind: 'app-running' })
     if (flow === null || !hasKinds(faults)) return true
 
@@ -231,7 +239,7 @@ class AppRun {
     return checkStep(flow, true)
   }
 
-  async #conclude({ app, rules }: AppSession, flow: Flow | null): Promise<void> {
+  async #conclude({ app, rules, tables }: AppSession, flow: Flow | null): Promise<void> {
     const { scenario } = this.#options
     const history = this.#history
     const checks = expectationsOf(scenario).filter((each) => 'check' in each)
@@ -261,7 +269,7 @@ class AppRun {
 
     if (isDrained !== true) return
     history.enter('confirming')
-    await flow?.completion.confirm()
+    if ((await flow?.completion.confirm()) === true) await tables?.conclude()
   }
 
   async #awaitHealth(): Promise<void> {

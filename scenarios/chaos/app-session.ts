@@ -32,7 +32,7 @@ import { Progress } from './watch/progress.ts'
 import { Reader } from './watch/reader.ts'
 import type { Traffic } from './watch/traffic.ts'
 import { openWorkload } from './external/workload.ts'
-import { inputClusterOf } from './input/input-cluster.ts'
+import { inputClusterOf, type InputCluster } from './input/input-cluster.ts'
 
 /** After the first Fetch, how long to wait for the application to fetch the other partitions. */
 export const ASSIGNMENT_MS = 2000
@@ -111,15 +111,21 @@ export class AppSession {
     this.rules = { ...rules, targets: this.outputs.targets, ignoreTopics }
   }
 
+  get tables(): ConnectorApp['tables'] {
+    return this.app instanceof ConnectorApp ? this.app.tables : undefined
+  }
+
   /** Opens the sinks, starts the application, and begins to feed it. */
   async start(context: HookContext): Promise<Flow | null> {
     const { scenario, clock, plan, baseline, earlierIds } = this.#options
     const input = inputOf(scenario)
 
     await this.app.prepare?.()
+    clock.signal.throwIfAborted()
     await this.outputs.open(context, (index) => ({
       firstId: input === null || isGenerated(input) ? plan.firstId : null,
       earlierIds,
+      tracker: this.tables?.trackerOf(index),
       // The records of a source connector may have hexadecimal tokens.
       needsWholeWords: this.rules.app === 'connectors' && input === null,
       isBaseline: baseline === 'learning',
@@ -200,8 +206,11 @@ export class AppSession {
       (await Promise.all(partitions.map(({ partition }) => hasFetched(partition)))).every(Boolean),
     )
     const countBacklog = this.#backlogCounter(() => feed.items)
+    const { tables } = this
+    const encode: InputCluster['encode'] | undefined =
+      tables?.shapesInput === true ? (_, records) => tables.encode(records) : undefined
     const options = {
-      cluster: inputClusterOf(cluster, clock.signal),
+      cluster: { ...inputClusterOf(cluster, clock.signal), ...(encode && { encode }) },
       clock,
       input,
       plan,

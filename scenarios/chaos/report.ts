@@ -265,6 +265,8 @@ export type Cause =
   | 'aborted-not-filtered'
   | 'kafkajs-dropped-partition'
   | 'state-not-restored'
+  | 'connector-config'
+  | 'task-failed'
   | 'unknown'
 
 export interface Violation {

@@ -33,6 +33,10 @@ export function connectorsOf(scenario: Scenario): readonly ConnectorSettings[] {
   return connectorAppOf(scenario)?.connectors ?? scenario.connectors ?? []
 }
 
+export function isSink(settings: ConnectorSettings): boolean {
+  return 'topics' in settings || 'topics.regex' in settings
+}
+
 export function expectationsOf({ expect }: Scenario): readonly Expectation[] {
   return [expect].flat()
 }

@@ -140,8 +140,8 @@ export interface AppCommand {
 
 /**
  * Connectors as the application: a source that `workload` feeds, sinks that `input` feeds, or both.
- * They run on two workers with short timeouts, unless `cluster.connect` says otherwise, and a failed
- * task is restarted. `connectorScenario` derives all of this from connector configs.
+ * They run on two workers with short timeouts, unless `cluster.connect` says otherwise.
+ * `connectorScenario` derives all of this from connector configs.
  */
 export interface AppConnectors<State = unknown> {
   /**
@@ -154,6 +154,13 @@ export interface AppConnectors<State = unknown> {
   readonly prepare?: Hook<State, Promise<Cleanup | void> | Cleanup | void>
   /** Sentences for the user, such as what the runs write outside Kafka. They precede the first run. */
   readonly notes?: readonly string[]
+  /**
+   * Declares that something in production restarts failed tasks, of all connectors or of the named
+   * ones. The runner then does so too. By default, a task that stays failed is a violation.
+   */
+  readonly restartFailedTasks?: boolean | readonly string[]
+  /** @internal The `ScratchPipeline` of `connectorScenario`. */
+  readonly scratch?: object
 }
 
 /**

@@ -83,6 +83,10 @@ const app = v.lazy((input) => {
       connectors: v.pipe(array(plainObject), v.minLength(1, expected('at least one connector'))),
       prepare: optional(fn),
       notes: optional(array(string)),
+      restartFailedTasks: optional(
+        v.union([boolean, array(string)], expected('a boolean or a list of connector names')),
+      ),
+      scratch: optional(v.unknown()),
     })
   }
   const cwd = v.union([string, v.instance(URL)], expected('a path or a file URL'))

@@ -1,5 +1,8 @@
 // Runs connectors under faults. tools/chaos-connectors.ts runs the full schedule on real servers.
-import { existsSync } from 'node:fs'
+import { existsSync, mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { DatabaseSync } from 'node:sqlite'
 import { describe, it } from 'vitest'
 import { connectorScenario, runScenario, type Scenario } from '../../scenarios/chaos/index.ts'
 import { connectorAppOf } from '../../scenarios/chaos/scenario-fields.ts'
@@ -92,6 +95,66 @@ describe('connectors under faults', { timeout: 120_000 }, () => {
     const { runs } = await runScenario(scenario, { shrink: 0 })
     expect(runs[0]?.violation).toMatchObject({ kind: 'duplicated', cause: 'task-replay' })
     expect(existsSync(String(connectorAppOf(scenario)?.connectors[0]?.['file']))).toBe(false)
+  })
+
+  it("fails a sink that a redelivery kills on the user's key, and cleans up after an interrupt too", async ({
+    expect,
+    onTestFinished,
+  }) => {
+    const directory = mkdtempSync(join(tmpdir(), 'kafkette-chaos-tables-'))
+    onTestFinished(() => rmSync(directory, { recursive: true }))
+    using database = new DatabaseSync(join(directory, 'a.db'))
+    database.exec('CREATE TABLE orders (id BIGINT PRIMARY KEY, note TEXT)')
+    const tables = () =>
+      database.prepare("SELECT name FROM sqlite_schema WHERE type = 'table'").all()
+    const scenario = await connectorScenario({
+      connectors: [
+        {
+          'connector.class': 'JdbcSink',
+          'connection.url': `jdbc:sqlite:${join(directory, 'a.db')}`,
+          topics: 'orders',
+          'max.retries': 0,
+        },
+      ],
+      cluster: { connect: { workers: 1 } },
+      faults: [{ fault: 'kill', target: 'worker', before: 'OffsetCommit' }],
+    })
+
+    const interrupt = new AbortController()
+    const onProgress = () => void (tables().length > 1 && interrupt.abort())
+    await expect(runScenario(scenario, { signal: interrupt.signal, onProgress })).rejects.toThrow(
+      'aborted',
+    )
+    expect(tables()).toHaveLength(1)
+
+    expect((await runScenario(scenario, { shrink: 0 })).runs[0]?.violation).toMatchObject({
+      kind: 'crashed',
+      cause: 'connector-config',
+      summary: expect.stringContaining('nothing restarts it'),
+      remedy: expect.stringContaining('insert.mode=upsert'),
+    })
+    expect(tables()).toHaveLength(1)
+    expect(database.prepare('SELECT * FROM orders').all()).toEqual([])
+  })
+
+  it('restarts a failed task if the user declares that production does', async ({ expect }) => {
+    const stored: string[] = []
+    let starts = 0
+    const plugin = sinkPlugin(() => ({
+      start: () => {
+        if (++starts === 2) throw new Error('no connection')
+      },
+      put: (records) => void stored.push(...records.map(({ key }) => key as string)),
+      stop: () => undefined,
+    }))
+    const scenario = await connectorScenario({
+      connectors: [OWN_SINK],
+      cluster: { connect: { ...CONNECT, plugins: [plugin] } },
+      sink: () => stored,
+      faults: [{ fault: 'restart-task', before: 'OffsetCommit' }],
+      restartFailedTasks: true,
+    })
+    expect((await runScenario(scenario)).runs[0]).toMatchObject({ verdict: 'pass', crashes: 1 })
   })
 
   it('is inconclusive if a sink rejects every record after a fault', async ({ expect }) => {

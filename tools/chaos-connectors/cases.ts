@@ -36,14 +36,43 @@ const PLAIN_JSON = {
   'value.converter.schemas.enable': 'false',
 }
 
+/** Valid in PostgreSQL and in MySQL. */
+const TABLES = [
+  "CREATE TABLE customers (id CHAR(36) PRIMARY KEY, email VARCHAR(80) NOT NULL UNIQUE CHECK (email LIKE '%@%'), city TEXT)",
+  `CREATE TABLE orders (id SERIAL PRIMARY KEY, customer CHAR(36) NOT NULL, total DECIMAL(10, 2) CHECK (total >= 0),
+    status VARCHAR(8) NOT NULL CHECK (status IN ('new', 'paid')), updated_at TIMESTAMP(3) NOT NULL,
+    FOREIGN KEY (customer) REFERENCES customers (id))`,
+  'CREATE TABLE payments (id BIGINT PRIMARY KEY, note TEXT)',
+  'CREATE TABLE outbox (id CHAR(36) PRIMARY KEY, aggregatetype TEXT NOT NULL, aggregateid TEXT NOT NULL, payload JSON)',
+].join(';')
+
 export const SERVERS = {
-  postgres: () => startPostgres(['max_connections=300']),
+  postgres: async () => {
+    const server = await startPostgres(['max_connections=300'])
+    const { Client } = await import('pg')
+    const client = new Client({
+      host: '127.0.0.1',
+      port: server.port,
+      user: USER,
+      password: PASSWORD,
+      database: 'postgres',
+    })
+    await client.connect()
+    await client.query(TABLES).finally(() => client.end())
+    return server
+  },
   mysql: async () => {
     const server = await startMysql()
     const { createConnection } = await import('mysql2/promise')
     const login = { host: '127.0.0.1', port: server.port, user: USER, password: PASSWORD }
-    const connection = await createConnection({ ...login, ssl: { rejectUnauthorized: false } })
-    await connection.query('CREATE DATABASE shop').finally(() => connection.end())
+    const connection = await createConnection({
+      ...login,
+      multipleStatements: true,
+      ssl: { rejectUnauthorized: false },
+    })
+    await connection
+      .query(`CREATE DATABASE shop; USE shop; ${TABLES}`)
+      .finally(() => connection.end())
     return server
   },
   mongodb: () => startMongo(),
@@ -100,13 +129,15 @@ const postgresSource = (port: number, more: Settings = {}): Settings =>
     'table.include.list': 'public.orders',
     ...more,
   })
-const jdbcSink = (port: number): Settings =>
+const jdbcSink = (port: number, more: Settings = {}): Settings =>
   sink('io.confluent.connect.jdbc.JdbcSinkConnector', {
     ...jdbc(port),
     'connection.user': USER,
     'insert.mode': 'upsert',
-    'pk.mode': 'record_value',
+    'pk.mode': 'record_key',
     'pk.fields': 'id',
+    'delete.enabled': 'true',
+    ...more,
   })
 
 const BUNDLED: Readonly<Record<string, Case>> = {
@@ -170,6 +201,8 @@ const BUNDLED: Readonly<Record<string, Case>> = {
         'connection.username': USER,
         'insert.mode': 'upsert',
         'primary.key.mode': 'record_key',
+        'delete.enabled': 'true',
+        'connection.restart.on.errors': 'true',
       }),
     ],
   },
@@ -262,13 +295,34 @@ const BUNDLED: Readonly<Record<string, Case>> = {
     servers: ['postgres'],
     connectors: (port) => [
       postgresSource(port, {
-        transforms: 'unwrap',
+        'table.include.list': 'public.customers,public.orders',
+        'time.precision.mode': 'connect',
+        transforms: 'unwrap,route',
         'transforms.unwrap.type': 'io.debezium.transforms.ExtractNewRecordState',
+        'transforms.route.type': 'org.apache.kafka.connect.transforms.RegexRouter',
+        'transforms.route.regex': 'shop.public.(.*)',
+        'transforms.route.replacement': '$1',
       }),
-      jdbcSink(port),
+      jdbcSink(port, { topics: 'customers,orders' }),
+    ],
+  },
+  outbox: {
+    servers: ['postgres'],
+    connectors: (port) => [
+      postgresSource(port, {
+        'table.include.list': 'public.outbox',
+        transforms: 'outbox',
+        'transforms.outbox.type': 'io.debezium.transforms.outbox.EventRouter',
+      }),
     ],
   },
 }
+
+const misconfigured = (connector: typeof jdbcSink, mistake: Settings): Case => ({
+  servers: ['postgres'],
+  connectors: (port) => [connector(port, mistake)],
+  cause: 'connector-config',
+})
 
 const webhook = (className: string, bug: string): readonly Settings[] => [
   sink(className, { ...STRINGS, 'webhook.url': '{SINK_URL}/orders', bug }),
@@ -323,6 +377,18 @@ async function compile(directory: string): Promise<string> {
 
 export const CASES: Readonly<Record<string, Case>> = {
   ...BUNDLED,
+  'jdbc-sink-plain-insert': misconfigured(jdbcSink, {
+    topics: 'payments',
+    'insert.mode': 'insert',
+  }),
+  'jdbc-sink-no-retries': misconfigured(jdbcSink, {
+    'max.retries': '0',
+    'connection.attempts': '1',
+  }),
+  'debezium-dropped-slot': misconfigured(postgresSource, {
+    'slot.drop.on.stop': 'true',
+    'snapshot.mode': 'no_data',
+  }),
   'ts-sink': typescriptSink('none'),
   'ts-sink-commit-before-flush': typescriptSink('commit-before-flush', 'commit-before-flush'),
   'ts-sink-ignored-status': typescriptSink('ignored-status', 'ignored-send-error'),

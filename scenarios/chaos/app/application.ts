@@ -7,6 +7,7 @@ import type { FaultStep } from '../report.ts'
 import type { RunClock } from '../run-clock.ts'
 import { actsOnApp, inputOf } from '../scenario-fields.ts'
 import type { RunContext, Scenario } from '../scenario.ts'
+import type { Conclusion, Judgement } from '../verdict/judge.ts'
 import { exponentialBackoffMs } from '../../../src/base/backoff.ts'
 
 /** The default `terminationGracePeriodSeconds` of Kubernetes. */
@@ -29,8 +30,8 @@ export interface Application {
   prepare?(): Promise<void>
   /** `env` has the variables that lead to the cluster and the proxies. */
   start(env: Readonly<Record<string, string>>): Promise<void>
-  /** Called between its first output and the faults. */
-  awaitSteady(): Promise<void>
+  /** Called between its first output and the faults. `read` takes a reading of the outputs. */
+  awaitSteady(read: () => Promise<void>): Promise<void>
   /** A new fault may cause a new crash, which is not part of a crash loop. */
   onFault?(): void
   /** Whether every consumer has shown since then that it works. */
@@ -45,6 +46,8 @@ export interface Application {
   cleanUp?(): Promise<void>
   /** The end of the output of this process, or of the last to fail, as a paragraph. */
   describeOutput(name?: string): readonly string[]
+  /** Adds what only the application knows, such as the setting that caused a violation. */
+  explain?(judgement: Judgement): Conclusion
   /** The process groups that it runs in, if they are its own. */
   listProcesses?(): readonly number[]
   listPorts?(): readonly number[]

@@ -1,4 +1,4 @@
-// Runs the connectors under test, and restarts their failed tasks, as an operator would.
+// Runs the connectors under test, and watches for failed tasks.
 import type { ConnectorSettings } from '../../../fixture/index.ts'
 import { exponentialBackoffMs } from '../../../src/base/backoff.ts'
 import { KafketteError, messageOf } from '../../../src/base/errors.ts'
@@ -13,7 +13,17 @@ import {
   type Pacing,
   type Restart,
 } from '../app/application.ts'
-import { dependencyNames } from '../scenario-fields.ts'
+import { DEFAULT_MS, durationMs } from '../faults/firing.ts'
+import { hasFired } from '../history/fault-record.ts'
+import type { Violation } from '../report.ts'
+import type { Conclusion, Judgement } from '../verdict/judge.ts'
+import { REMEDIES } from '../verdict/remedies.ts'
+import { shortenBackoffs } from './retry-timers.ts'
+import type { ScratchPipeline } from './scratch-pipeline.ts'
+import { remediesForDuplicate, remediesForFailure, remediesForLoss } from './setting-remedies.ts'
+import { applyChanges, type Settings } from './systems/settings.ts'
+import type { TableRun } from './systems/tables/table-run.ts'
+import { dependencyNames, isSink } from '../scenario-fields.ts'
 import type { Workers } from './workers.ts'
 import type { AppConnectors, Cleanup } from '../scenario.ts'
 import { connectorPath, nameOf, readStates, tryRequest, type InstanceState } from './task-states.ts'
@@ -27,8 +37,15 @@ const STABLE_MS = 10_000
 const FIRST_OFFSETS_MS = 5000
 const TRACE_LINES = 6
 
-const FAILED_TASK =
-  'A task failed and had to be restarted. Connect does not restart failed tasks, so production needs something that does'
+/** A task that is about to move to another worker may report a failure for a moment. */
+const FAILED_POLLS = 4
+const WARM_UP_MS = 20_000
+
+const GENERATED_INPUT =
+  "The runner derived the records from the table's columns. If yours have another shape, pass --records."
+const RESTARTED = 'A task failed and was restarted, so production depends on the declared restarts'
+const RECOVERED =
+  'A task failed, and ran again only because its worker restarted or a rebalance moved it'
 
 const PACING: Pacing = {
   // The sink of a connector is slower to read than most, and connectors work in batches anyway.
@@ -45,16 +62,19 @@ export class ConnectorApp implements Application {
   readonly pacing = PACING
   readonly ownTopics: readonly string[]
   crashes = 0
+  /** The copies of the user's SQL tables, once `prepare` has created them. */
+  tables: TableRun | undefined
   readonly #app: AppConnectors
+  readonly #scratch: ScratchPipeline | undefined
   readonly #workers: Workers
   readonly #options: ApplicationOptions
-  /** The start of the latest failure's trace. */
-  #lastTrace = ''
+  #lastFailure: InstanceState | undefined
   #preparing: Promise<Cleanup | void> = Promise.resolve()
 
   /** The caller must call `stop` and `cleanUp`, even if `prepare` fails. */
   constructor(app: AppConnectors, workers: Workers, options: ApplicationOptions) {
     this.#app = app
+    this.#scratch = app.scratch as ScratchPipeline | undefined
     this.#workers = workers
     this.#options = options
 
@@ -68,6 +88,7 @@ export class ConnectorApp implements Application {
     clock.signal.throwIfAborted()
     this.#preparing = (async () => this.#app.prepare?.(environment.cluster, run))()
     await this.#preparing
+    this.tables = await this.#scratch?.copyTables(this.#options)
   }
 
   async start(variables: Readonly<Record<string, string>>): Promise<void> {
@@ -75,15 +96,18 @@ export class ConnectorApp implements Application {
     const { connect } = environment.cluster
     const values = placeholdersOf(variables, dependencyNames(scenario))
 
+    clock.signal.throwIfAborted()
     this.#workers.record(this.#workers.all, 'started')
     await Promise.all(
-      this.#app.connectors.map((each) => connect.run(fillIn(each, values), { timeoutMs })),
+      this.#app.connectors.map((each) =>
+        connect.run(fillIn(this.#adapt(each), values), { timeoutMs }),
+      ),
     )
-    this.#restartFailed().catch((error: unknown) => clock.abort(error))
+    this.#watchTasks().catch((error: unknown) => clock.abort(error))
   }
 
   /** A source without an offset may start at the current position, and skip records by design. */
-  async awaitSteady(): Promise<void> {
+  async awaitSteady(read: () => Promise<void>): Promise<void> {
     const { environment, clock } = this.#options
     const hasOffsets = async ({ name }: ConnectorSettings): Promise<boolean> => {
       const path = `${connectorPath(String(name))}/offsets`
@@ -95,6 +119,13 @@ export class ConnectorApp implements Application {
     for (const source of this.#app.connectors.filter((each) => !isSink(each))) {
       await clock.until(FIRST_OFFSETS_MS, () => hasOffsets(source), POLL_MS)
     }
+
+    // A row is updated, deleted or referenced only after a reading has found it.
+    const isWarm = async (): Promise<boolean> => {
+      if (this.tables?.isWarm === false) await read()
+      return this.tables?.isWarm !== false
+    }
+    await clock.until(WARM_UP_MS, isWarm, POLL_MS)
   }
 
   async restart(how: Restart): Promise<boolean> {
@@ -114,26 +145,140 @@ export class ConnectorApp implements Application {
   }
 
   describeOutput(): readonly string[] {
-    const trace = this.#lastTrace
+    const trace = this.#lastFailure?.trace.split('\n', TRACE_LINES).join('\n') ?? ''
     return trace === '' ? [] : [`The last failure was:\n${trace.replaceAll(/^/gm, '  ')}`]
   }
 
+  explain({ conclusion, tallies }: Judgement): Conclusion {
+    if (conclusion.verdict === 'error') {
+      const hints = this.#lastFailure && this.tables?.shapesInput === true ? [GENERATED_INPUT] : []
+      return {
+        ...conclusion,
+        reason: [conclusion.reason, ...this.#failureRemedies(), ...hints].join('\n'),
+      }
+    }
+    if (conclusion.verdict !== 'fail') return conclusion
+
+    const isAtSink = tallies.find(({ passed }) => !passed)?.isSink === true
+    return { ...conclusion, violation: this.#explainViolation(conclusion.violation, isAtSink) }
+  }
+
+  #explainViolation(violation: Violation, isAtSink: boolean): Violation {
+    const { kind, record } = violation
+    const found = this.tables?.describe(record?.id ?? '')
+    const described = {
+      ...violation,
+      summary: [violation.summary, found?.text ?? []].flat().join('\n'),
+    }
+    const { otherCauses: _, ...certain } = described
+
+    if (kind === 'crashed') {
+      const remedies = this.#failureRemedies()
+      // A restart does not repair a record that the table rejects.
+      const mayNeedRestart =
+        !this.#isRestarted(this.#lastFailure?.connector ?? '') &&
+        (remedies.length === 0 || this.#hadOutage)
+      const remedy =
+        [...remedies, ...(mayNeedRestart ? [REMEDIES['task-failed']] : [])].join(' ') || null
+      return { ...certain, cause: remedies.length > 0 ? 'connector-config' : 'task-failed', remedy }
+    }
+    if (kind === 'duplicated' && isAtSink) {
+      return {
+        ...described,
+        remedy:
+          [violation.remedy ?? [], this.#bundled.flatMap(remediesForDuplicate)].flat().join(' ') ||
+          null,
+      }
+    }
+
+    const remedies = (kind === 'lost' ? this.#bundled : []).flatMap((settings) =>
+      remediesForLoss(settings, isSink(settings) === isAtSink, found?.change),
+    )
+    return remedies.length === 0
+      ? described
+      : { ...certain, cause: 'connector-config', remedy: remedies.join(' ') }
+  }
+
+  /** The user's configs of the bundled connectors. */
+  get #bundled(): readonly Settings[] {
+    const plans = this.#scratch?.plans ?? []
+    return plans.filter(({ system }) => system !== null).map(({ given }) => given)
+  }
+
+  get #hadOutage(): boolean {
+    return this.#options.history.faults.findLast(hasFired)?.fault.fault === 'dependency'
+  }
+
+  #failureRemedies(): readonly string[] {
+    const { connector, trace = '' } = this.#lastFailure ?? {}
+
+    return this.#bundled
+      .filter(({ name }) => name === connector)
+      .flatMap((settings) => remediesForFailure(settings, trace, this.#hadOutage))
+  }
+
+  /** Adds the settings that depend on the run's tables and faults. */
+  #adapt(settings: ConnectorSettings): ConnectorSettings {
+    const plan = this.#scratch?.plans.find(({ name }) => name === settings['name'])
+    if (plan === undefined) return settings
+
+    const outagesMs = this.#options.history.faults.map(({ fault }) =>
+      fault.fault === 'dependency' ? durationMs(fault, DEFAULT_MS) : 0,
+    )
+    return applyChanges(settings as Settings, {
+      ...shortenBackoffs(plan.given, plan.system?.retryTimers ?? [], Math.max(0, ...outagesMs)),
+      ...this.tables?.changes.get(plan.name),
+    })
+  }
+
+  #isRestarted(connector: string): boolean {
+    const { restartFailedTasks = false } = this.#app
+    return typeof restartFailedTasks === 'boolean'
+      ? restartFailedTasks
+      : restartFailedTasks.includes(connector)
+  }
+
   /** Runs until the clock is aborted. */
-  async #restartFailed(): Promise<void> {
+  async #watchTasks(): Promise<void> {
     const { environment, clock, history } = this.#options
-    for (let inARow = 0, restartedMs = 0; ; await clock.sleep(POLL_MS)) {
-      const states = (await readStates(environment.cluster, clock)) ?? []
+    let inARow = 0
+    let restartedMs = 0
+
+    for (let failedPolls = 0; ; await clock.sleep(POLL_MS)) {
+      const states = await readStates(environment.cluster, clock)
+      if (states === null) continue
+
       const failed = states.filter(({ state }) => state === 'FAILED')
+      const abandoned = failed.find(({ connector }) => !this.#isRestarted(connector))
+      if (abandoned !== undefined) {
+        failedPolls += 1
+        await this.#onAbandoned(
+          abandoned,
+          failedPolls >= FAILED_POLLS && abandoned.worker !== undefined,
+        )
+        continue
+      }
+
+      if (failedPolls > 0) history.add({ kind: 'warning', message: RECOVERED })
+      failedPolls = 0
       const [first] = failed
       if (first === undefined) continue
+
       const isFresh = isUnderFault(history) || clock.nowMs() - restartedMs > STABLE_MS
       inARow = isFresh ? 1 : inARow + 1
-      this.#lastTrace = first.trace.split('\n', TRACE_LINES).join('\n')
+      this.#lastFailure = first
       await this.#onFailure(`${nameOf(first)} failed`, inARow >= MAX_FAILURES_IN_A_ROW)
       await this.#restart(failed)
       restartedMs = clock.nowMs()
       await clock.sleep(exponentialBackoffMs(inARow - 1, FIRST_BACKOFF_MS, MAX_BACKOFF_MS))
     }
+  }
+
+  async #onAbandoned(instance: InstanceState, isFinal: boolean): Promise<void> {
+    const text = `${nameOf(instance)} failed`
+    this.#lastFailure = instance
+    await requireFault(this, this.#options, text)
+    if (isFinal) throw new AppFailure(withOutput(this, `${text}, and nothing restarts it`))
   }
 
   async #onFailure(text: string, isLast: boolean): Promise<void> {
@@ -142,8 +287,8 @@ export class ConnectorApp implements Application {
     this.crashes += 1
     if (isLast) throw new AppFailure(withOutput(this, `${text}, and again after each restart`))
 
-    history.add({ kind: 'warning', message: FAILED_TASK })
-    log(`Unexpectedly, ${text} (${this.#lastTrace.split('\n', 1)[0]}); it is restarted`)
+    history.add({ kind: 'warning', message: RESTARTED })
+    log(`Unexpectedly, ${text} (${this.#lastFailure?.trace.split('\n', 1)[0]}); it is restarted`)
   }
 
   async #restart(failed: readonly InstanceState[]): Promise<void> {
@@ -162,10 +307,6 @@ export class ConnectorApp implements Application {
       throw new KafketteError('APPLICATION', `the cleanup failed: ${messageOf(cause)}`, { cause })
     }
   }
-}
-
-export function isSink(settings: ConnectorSettings): boolean {
-  return 'topics' in settings || 'topics.regex' in settings
 }
 
 /** The topics that a source's config declares for its offsets, heartbeats and transaction markers. */

@@ -3,16 +3,15 @@ import { randomBytes } from 'node:crypto'
 import { ConfigError } from '../../../src/base/errors.ts'
 import { redactSettings } from '../../../src/base/redaction.ts'
 import { splitAddress } from '../external/dependency-address.ts'
-import { SINK_URL } from '../scenario-fields.ts'
-import { isSink } from './connector-app.ts'
+import { isSink, SINK_URL } from '../scenario-fields.ts'
+import type { ExternalSystem, Scratch, SystemPlan } from './systems/external-system.ts'
 import {
+  applyChanges,
+  SCRATCH_PREFIX,
   without,
   type Changes,
-  type ExternalSystem,
-  type Scratch,
   type Settings,
-  type SystemPlan,
-} from './systems/external-system.ts'
+} from './systems/settings.ts'
 import { findSystem } from './systems/index.ts'
 
 const ROUTER = 'kafketteChaos'
@@ -38,6 +37,8 @@ export interface PlanOptions extends Omit<SystemPlan, 'settings' | 'scratch'> {
 
 export interface ConnectorPlan {
   readonly name: string
+  /** The user's config, and the one that runs. */
+  readonly given: Settings
   readonly settings: Settings
   readonly system: ExternalSystem | null
   readonly scratch: Scratch | null
@@ -55,7 +56,7 @@ export async function planConnector(given: Settings, options: PlanOptions): Prom
   const name = given['name'] ?? ''
   const flag = isSink(given) ? '--sink, --sink-sql or --sink-http' : '--workload or --workload-http'
   const describe = await findSystem(classOf(given))?.()
-  const scratchName = `kafkette_chaos_${randomBytes(6).toString('hex')}`
+  const scratchName = `${SCRATCH_PREFIX}${randomBytes(6).toString('hex')}`
   const system = describe?.({ ...options, settings: trimmed(given), scratch: scratchName }) ?? null
   if (system === null && !hasHook) {
     const need = isSink(given) ? 'list what it has stored' : 'write to its source system'
@@ -69,14 +70,16 @@ export async function planConnector(given: Settings, options: PlanOptions): Prom
     )
   }
   const scratch = hasHook ? null : (system?.scratch() ?? null)
-  const adapted = apply(given, {
+  const adapted = applyChanges(given, {
     ...clusterChanges(given),
     ...system?.changes,
     ...scratch?.changes,
     ...(system === null &&
       options.usesThreads && { 'task.isolation': given['task.isolation'] ?? 'thread' }),
     ...(system !== null && isSink(given) && { topics: topic, 'topics.regex': null }),
-    ...(system !== null && routeTo(given, isSink(given) ? scratch?.route : topic)),
+    ...(system !== null &&
+      scratch?.openTables === undefined &&
+      routeTo(given, isSink(given) ? scratch?.route : topic)),
   })
   const proxies = proxiesOf(adapted, system, options.proxied)
   const usesHttpSink = Object.values(adapted).some((value) => value.includes(`{${SINK_URL}`))
@@ -84,6 +87,7 @@ export async function planConnector(given: Settings, options: PlanOptions): Prom
   const notes = [
     describeWrites(name, given, scratch),
     ...describeChanges(name, given, adapted),
+    ...describeRunChanges(name, system, scratch),
     ...(proxies.length > 0 || usesHttpSink || isLocal
       ? []
       : [
@@ -92,7 +96,8 @@ export async function planConnector(given: Settings, options: PlanOptions): Prom
   ]
   return {
     name,
-    settings: apply(
+    given: trimmed(given),
+    settings: applyChanges(
       adapted,
       Object.assign({}, ...proxies.map(({ changes }) => changes)) as Changes,
     ),
@@ -134,11 +139,6 @@ export function trimmed(settings: Settings): Settings {
       name.endsWith('.separator') ? value : value.trim(),
     ]),
   )
-}
-
-function apply(settings: Settings, changes: Changes): Settings {
-  const entries = Object.entries({ ...settings, ...changes })
-  return Object.fromEntries(entries.filter((entry): entry is [string, string] => entry[1] !== null))
 }
 
 /** Appends a transform, so that no earlier one can send the records elsewhere. */
@@ -211,6 +211,20 @@ function describeWrites(name: string, settings: Settings, scratch: Scratch | nul
   return isSink(settings)
     ? `${name}: the connector writes records with random IDs to the destination in its config, which should be a test system; they are not removed`
     : `${name}: the workload writes records with random IDs to the source in its config, which should be a test system; they are not removed`
+}
+
+function describeRunChanges(
+  name: string,
+  system: ExternalSystem | null,
+  scratch: Scratch | null,
+): readonly string[] {
+  const backoffs = system?.retryTimers?.map(({ backoff: [setting] }) => setting) ?? []
+  const parts = [
+    scratch?.openTables !== undefined &&
+      'applies your settings for tables and columns to the copies',
+    backoffs.length > 0 && `shortens ${backoffs.join(' and ')} as far as its outages allow`,
+  ].filter((part) => part !== false)
+  return parts.length === 0 ? [] : [`${name}: each run ${parts.join(', and ')}`]
 }
 
 function describeChanges(name: string, given: Settings, adapted: Settings): readonly string[] {

@@ -1,15 +1,16 @@
 // Derives a scenario from connector configs: its input, its expectations and its proxies.
-import type { Cluster, ConnectorSettings } from '../../../fixture/index.ts'
-import { ConfigError, KafketteError, messageOf } from '../../../src/base/errors.ts'
+import type { ConnectorSettings } from '../../../fixture/index.ts'
+import { ConfigError } from '../../../src/base/errors.ts'
 import { connectorFaults } from '../faults/connector-faults.ts'
 import { isGenerated } from '../input/input-records.ts'
-import type { Cleanup, Comparison, Expectation, Input, Scenario, Sink } from '../scenario.ts'
+import type { Comparison, Expectation, Input, Scenario, Sink } from '../scenario.ts'
 import { defineScenario } from '../validate.ts'
-import { isSink } from './connector-app.ts'
+import { isSink } from '../scenario-fields.ts'
 import { isBundled, planConnector, trimmed, type ConnectorPlan } from './connector-plan.ts'
 import { readConfigs } from './read-configs.ts'
 import { findFields, sampleInput } from './sample-records.ts'
-import type { Settings } from './systems/external-system.ts'
+import { ScratchPipeline } from './scratch-pipeline.ts'
+import type { Settings } from './systems/settings.ts'
 
 const DEFAULT_TOPIC = 'records'
 const REGISTRY_CONVERTER = /(?:Avro|JsonSchema|Protobuf)Converter$/
@@ -21,6 +22,7 @@ const OWN_OPTIONS = new Set([
   'sink',
   'proxies',
   'database',
+  'restartFailedTasks',
 ])
 
 interface Pipeline {
@@ -50,13 +52,15 @@ export interface ConnectorScenarioOptions extends Partial<
   readonly proxies?: readonly string[]
   /** The URL with which the runner creates and fills a SQL source's table. Default: the connector's login. */
   readonly database?: string
+  /** Declares that something in production restarts failed tasks. Default: only with Strimzi's `autoRestart`. */
+  readonly restartFailedTasks?: boolean
   /** The guarantee defaults to the one that the connectors claim. */
   readonly expect?: Partial<Comparison>
 }
 
 /**
- * Returns the scenario of `kafkette chaos --connector`. A bundled connector is confined to a table,
- * index or directory that each run creates and removes; `app.notes` names it. Rejects with
+ * Returns the scenario of `kafkette chaos --connector`. A bundled connector is confined to tables,
+ * an index or a directory that each run creates and removes; `app.notes` names it. Rejects with
  * `ConfigError`.
  */
 export async function connectorScenario(options: ConnectorScenarioOptions): Promise<Scenario> {
@@ -78,6 +82,7 @@ export async function connectorScenario(options: ConnectorScenarioOptions): Prom
     fields: findFields(configs.map(trimmed)),
   }
   const plans = await planPipeline(pipeline, options)
+  const scratch = new ScratchPipeline(plans, pipeline, options)
   const usesRegistry = [worker, ...configs].some((settings) =>
     Object.values(settings).some((value) => REGISTRY_CONVERTER.test(value.trim())),
   )
@@ -93,15 +98,17 @@ export async function connectorScenario(options: ConnectorScenarioOptions): Prom
     },
     app: {
       connectors: plans.map(({ settings }) => settings),
-      prepare: (cluster) => createScratch(plans, cluster),
+      prepare: (cluster) => scratch.create(cluster),
+      scratch,
+      restartFailedTasks: options.restartFailedTasks ?? read.restarted,
       notes: [...read.notes, ...plans.flatMap(({ notes }) => notes)],
     },
     ...(source === undefined
-      ? { input: inputFor(plans, pipeline, options) }
-      : { workload: options.workload ?? plans[0]?.scratch?.workload }),
+      ? { input: inputFor(plans, pipeline, options, scratch.isShaped) }
+      : { workload: options.workload ?? scratch.workload }),
     dependencies: Object.assign({}, ...plans.map(({ dependencies }) => dependencies)) as Settings,
     faults: options.faults ?? connectorFaults(),
-    expect: expectationsOf(plans, pipeline, options),
+    expect: expectationsOf(plans, pipeline, options, scratch),
   })
 }
 
@@ -133,9 +140,10 @@ function inputFor(
   plans: readonly ConnectorPlan[],
   { worker, topic, fields }: Pipeline,
   { input = {} }: ConnectorScenarioOptions,
+  isShaped: boolean,
 ): Input {
   const given = withoutUndefined(input)
-  if (Object.keys(given).some((name) => name !== 'rate')) return { topic, ...given }
+  if (isShaped || Object.keys(given).some((name) => name !== 'rate')) return { topic, ...given }
   const needsStructKey = plans.some(({ system }) => system?.needsStructKey)
   return {
     topic,
@@ -208,6 +216,7 @@ function expectationsOf(
   plans: readonly ConnectorPlan[],
   { worker, topic }: Pipeline,
   { sink, expect = {} }: ConnectorScenarioOptions,
+  scratch: ScratchPipeline,
 ): readonly Expectation[] {
   const source = plans.find(({ settings }) => !isSink(settings))
   const isExactInTopic =
@@ -219,7 +228,7 @@ function expectationsOf(
     ...withoutUndefined(expect),
   })
   return plans.map((plan): Expectation => {
-    const { settings, system, scratch } = plan
+    const { settings, system } = plan
     if (plan === source) {
       // An idempotent sink can make a pipeline exact although its topic has duplicates.
       const own = plans.length > 1 && !isExactInTopic && { guarantee: 'at-least-once' as const }
@@ -232,40 +241,11 @@ function expectationsOf(
     const { deadLetters = [], ...rest } = comparison(system?.isExactlyOnce === true && seesNoCopies)
     const queue = settings['errors.deadletterqueue.topic.name']?.trim() || []
     return {
-      sink: scratch?.sink ?? (sink as Sink),
+      sink: scratch.sinkOf(plan) ?? (sink as Sink),
       ...rest,
       deadLetters: deadLetters.concat(queue),
     }
   })
-}
-
-/** Returns the function that removes the scratch areas again. */
-async function createScratch(plans: readonly ConnectorPlan[], cluster: Cluster): Promise<Cleanup> {
-  const created: ConnectorPlan[] = []
-  const removeAll = async (): Promise<void> => {
-    const results = await Promise.allSettled(
-      created.map(async ({ scratch }) => scratch?.remove?.()),
-    )
-    const problems = results.flatMap((result, index) =>
-      result.status === 'fulfilled'
-        ? []
-        : `cannot remove ${created[index]?.scratch?.description}: ${messageOf(result.reason)}`,
-    )
-    if (problems.length > 0) throw new KafketteError('APPLICATION', problems.join('\n'))
-  }
-  for (const plan of plans) {
-    try {
-      // A request of the previous run may have arrived after its cleanup.
-      await plan.scratch?.remove?.()
-      created.push(plan)
-      await plan.scratch?.create?.(cluster)
-    } catch (cause) {
-      await removeAll().catch(() => undefined)
-      const text = `${plan.name}: cannot create ${plan.scratch?.description}: ${messageOf(cause)}`
-      throw new KafketteError('APPLICATION', text, { cause })
-    }
-  }
-  return removeAll
 }
 
 function withoutUndefined<Fields extends object>(fields: Fields): Fields {

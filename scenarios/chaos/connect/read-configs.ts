@@ -4,7 +4,7 @@ import { ConfigError } from '../../../src/base/errors.ts'
 import { resolveSettings } from '../../../src/real/config-providers.ts'
 import { readConnectorFile, type LocatedSettings } from '../../../src/real/connector-files/index.ts'
 import { readPropertiesFile } from '../../../src/real/properties-file.ts'
-import type { Settings } from './systems/external-system.ts'
+import type { Settings } from './systems/settings.ts'
 
 /** The other settings of a production worker have its addresses, logins and timers. */
 const WORKER_SETTINGS = [
@@ -29,6 +29,8 @@ export interface Configs {
   readonly worker: Settings
   /** Whether `worker` comes from the configuration of the user's own workers. */
   readonly isWorkerKnown: boolean
+  /** The connectors whose resources have Strimzi's `autoRestart`. */
+  readonly restarted: readonly string[]
   readonly notes: readonly string[]
 }
 
@@ -45,6 +47,7 @@ export async function readConfigs(
   const configs: Settings[] = []
   const workers: LocatedSettings[] = []
   const clusters = new Set<string | undefined>()
+  const restarted: string[] = []
   const notes: string[] = []
   for (const each of connectors) {
     if (typeof each !== 'string') {
@@ -53,9 +56,10 @@ export async function readConfigs(
     }
     const file = await readConnectorFile(each, (text) => notes.push(text))
     workers.push(...file.workers)
-    for (const { config, cluster, target, line } of file.connectors) {
+    for (const { config, cluster, target, line, autoRestart } of file.connectors) {
       configs.push(config)
       clusters.add(cluster)
+      if (autoRestart === true) restarted.push(config['name'] ?? '')
       if (target === 'STARTED') continue
       notes.push(
         `${each}:${line}: the runner starts the connector, although its state is ${target}`,
@@ -77,6 +81,7 @@ export async function readConfigs(
     configs: configs.map((each, index) => resolve(each, `connector-${index + 1}`, providers)),
     worker,
     isWorkerKnown: path !== '',
+    restarted,
     notes,
   }
 }

@@ -1,7 +1,8 @@
 // Generates input in the formats that a sink's converters read.
 import type { RecordToProduce, SchemaInput } from '../../../fixture/index.ts'
 import type { Input } from '../scenario.ts'
-import { noteOf, type Settings } from './systems/external-system.ts'
+import { noteOf } from './systems/external-system.ts'
+import type { Settings } from './systems/settings.ts'
 
 const ID = '{id}'
 /** The settings that name fields of a row. */
@@ -50,6 +51,21 @@ export function sampleInput(
   }
 }
 
+/** `name` is the simple name of the converter's class. */
+export function converterOf(
+  side: 'key' | 'value',
+  connector: Settings,
+  worker: Settings,
+): { readonly name: string; readonly hasSchemas: boolean } {
+  const setting = `${side}.converter`
+  // A connector's converter does not inherit the worker's settings.
+  const settings = setting in connector ? connector : worker
+  return {
+    name: (settings[setting] ?? 'JsonConverter').replace(/.*\./, ''),
+    hasSchemas: settings[`${setting}.schemas.enable`]?.trim().toLowerCase() !== 'false',
+  }
+}
+
 /** Without `fields`, the part is the ID alone. */
 function partOf(
   side: 'key' | 'value',
@@ -57,16 +73,12 @@ function partOf(
   worker: Settings,
   fields: readonly string[] | null,
 ): Part {
-  const setting = `${side}.converter`
-  // A connector's converter does not inherit the worker's settings.
-  const settings = setting in sink ? sink : worker
-  const converter = (settings[setting] ?? 'JsonConverter').replace(/.*\./, '')
+  const { name: converter, hasSchemas } = converterOf(side, sink, worker)
   const name = side === 'key' ? 'Key' : 'Row'
   if (/Avro|JsonSchema|Protobuf/.test(converter)) return registeredPart(converter, name, fields)
   const valueOf = (field: string): string => (field === 'note' ? `"${noteOf(ID)}"` : ID)
   const payload =
     fields === null ? ID : `{${fields.map((field) => `"${field}":${valueOf(field)}`).join(',')}}`
-  const hasSchemas = settings[`${setting}.schemas.enable`]?.trim().toLowerCase() !== 'false'
   if (!/^Json(?:Converter)?$/.test(converter) || !hasSchemas) return { data: payload }
   const typed = fields?.map((field) => ({ field, type: field === 'note' ? 'string' : 'int64' }))
   const schema = typed === undefined ? { type: 'int64' } : { type: 'struct', name, fields: typed }

@@ -195,7 +195,7 @@ class ServerQuery {
 }
 
 /** The servers send numbers and booleans as text. */
-function typed(cell: Cell, column: ResultColumn | undefined): unknown {
+export function typed(cell: Cell, column: ResultColumn | undefined): unknown {
   if (typeof cell !== 'string') return cell
   if (column?.type === 'BOOLEAN') return cell !== 'f' && cell !== '0'
   return NUMBER_TYPE.test(column?.type ?? '') && JSON_NUMBER.test(cell) ? rawJson(cell) : cell

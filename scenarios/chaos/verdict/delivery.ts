@@ -213,8 +213,7 @@ function compareOutputs(target: Target, record: Delivered): Result {
   const { id, input, outputs } = record
   const { model, comparison } = target
   const { values, ignoreFields } = comparison
-  const learned = model?.expected(id)
-  const wanted = learned ?? [{ topic: target.place, fields: new Map() }]
+  const wanted = target.expected(id)
   const missing = [...wanted]
   const result = { hasSurplus: false, problem: null as string | null }
   const valueOf = (item: Item): Fields =>

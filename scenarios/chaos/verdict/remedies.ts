@@ -67,6 +67,10 @@ export const REMEDIES: Readonly<Record<Cause, string | null>> = {
     'The requests match a defect of kafkajs 2.2.4: if a partition moves to a broker that has already acknowledged its part of a send, the retry omits that partition, and the call still resolves. Write to only one partition in each send, or use another client.',
   'state-not-restored':
     'After a restart, the aggregate lacked input that had been committed. Store the state before you commit its input, or in the same transaction, and restore it when partitions are assigned.',
+  'connector-config':
+    "A setting of the connector causes the violation. The report's remedy names it.",
+  'task-failed':
+    'Connect does not restart a failed task. If something in production does, pass --restart-failed-tasks.',
   unknown: null,
 }
 

@@ -120,7 +120,12 @@ export function explainCrashLoop(
   stall: StallReport,
 ): Violation {
   const [heading = '', ...details] = entry.message.split('\n')
-  const summary = describeStall(heading.charAt(0).toUpperCase() + heading.slice(1), stall, details)
+  const title = heading.charAt(0).toUpperCase() + heading.slice(1)
+  // The trace of a failed task says more than its offsets.
+  const summary =
+    rules.app === 'connectors'
+      ? [title, ...details].join('\n')
+      : describeStall(title, stall, details)
   const cause = causeWithoutFault(history, rules, stall)
   return plainViolation('crashed', summary, lastStepOf(history, rules, entry), cause)
 }

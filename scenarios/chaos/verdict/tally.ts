@@ -6,6 +6,7 @@ import type { Delivery } from './delivery.ts'
 export interface Tally {
   readonly name: string
   readonly passed: boolean
+  readonly isSink?: boolean
   readonly counts: Readonly<Record<string, number>>
 }
 
@@ -35,7 +36,7 @@ export function tallyOf(delivery: Delivery, result: 'passed' | 'violated' | 'sta
     ...(deadLettered > 0 && { 'in a dead letter topic instead': deadLettered }),
     ...(unexpected.length > 0 && { 'without an input': unexpected.length }),
   }
-  return { name: `${guarantee} delivery to ${place}`, passed, counts }
+  return { name: `${guarantee} delivery to ${place}`, passed, isSink: target.isSink, counts }
 }
 
 /** Adds up the parts of a schedule. There is no result unless each part has all of its own. */

@@ -40,7 +40,17 @@ export interface Final {
   readonly fields: () => Fields
 }
 
+/** Follows inputs that do not show their IDs, such as the update of a row. */
+export interface Tracker {
+  /** The output topics, if the target is not a sink. */
+  readonly topics: readonly string[]
+  readonly idsOf: (record: RecordContent) => readonly string[]
+  /** The place of each output that an input must have. `place` is that of the target. */
+  readonly placesOf: (id: string, place: string) => readonly string[]
+}
+
 export interface TargetOptions {
+  readonly tracker?: Tracker | undefined
   /** The name of the sink, if the expectation has one. */
   readonly sinkName?: string
   readonly model?: OutputModel | null
@@ -77,7 +87,8 @@ export class Target {
   /** For messages. */
   get name(): string {
     if (this.isSink) return this.place
-    if (this.place !== '*') return quote(this.place)
+    if (this.place !== '*')
+      return (this.#options.tracker?.topics ?? [this.place]).map(quote).join(' or ')
     return this.model?.topics.map(quote).join(' or ') ?? 'any topic'
   }
 
@@ -91,7 +102,11 @@ export class Target {
 
   /** Whether the user named this place as the output. */
   isPrimary(topic: string): boolean {
-    return this.place === '*' || topic === this.place
+    return (
+      this.place === '*' ||
+      topic === this.place ||
+      this.#options.tracker?.topics.includes(topic) === true
+    )
   }
 
   isDeadLetter(topic: string): boolean {
@@ -101,7 +116,13 @@ export class Target {
   /** Whether the records of this topic are compared. */
   covers(topic: string): boolean {
     if (topic === this.place || this.isDeadLetter(topic) || this.isBaseline) return true
-    return this.model?.topics.includes(topic) ?? false
+    return (this.model ?? this.#options.tracker)?.topics.includes(topic) ?? false
+  }
+
+  /** The outputs that an input must have. */
+  expected(id: string): readonly Output[] {
+    const places = this.#options.tracker?.placesOf(id, this.place) ?? [this.place]
+    return this.model?.expected(id) ?? places.map((topic) => ({ topic, fields: new Map() }))
   }
 
   /** Whether there is a baseline, and the application did not write to this topic in it. */
@@ -123,12 +144,15 @@ export class Target {
     const { match } = this.comparison
     if (item.partition < 0) return textOf(item.keyBytes)
     if (match !== undefined) return idOf(item, match)
-    const { firstId = null } = this.#options
+    const { firstId = null, tracker } = this.#options
+    if (tracker !== undefined) return tracker.idsOf(item)[0] ?? idOf(item, 'key')
     return (firstId === null ? undefined : findIds(item, firstId)[0]) ?? idOf(item, 'key')
   }
 
   /** An output that batches several inputs has several IDs. */
   outputIds(record: RecordContent): readonly string[] {
+    if (this.#options.tracker !== undefined) return this.#options.tracker.idsOf(record)
+
     const found = this.#searches()
       ? findIds(record, this.#options.firstId ?? 0, this.#options.needsWholeWords)
       : []

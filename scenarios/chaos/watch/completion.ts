@@ -85,19 +85,20 @@ export class Completion {
   }
 
   /** Makes the application show what it still holds, and that it resumes at the right offsets. */
-  async confirm(): Promise<void> {
+  async confirm(): Promise<boolean> {
     const { rules } = this.#options
-    if (!(await this.#awaitIdle()) || rules.targets.length === 0) return
+    if (!(await this.#awaitIdle()) || rules.targets.length === 0) return false
 
     if (canRestart(rules)) {
       await this.#restart('to show that it has finished')
       const { last } = await this.#read()
       await this.#mark()
-      if (!(await this.#settle(last)) || !(await this.#awaitCommits())) return
-      if (!(await this.#finish(last))) return
-    } else if (!(await this.#awaitCommits())) return
+      if (!(await this.#settle(last)) || !(await this.#awaitCommits())) return false
+      if (!(await this.#finish(last))) return false
+    } else if (!(await this.#awaitCommits())) return false
 
     await this.#stop()
+    return true
   }
 
   /** Records a stall. If committed records are missing, a restart may show that they are lost. */

@@ -195,7 +195,7 @@ export class Progress {
 
     const needs = this.#outputs.targets.flatMap((target, index) => {
       const id = this.#idsOf(item)[index] ?? ''
-      const wanted = target.isFinal ? [] : (target.model?.expected(id) ?? [{ topic: target.place }])
+      const wanted = target.isFinal ? [] : target.expected(id)
       return [...Map.groupBy(wanted, ({ topic }) => topic)].map(([place, { length: copies }]) => {
         const isSink = target.isSink && place === target.place
         return { target, id, counts: this.#countsOf(target, place), copies, isSink }

@@ -40,7 +40,7 @@ export function chaosSinkCases(get: () => TestDatabase): void {
     skip(!get().isPostgres)
     const db = await get().createDatabase('chaos_pipeline')
     await db.query(
-      'CREATE TABLE orders (id INT PRIMARY KEY)',
+      'CREATE TABLE orders (id INT PRIMARY KEY, total NUMERIC(8, 2))',
       "SELECT pg_create_logical_replication_slot('users_slot', 'pgoutput')",
       'INSERT INTO orders VALUES (1)',
     )
@@ -67,6 +67,44 @@ export function chaosSinkCases(get: () => TestDatabase): void {
     const faults = [{ fault: 'dependency', target, effect: 'refuse', for: '300ms' }] as const
     await assertScenario(await connectorScenario({ connectors: [source], faults }))
     expect(await inventory()).toEqual(before)
+  })
+
+  it("writes to copies of the user's tables, and advances none of their sequences", async () => {
+    const db = await get().createDatabase('chaos_copies')
+    await db.query(
+      "CREATE TABLE customers (id INT PRIMARY KEY, email VARCHAR(80) NOT NULL CHECK (email LIKE '%@%'))",
+      `CREATE TABLE orders (customer INT, line SMALLINT, number SERIAL, total DECIMAL(8, 2) CHECK (total > 500),
+      PRIMARY KEY (customer, line), FOREIGN KEY (customer) REFERENCES customers (id))`,
+    )
+    const sink = {
+      'connector.class': 'JdbcSink',
+      'connection.url': `jdbc:${db.isPostgres ? 'postgresql' : 'mysql'}://127.0.0.1:${db.server.port}/${db.name}`,
+      'connection.user': USER,
+      'connection.password': PASSWORD,
+      topics: 'orders,customers',
+      'insert.mode': 'upsert',
+      'pk.mode': 'record_key',
+      'delete.enabled': true,
+    }
+
+    const faults = [{ fault: 'restart-task', before: 'OffsetCommit' }] as const
+    const { runs } = await assertScenario(
+      await connectorScenario({ connectors: [sink], cluster: { connect: { workers: 1 } }, faults }),
+    )
+    const detail = expect.stringMatching(/ [1-9]\d* updates, [1-9]\d* deletes, no difference/)
+    expect(runs[0]?.checks.slice(1)).toMatchObject([{ detail }, { detail }])
+    expect(runs[0]?.untested?.join()).not.toContain('CHECK')
+
+    await db.query(
+      "INSERT INTO customers VALUES (1, '@')",
+      'INSERT INTO orders (customer, line) VALUES (1, 1)',
+    )
+    expect(await db.query('SELECT 1 FROM orders WHERE number = 1')).toHaveLength(1)
+    expect(
+      await db.query(
+        "SELECT 1 FROM information_schema.tables WHERE table_name LIKE 'kafkette_chaos%'",
+      ),
+    ).toEqual([])
   })
 
   it('rejects a write, a wrong password and a slow query', async () => {

@@ -1,11 +1,10 @@
 // What the runner knows about the system at the other end of a bundled connector.
 import type { Cluster } from '../../../../fixture/index.ts'
 import type { Sink, SinkEntry, Workload } from '../../scenario.ts'
-
-export type Settings = Readonly<Record<string, string>>
-
-/** New values of settings. Null removes a setting. */
-export type Changes = Readonly<Record<string, string | null>>
+import type { RetryTimer } from '../retry-timers.ts'
+import type { Changes, Settings } from './settings.ts'
+import type { TableSink } from './tables/table-sink.ts'
+import type { TableSource } from './tables/table-sources.ts'
 
 export interface SystemPlan {
   /** The connector's config, with config provider references resolved. */
@@ -27,6 +26,7 @@ export interface SystemPlan {
 export interface ExternalSystem {
   /** Shorter timers, and an address in a form that a proxy can replace. */
   readonly changes?: Changes
+  readonly retryTimers?: readonly RetryTimer[]
   /** The setting that has the system's address. */
   readonly address?: string
   /** Whether the connector claims exactly-once delivery. A source also needs its worker's support. */
@@ -49,6 +49,8 @@ export interface Scratch {
   readonly route?: string
   readonly workload?: Workload
   readonly sink?: Sink
+  /** Replaces `workload` and `sink` in a SQL database. Each run calls it for a new connection. */
+  readonly openTables?: () => TableSource | TableSink
   create?(cluster: Cluster): Promise<void> | void
   /** Also closes the runner's connections. It must succeed if nothing exists. */
   remove?(): Promise<void> | void
@@ -68,26 +70,6 @@ export function entryOf(text: string): SinkEntry {
   return { id: findNotedId(text) ?? 'record', value: text }
 }
 
-/** Lowers settings whose defaults are above these limits. */
-export function capped(settings: Settings, limits: Readonly<Record<string, number>>): Changes {
-  const isLow = (name: string, limit: number): boolean => Number(settings[name]) <= limit
-  return Object.fromEntries(
-    Object.entries(limits).flatMap(([name, limit]) =>
-      isLow(name, limit) ? [] : [[name, `${limit}`]],
-    ),
-  )
-}
-
-/** Removes the settings whose names match. */
-export function without(settings: Settings, pattern: RegExp): Changes {
-  const names = Object.keys(settings).filter((name) => pattern.test(name))
-  return Object.fromEntries(names.map((name) => [name, null]))
-}
-
-export function isTrue(value: string | undefined): boolean {
-  return value?.trim().toLowerCase() === 'true'
-}
-
 /** The first database in Debezium's include lists that is a name rather than a pattern. */
 export function findDatabase(settings: Settings, ...lists: readonly string[]): string | undefined {
   return lists
@@ -100,7 +82,14 @@ export function findDatabase(settings: Settings, ...lists: readonly string[]): s
 export const DEBEZIUM_SCOPE =
   /^(?:(?:database|schema|table|column|collection|field)\.(?:(?:in|ex)clude\.list|whitelist|blacklist)|signal\..*|heartbeat\.action\.query|message\.key\.columns|replica\.identity\.autoset\.values|snapshot\.(?:select\.statement\.overrides.*|include\.collection\.list|collection\.filter\.overrides.*))$/
 
-export const DEBEZIUM_TIMERS = {
-  'poll.interval.ms': 100,
-  'retriable.restart.connector.wait.ms': 500,
+export const DEBEZIUM_TIMERS = { 'poll.interval.ms': 100 }
+
+export const DEBEZIUM_RETRIES: readonly RetryTimer[] = [
+  { backoff: ['retriable.restart.connector.wait.ms', 10_000], retries: ['errors.max.retries', -1] },
+]
+
+/** The JDBC sink and the HTTP sink have the same defaults. */
+export const SINK_RETRIES: RetryTimer = {
+  backoff: ['retry.backoff.ms', 3000],
+  retries: ['max.retries', 10],
 }

@@ -5,15 +5,15 @@ import { join } from 'node:path'
 import { SINK_URL } from '../../scenario-fields.ts'
 import { requestEntries } from '../../watch/request-evidence.ts'
 import {
-  capped,
   entryOf,
   findNotedId,
   noteOf,
-  without,
+  SINK_RETRIES,
   type ExternalSystem,
   type Scratch,
   type SystemPlan,
 } from './external-system.ts'
+import { without } from './settings.ts'
 
 export function fileSource({ scratch }: SystemPlan): ExternalSystem {
   const { path, ...file } = scratchFile(scratch, 'source.txt')
@@ -28,9 +28,9 @@ export function fileSink({ scratch }: SystemPlan): ExternalSystem {
   return { isHarmless: true, scratch: () => ({ ...file, sink: { name: 'the file', list } }) }
 }
 
-export function httpSink({ settings }: SystemPlan): ExternalSystem {
+export function httpSink(): ExternalSystem {
   return {
-    changes: capped(settings, { 'retry.backoff.ms': 100 }),
+    retryTimers: [SINK_RETRIES],
     scratch: () => ({
       changes: { 'http.api.url': `{${SINK_URL}}/records` },
       description: null,

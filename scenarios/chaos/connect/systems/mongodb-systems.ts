@@ -2,19 +2,17 @@
 import type { Collection, MongoClient, MongoClientOptions } from 'mongodb'
 import { createMongoClient } from '../../../../connect/bundled/databases/mongodb.ts'
 import {
-  capped,
+  DEBEZIUM_RETRIES,
   DEBEZIUM_SCOPE,
   DEBEZIUM_TIMERS,
   entryOf,
   findDatabase,
-  isTrue,
   noteOf,
-  without,
-  type Changes,
   type ExternalSystem,
   type Scratch,
   type SystemPlan,
 } from './external-system.ts'
+import { capped, isTrue, without, type Changes } from './settings.ts'
 
 const DEFAULT_URI = 'mongodb://localhost:27017'
 const SERVER_SELECTION_MS = 10_000
@@ -86,6 +84,7 @@ export function debeziumMongo(plan: SystemPlan): ExternalSystem {
   const isOneCollection = settings['capture.scope']?.trim() === 'collection'
   return {
     changes: { ...direct('mongodb.connection.string', uri), ...capped(settings, DEBEZIUM_TIMERS) },
+    retryTimers: DEBEZIUM_RETRIES,
     address: 'mongodb.connection.string',
     scratch: () => ({
       ...new ScratchCollection(uri, database, scratch, options).asSource(plan.fields),

@@ -6,15 +6,8 @@ import { readTls } from '../../../../connect/bundled/search/search-client.ts'
 import { exchange } from '../../../../src/real/http-exchange.ts'
 import { hookError } from '../../external/hook-output.ts'
 import type { SinkEntry } from '../../scenario.ts'
-import {
-  capped,
-  entryOf,
-  isTrue,
-  without,
-  type ExternalSystem,
-  type Settings,
-  type SystemPlan,
-} from './external-system.ts'
+import { entryOf, type ExternalSystem, type SystemPlan } from './external-system.ts'
+import { capped, isTrue, transformsOf, without, type Settings } from './settings.ts'
 
 const REQUEST_TIMEOUT_MS = 60_000
 const PAGE_SIZE = 5000
@@ -30,12 +23,13 @@ interface Page {
 export function elasticsearchSink(plan: SystemPlan): ExternalSystem {
   const read = (settings: Settings): CommonValues =>
     elasticsearch.elasticsearchSettings.read(settings)
-  // The original allows a transform to change the topic only with this setting.
+  // The runner's router needs this setting. A router of the user must fail without it, as in production.
+  const hasRouter = transformsOf(plan.settings).some(({ type }) => type.endsWith('Router'))
   return searchSink(
     plan,
     read,
     elasticsearch.TLS_PREFIX,
-    plan.isJava ? { 'flush.synchronously': 'true' } : {},
+    hasRouter ? {} : { 'flush.synchronously': 'true' },
   )
 }
 

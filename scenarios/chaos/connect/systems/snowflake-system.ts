@@ -6,7 +6,8 @@ import {
 } from '../../../../connect/bundled/snowflake/snowflake-settings.ts'
 import { loginOf } from '../../../../connect/bundled/snowflake/snowflake-task.ts'
 import { toText } from '../../external/hook-output.ts'
-import { capped, entryOf, type ExternalSystem, type SystemPlan } from './external-system.ts'
+import { entryOf, type ExternalSystem, type SystemPlan } from './external-system.ts'
+import { capped } from './settings.ts'
 
 const MISSING_OBJECT = '002003'
 const BUFFER_RECORDS = 40

@@ -1,115 +1,97 @@
-// The JDBC connectors and Debezium's SQL sources, which get a table of their own.
+// The JDBC connectors and Debezium's SQL sources, which get copies of the user's tables.
 import { randomInt } from 'node:crypto'
-import { UTC } from '../../../../connect/bundled/common/time-zone.ts'
-import type { Dialect, Session } from '../../../../connect/bundled/jdbc/dialect.ts'
-import { MysqlDialect } from '../../../../connect/bundled/jdbc/dialects/mysql-dialect.ts'
-import { PostgresDialect } from '../../../../connect/bundled/jdbc/dialects/postgres-dialect.ts'
-import { SqliteDialect } from '../../../../connect/bundled/jdbc/dialects/sqlite-dialect.ts'
-import { SqlCalendar } from '../../../../connect/bundled/jdbc/sql-calendar.ts'
 import { ConfigError } from '../../../../src/base/errors.ts'
 import { poll } from '../../../../src/real/until.ts'
 import { parseDatabase } from '../../external/sql-sink.ts'
+import type { RetryTimer } from '../retry-timers.ts'
 import {
-  capped,
+  DEBEZIUM_RETRIES,
   DEBEZIUM_SCOPE,
   DEBEZIUM_TIMERS,
   findDatabase,
-  isTrue,
-  noteOf,
-  without,
-  type Changes,
+  SINK_RETRIES,
   type ExternalSystem,
   type Scratch,
-  type Settings,
   type SystemPlan,
 } from './external-system.ts'
+import { capped, isTrue, listOf, without, type Settings } from './settings.ts'
+import { ScratchDatabase } from './tables/scratch-database.ts'
+import { TableSink } from './tables/table-sink.ts'
+import { DebeziumSource, PollingSource, type TableSource } from './tables/table-sources.ts'
 
 const SLOT_RELEASE_MS = 30_000
-const TIMESTAMP_COLUMNS = {
-  postgres: "TIMESTAMP(6) NOT NULL DEFAULT (clock_timestamp() AT TIME ZONE 'UTC')",
-  mysql: 'DATETIME(6) NOT NULL DEFAULT CURRENT_TIMESTAMP(6)',
-  sqlite: "TIMESTAMP NOT NULL DEFAULT (strftime('%Y-%m-%d %H:%M:%f', 'now'))",
+const CONNECTION_RETRIES: RetryTimer = {
+  backoff: ['connection.backoff.ms', 10_000],
+  retries: ['connection.attempts', 3],
+}
+const FLUSH_RETRIES: RetryTimer = {
+  backoff: ['flush.retry.delay.ms', 1000],
+  retries: ['flush.max.retries', 5],
+}
+const QUERY_RETRIES: RetryTimer = {
+  backoff: ['poll.interval.ms', 5000],
+  retries: ['query.retry.attempts', -1],
 }
 const JDBC_SOURCE_SCOPE =
   /^(?:query(?:\.suffix|\.masked)?|table\.(?:whitelist|blacklist|(?:in|ex)clude\.list|types)|(?:schema|catalog)\.pattern|timestamp\.initial)$/
 
-export function jdbcSource(plan: SystemPlan): ExternalSystem {
-  const { settings, scratch } = plan
+export function jdbcSource({ settings, scratch, database }: SystemPlan): ExternalSystem {
+  const isRetriedForever = Number(settings['query.retry.attempts'] ?? -1) < 0
   return {
-    changes: capped(settings, { 'poll.interval.ms': 100, 'connection.backoff.ms': 300 }),
+    // The poll interval is also the backoff of a failed query.
+    changes: isRetriedForever ? capped(settings, { 'poll.interval.ms': 100 }) : {},
+    retryTimers: [CONNECTION_RETRIES, ...(isRetriedForever ? [] : [QUERY_RETRIES])],
     address: 'connection.url',
     isHarmless: true,
-    scratch: () => {
-      const table = new ScratchTable(plan.database ?? jdbcUrlOf(settings), scratch)
-      const mode = settings['mode'] ?? ''
-      const timestamps = mode.includes('timestamp') ? ['changed_at'] : []
-      return {
-        ...table.asSource(plan.fields, timestamps),
-        changes: {
-          ...without(settings, JDBC_SOURCE_SCOPE),
-          ...without(settings, /^(?:incrementing|timestamp)\.column/),
-          'table.whitelist': scratch,
-          ...(mode.includes('incrementing') && { 'incrementing.column.name': 'id' }),
-          ...(timestamps.length > 0 && {
-            'timestamp.column.name': 'changed_at',
-            'db.timezone': 'UTC',
-          }),
-        },
-      }
-    },
+    scratch: () => ({
+      ...scratchTables(
+        database ?? jdbcUrlOf(settings),
+        scratch,
+        (own) => new PollingSource(settings, own),
+      ),
+      changes: {
+        ...without(settings, JDBC_SOURCE_SCOPE),
+        ...without(settings, /^(?:incrementing|timestamp)\.columns?\.mapping$/),
+        'table.whitelist': `${scratch}_1`,
+      },
+    }),
   }
 }
 
 export function jdbcSink(plan: SystemPlan): ExternalSystem {
-  const { settings, scratch } = plan
-  return sqlSink(plan, {
-    timers: capped(settings, { 'retry.backoff.ms': 300, 'connection.backoff.ms': 300 }),
-    hasStructKey: isKeyed(settings['pk.mode']) && listOf(settings['pk.fields']).length !== 1,
-    target: {
-      ...without(settings, /^(?:fields\.whitelist|table\.types)$/),
-      'table.name.format': scratch,
-      'auto.create': 'true',
-    },
-  })
+  const { settings } = plan
+  return {
+    ...sqlSink(plan, false),
+    retryTimers: [SINK_RETRIES, CONNECTION_RETRIES],
+    needsStructKey: isKeyed(settings['pk.mode']) && listOf(settings['pk.fields']).length !== 1,
+  }
 }
 
 export function debeziumJdbcSink(plan: SystemPlan): ExternalSystem {
-  const { settings, scratch } = plan
-  return sqlSink(plan, {
-    timers: capped(settings, { 'flush.retry.delay.ms': 300 }),
-    hasStructKey: isKeyed(settings['primary.key.mode']),
-    target: {
-      ...without(
-        settings,
-        /^(?:(?:table|collection)\.(?:name\.format|naming\.strategy)|field\.(?:in|ex)clude\.list)$/,
-      ),
-      'collection.name.format': scratch,
-      'schema.evolution': 'basic',
-    },
-  })
+  return {
+    ...sqlSink(plan, true),
+    retryTimers: [FLUSH_RETRIES],
+    needsStructKey: isKeyed(plan.settings['primary.key.mode']),
+  }
 }
 
-function sqlSink(
-  { settings, scratch }: SystemPlan,
-  connector: { readonly timers: Changes; readonly hasStructKey: boolean; readonly target: Changes },
-): ExternalSystem {
+function sqlSink({ settings, scratch }: SystemPlan, isDebezium: boolean): ExternalSystem {
   const inserts = (settings['insert.mode'] ?? 'insert').trim().toLowerCase() === 'insert'
   return {
-    changes: connector.timers,
     address: 'connection.url',
     isHarmless:
       inserts && !isTrue(settings['delete.enabled']) && !isTrue(settings['truncate.enabled']),
-    needsStructKey: connector.hasStructKey,
-    scratch: () => {
-      const database = jdbcUrlOf(settings)
-      const table = new ScratchTable(database, scratch)
-      return {
-        changes: connector.target,
-        description: table.description,
-        sink: { sql: `SELECT 'record', t.* FROM ${scratch} t`, database },
-        remove: () => table.remove(),
-      }
-    },
+    scratch: () => ({
+      ...scratchTables(
+        jdbcUrlOf(settings),
+        scratch,
+        (own) => new TableSink(settings, own, isDebezium),
+      ),
+      changes: {
+        ...without(settings, /^(?:table|collection)\.(?:name\.format|naming\.strategy|types)$/),
+        [isDebezium ? 'collection.name.format' : 'table.name.format']: `${scratch}_\${topic}`,
+      },
+    }),
   }
 }
 
@@ -126,35 +108,22 @@ export function debeziumPostgres(plan: SystemPlan): ExternalSystem {
       settings['database.dbname'] ?? '',
       parameters,
     )
-    const table = new ScratchTable(plan.database ?? url, scratch)
-    const source = table.asSource(plan.fields)
-    // The user's slot would lose the changes that the runs consume.
-    const slot = `FROM pg_replication_slots WHERE slot_name = '${scratch}'`
-    const dropSlot = async (): Promise<true> => {
-      await table.execute(`SELECT pg_terminate_backend(active_pid) ${slot}`)
-      await table.execute(`SELECT pg_drop_replication_slot(slot_name) ${slot}`)
-      return true
-    }
+    const tables = scratchTables(
+      plan.database ?? url,
+      scratch,
+      (own) => new DebeziumSource(settings, own),
+      [() => dropSlot(url, scratch), (own) => own.execute(`DROP PUBLICATION IF EXISTS ${scratch}`)],
+    )
     return {
-      ...source,
-      description: `${table.description}, with a replication slot and a publication of the same name`,
+      ...tables,
+      description: `${tables.description}, with a replication slot and a publication named ${scratch}`,
       changes: {
         ...without(settings, DEBEZIUM_SCOPE),
-        'table.include.list': `.*\\.${scratch}`,
+        'table.include.list': `.*\\.${scratch}_1`,
+        // The user's slot would lose the changes that the runs consume.
         'slot.name': scratch,
         'publication.name': scratch,
         'publication.autocreate.mode': 'disabled',
-      },
-      create: async () => {
-        await source.create()
-        await table.execute(`CREATE PUBLICATION ${scratch} FOR TABLE ${scratch}`)
-      },
-      remove: async () => {
-        await table.execute(`DROP PUBLICATION IF EXISTS ${scratch}`)
-        // A slot stays active until the server has noticed that its client is gone.
-        const limits = { timeoutMs: SLOT_RELEASE_MS, everyMs: 100 }
-        if ((await poll(limits, () => dropSlot().catch(() => null))) === null) await dropSlot()
-        await table.remove()
       },
     }
   })
@@ -182,10 +151,10 @@ export function debeziumMysql(plan: SystemPlan): ExternalSystem {
     }
     const url = plan.database ?? debeziumUrl('mysql', settings, port, database ?? '', parameters)
     return {
-      ...new ScratchTable(url, scratch).asSource(plan.fields),
+      ...scratchTables(url, scratch, (own) => new DebeziumSource(settings, own)),
       changes: {
         ...without(settings, DEBEZIUM_SCOPE),
-        'table.include.list': `.*\\.${scratch}`,
+        'table.include.list': `.*\\.${scratch}_1`,
         'include.schema.changes': 'false',
         // The original would add the scratch table to a history that is stored outside Kafka.
         ...(plan.isJava && {
@@ -203,87 +172,62 @@ export function debeziumMysql(plan: SystemPlan): ExternalSystem {
 function debeziumSource(settings: Settings, port: string, scratch: () => Scratch): ExternalSystem {
   return {
     changes: { ...capped(settings, DEBEZIUM_TIMERS), 'database.port': port },
+    retryTimers: DEBEZIUM_RETRIES,
     address: 'database.hostname',
     isExactlyOnce: true,
     scratch,
   }
 }
 
-/** A table with a generated name, which needs no quotes, and the runner's connection to it. */
-class ScratchTable {
-  readonly description: string
-  readonly #name: string
-  readonly #kind: keyof typeof TIMESTAMP_COLUMNS
-  readonly #dialect: Dialect
-  #session: Session | null = null
-  #connection = new AbortController()
-  #last: Promise<unknown> = Promise.resolve()
-
-  constructor(database: string, name: string) {
-    const target = parseDatabase(database, 'the database')
-    const calendar = new SqlCalendar(UTC, true)
-    this.#name = name
-    this.#kind = target.kind
-    if (target.kind === 'sqlite') {
-      this.#dialect = new SqliteDialect(target, calendar)
-      this.description = `the table ${name} in ${target.path}`
-      return
+/** The cleanup takes each step in `drops`, and drops the tables, even if an earlier step fails. */
+function scratchTables(
+  url: string,
+  prefix: string,
+  open: (database: ScratchDatabase) => TableSource | TableSink,
+  drops: readonly ((database: ScratchDatabase) => Promise<void>)[] = [],
+): Omit<Scratch, 'changes'> {
+  const connect = (): ScratchDatabase =>
+    new ScratchDatabase(parseDatabase(url, 'the database'), prefix)
+  const remove = async (): Promise<void> => {
+    const database = connect()
+    const errors: unknown[] = []
+    for (const drop of [...drops, () => database.dropTables()]) {
+      await drop(database).catch((error: unknown) => errors.push(error))
     }
-    const { host, port, database: catalog } = target.login
-    this.#dialect =
-      target.kind === 'postgres'
-        ? new PostgresDialect(target, calendar)
-        : new MysqlDialect(target, calendar)
-    this.description = `the table ${name} in ${host}:${port}/${catalog ?? ''}`
+
+    await database.close()
+    if (errors.length > 0) throw errors[0]
   }
 
-  /** Statements run one after another, so that rows commit in the order of their IDs. */
-  execute(sql: string): Promise<void> {
-    const result = this.#last.then(async () => {
-      this.#session ??= await this.#connect()
-      await this.#session.execute(sql)
-    })
-    this.#last = result.catch(() => this.#disconnect())
-    return result
-  }
+  return { description: connect().description, openTables: () => open(connect()), remove }
+}
 
-  async remove(): Promise<void> {
-    await this.execute(`DROP TABLE IF EXISTS ${this.#name}`)
-    this.#disconnect()
-  }
+/**
+ * Uses the connector's login, which has REPLICATION. A slot stays active until the server has
+ * noticed that its client is gone.
+ */
+async function dropSlot(url: string, name: string): Promise<void> {
+  const database = new ScratchDatabase(parseDatabase(url), name)
+  const slot = `FROM pg_replication_slots WHERE slot_name = '${name}'`
+  const terminate = (): Promise<void> =>
+    database.execute(`SELECT pg_terminate_backend(active_pid) ${slot}`)
+  const drop = (): Promise<void> =>
+    database.execute(`SELECT pg_drop_replication_slot(slot_name) ${slot}`)
 
-  asSource(
-    fields: readonly string[],
-    timestamps: readonly string[] = [],
-  ): Omit<Scratch, 'changes' | 'create'> & { create(): Promise<void> } {
-    const names = fields.map((name) => this.#dialect.quote(name))
-    const columns = [
-      ...names.map((name, index) => `${name} BIGINT NOT NULL${index === 0 ? ' PRIMARY KEY' : ''}`),
-      'note VARCHAR(20)',
-      ...timestamps.map((name) => `${name} ${TIMESTAMP_COLUMNS[this.#kind]}`),
-    ]
-    const into = `INSERT INTO ${this.#name} (${names.join(', ')}, note)`
-    return {
-      description: this.description,
-      create: () => this.execute(`CREATE TABLE ${this.#name} (${columns.join(', ')})`),
-      remove: () => this.remove(),
-      workload: async ({ id }) => {
-        await this.execute(`${into} VALUES (${`${id}, `.repeat(names.length)}'${noteOf(id)}')`)
-        return true
-      },
-    }
-  }
+  try {
+    if ((await database.select(`SELECT 1 ${slot}`)).length === 0) return
 
-  async #connect(): Promise<Session> {
-    const session = await this.#dialect.connect(this.#connection.signal)
-    if (this.#kind === 'mysql') await session.execute("SET autocommit = 1, time_zone = '+00:00'")
-    return session
-  }
-
-  #disconnect(): void {
-    this.#session = null
-    this.#connection.abort()
-    this.#connection = new AbortController()
+    const isDropped = await poll({ timeoutMs: SLOT_RELEASE_MS, everyMs: 100 }, () =>
+      terminate()
+        .then(drop, drop)
+        .then(
+          () => true,
+          () => null,
+        ),
+    )
+    if (isDropped === null) await drop()
+  } finally {
+    await database.close()
   }
 }
 
@@ -326,8 +270,4 @@ function withParameters(url: string, parameters: Parameters): string {
 
 function isKeyed(mode = ''): boolean {
   return mode.trim().toLowerCase() === 'record_key'
-}
-
-function listOf(text = ''): readonly string[] {
-  return text.split(',').filter((each) => each.trim() !== '')
 }

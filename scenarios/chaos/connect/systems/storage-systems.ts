@@ -5,14 +5,8 @@ import { parseHdfsUrl, type HdfsAddress } from '../../../../connect/bundled/hdfs
 import { findUserName, WebHdfs } from '../../../../connect/bundled/hdfs/webhdfs.ts'
 import { ConfigError } from '../../../../src/base/errors.ts'
 import { hookError } from '../../external/hook-output.ts'
-import {
-  capped,
-  without,
-  type Changes,
-  type ExternalSystem,
-  type Scratch,
-  type SystemPlan,
-} from './external-system.ts'
+import type { ExternalSystem, Scratch, SystemPlan } from './external-system.ts'
+import { capped, without, type Changes } from './settings.ts'
 import { StoredFiles, type StoredFile } from './stored-files.ts'
 
 const FILE_RECORDS = 20

@@ -215,7 +215,7 @@ it.for<[Settings, string[], string[] | undefined]>([
 })
 
 it('generates input with the fields that the sink requires', async () => {
-  const [record] = inputOf((await derive([JDBC_SINK])).scenario)!.records as { value: string }[]
+  const [record] = inputOf((await derive([JDBC_SINK, S3])).scenario)!.records as { value: string }[]
   expect(JSON.parse(record!.value.replaceAll('{id}', '7'))).toMatchObject({
     schema: { type: 'struct' },
     payload: { id: 7, order_id: 7, note: '#7#' },
@@ -249,10 +249,12 @@ it("uses the connector's KafkaConnect resource, and notes what it ignores in a f
   const worker = (name: string) =>
     resource('KafkaConnect', name, `config: {key.converter: ${name}}`)
   writeFileSync(workers, `${worker('a')}---\n${worker('b')}`)
-  const spec = 'class: FileStreamSink, state: paused, config: {topics: a, tasks.max: 2}'
+  const spec =
+    'class: FileStreamSink, state: paused, autoRestart: {}, config: {topics: a, tasks.max: 2}'
   writeFileSync(sink, resource('KafkaConnector', 'sink', spec))
   const { scenario, notes } = await derive([workers, sink])
   expect(scenario.cluster?.connect).toMatchObject({ properties: { 'key.converter': 'b' } })
+  expect(connectorAppOf(scenario)?.restartFailedTasks).toEqual(['sink'])
   expect(notes).toMatch(/sink\.yaml:4: Strimzi ignores tasks\.max[^]*its state is PAUSED/)
 })
 

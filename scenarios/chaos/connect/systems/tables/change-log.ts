@@ -1,0 +1,252 @@
+// The changes of a run. Each has an ID, and each record or stored row is matched with one of them.
+import { isObject } from '../../../../../src/base/is-object.ts'
+import { parseJson, textOf, type Item, type RecordContent } from '../../../record-id.ts'
+import type { SinkEntry } from '../../../scenario.ts'
+import { describePosition } from '../../../verdict/delivery.ts'
+import type { Cells } from './scratch-database.ts'
+import type { Values } from './table-copy.ts'
+import { findName, type Field, type Flow, type SinkTable } from './table-flow.ts'
+import type { Trace } from './transform-trace.ts'
+import { interpret, isSameValue, normalize, textOfCell } from './value-forms.ts'
+
+/** The header in which an input record of a sink has its ID. */
+export const ID_HEADER = 'kafkette.id'
+/** No setting changes the form of these in a topic. */
+const PLAIN_KINDS = new Set(['integer', 'text', 'uuid'])
+
+export type Operation = 'insert' | 'update' | 'delete'
+
+export interface Change {
+  readonly id: string
+  readonly operation: Operation
+  readonly row: Row
+  /** The row after the change, or before a delete. */
+  readonly values: Values
+  /** Where it has been seen. */
+  readonly arrivals: Set<SinkTable | 'topic'>
+}
+
+export interface Row {
+  readonly flow: Flow
+  readonly changes: Change[]
+  /** The values that the sink's table had before the first change, with `insert.mode=update`. */
+  readonly initial?: Values | undefined
+  isReferenced: boolean
+  /** Whether it must get no further change. */
+  isFinal: boolean
+}
+
+export interface TableReading {
+  /** The changes whose effect the table shows. */
+  readonly entries: readonly SinkEntry[]
+  /** The differences that no later record can repair. */
+  readonly problems: readonly string[]
+}
+
+export class ChangeLog {
+  readonly changes = new Map<string, Change>()
+  /** The first wrong value in the topic of each flow. */
+  readonly topicProblems = new Map<Flow, string>()
+  readonly #rows = new Map<Flow, Map<string, Row>>()
+  /** A tombstone has only the key, in a form that depends on the transforms and the converter. */
+  readonly #byRecordKey = new Map<string, Set<Row>>()
+  readonly #idsByPosition = new Map<string, readonly string[]>()
+
+  rowsOf(flow: Flow): readonly Row[] {
+    return [...(this.#rows.get(flow)?.values() ?? [])]
+  }
+
+  hasRow(flow: Flow, values: Values): boolean {
+    return this.#rows.get(flow)?.has(identityOf(flow, values)) === true
+  }
+
+  /** Knows the change during `write`, because its record can arrive before the database responds. */
+  async add(change: Change, write: () => Promise<void>): Promise<void> {
+    const { id, row, values } = change
+    const rows = this.#rows.get(row.flow) ?? new Map<string, Row>()
+    row.changes.push(change)
+    this.#rows.set(row.flow, rows.set(identityOf(row.flow, values), row))
+    this.changes.set(id, change)
+
+    try {
+      await write()
+    } catch (error) {
+      row.changes.pop()
+      if (row.changes.length === 0) rows.delete(identityOf(row.flow, values))
+      this.changes.delete(id)
+      throw error
+    }
+  }
+
+  /** The changes in a record. A record that has a position in a topic counts as an arrival. */
+  identify(record: RecordContent | Item): readonly string[] {
+    if (!('partition' in record) || record.partition < 0) return this.#findIds(record)
+
+    const position = describePosition(record)
+    const ids = this.#idsByPosition.get(position) ?? this.#findIds(record)
+    this.#idsByPosition.set(position, ids)
+    for (const id of ids) this.changes.get(id)?.arrivals.add('topic')
+    return ids
+  }
+
+  /** Compares the rows of a sink's table with the changes so far. */
+  compare(table: SinkTable, stored: readonly Cells[]): TableReading {
+    const sources = [...this.#rows.keys()].flatMap((flow) =>
+      flow.destinations
+        .filter((each) => each.table === table)
+        .map(({ trace }) => ({ flow, trace })),
+    )
+    const isOpaque = sources.some(({ flow }) => flow.obstacle !== null)
+    const shown: Change[] = []
+    const problems: string[] = []
+    const present = new Set<Row>()
+
+    for (const cells of stored) {
+      const [match] = sources.flatMap(({ flow, trace }) => this.#match(flow, trace, cells) ?? [])
+      if (match === undefined) {
+        shown.push(...this.#search(textOfCell(cells)))
+        if (!isOpaque) problems.push(`no change has the key of the row ${textOfCell(cells)}`)
+        continue
+      }
+
+      const {
+        row,
+        version,
+        differences: [difference],
+      } = match
+      shown.push(...row.changes.slice(0, version + 1))
+      if (difference !== undefined) problems.push(difference.text)
+      if (present.has(row) && table.sink.limits.update === undefined) {
+        problems.push(
+          `${describeRow(row)} is stored twice; an upsert needs a unique key on the fields of ${table.sink.keySetting}`,
+        )
+      }
+      present.add(row)
+    }
+
+    // A row is deleted only after it has arrived, so its absence shows the delete.
+    const absent = sources
+      .flatMap(({ flow }) => this.rowsOf(flow))
+      .filter((row) => !present.has(row))
+    shown.push(...absent.filter(isDeleted).flatMap(({ changes }) => changes))
+
+    for (const { arrivals } of shown) arrivals.add(table)
+    return { entries: shown.map(({ id }) => id), problems }
+  }
+
+  #findIds(record: RecordContent): readonly string[] {
+    const { keyBytes, bytes, headers } = record
+    const own = headers[ID_HEADER]
+    if (typeof own === 'string') return [own]
+
+    const flow = [...this.#rows.keys()].find(({ header }) => header in headers)
+    if (flow?.obstacle === null) return [this.#findChange(flow, record)?.id ?? []].flat()
+
+    const parts = [
+      keyBytes?.toString('latin1'),
+      bytes?.toString('latin1'),
+      ...Object.values(headers),
+    ]
+    return this.#search(parts.join(' ')).map(({ id }) => id)
+  }
+
+  #search(text: string): readonly Change[] {
+    return [...new Set(text.match(/\d{8,}/g))].flatMap((id) => this.changes.get(id) ?? [])
+  }
+
+  #findChange(flow: Flow, { keyBytes, bytes }: RecordContent): Change | undefined {
+    // A Produce request still has the serialized form of a registered schema.
+    if (bytes?.[0] === 0) return undefined
+
+    const recordKey = `${flow.header} ${textOf(keyBytes)}`
+    const sharers = this.#byRecordKey.get(recordKey) ?? new Set()
+    const { cells, isDelete } = readRecord(bytes, flow.trace)
+    const match = this.#match(flow, flow.trace, cells)
+
+    if (isDelete) {
+      const deletes = [match?.row ?? [...sharers]]
+        .flat()
+        .filter(isDeleted)
+        .map(({ changes }) => changes.at(-1))
+      return deletes.find((each) => each?.arrivals.has('topic') === false) ?? deletes.at(-1)
+    }
+    if (match === undefined) return undefined
+
+    const wrong = match.differences.find(({ field }) => PLAIN_KINDS.has(field.type.kind))
+    if (wrong !== undefined) this.topicProblems.set(flow, wrong.text)
+    this.#byRecordKey.set(recordKey, sharers.add(match.row))
+    return match.row.changes[match.version]
+  }
+
+  /** Finds the row with these cells' key, and the last of its versions that are most like them. */
+  #match(flow: Flow, trace: Trace, cells: Cells): Match | undefined {
+    if (flow.obstacle !== null) return undefined
+
+    const names = Object.keys(cells)
+    const cellOf = ({ name }: Field): unknown =>
+      cells[findName(names, trace.fields.get(name) ?? name) ?? '']
+    const key = flow.identity.map((field) => interpret(field.type, cellOf(field))[0])
+    const row = this.#rows.get(flow)?.get(JSON.stringify(key))
+    if (row === undefined) return undefined
+
+    const compared = flow.fields.filter((field) => field.isCompared && cellOf(field) !== undefined)
+    const versions = [
+      row.initial,
+      ...row.changes.map((each) => (each.operation === 'delete' ? undefined : each.values)),
+    ]
+    let best: Match | undefined
+
+    for (const [at, values] of [...versions.entries()].reverse()) {
+      if (values === undefined || best?.differences.length === 0) continue
+
+      const differences = compared
+        .filter((field) => !isSameValue(field.type, values.get(field.name) ?? null, cellOf(field)))
+        .map((field) => ({
+          field,
+          text: `in ${describeRow(row)}, ${field.name} is ${textOfCell(cellOf(field))} instead of ${values.get(field.name)}`,
+        }))
+      if (differences.length < (best?.differences.length ?? Infinity))
+        best = { row, version: at - 1, differences }
+    }
+    return best
+  }
+}
+
+interface Match {
+  readonly row: Row
+  /** An index into the row's changes, or -1 for its initial values. */
+  readonly version: number
+  readonly differences: readonly { readonly field: Field; readonly text: string }[]
+}
+
+export function isDeleted({ changes }: Row): boolean {
+  return changes.at(-1)?.operation === 'delete'
+}
+
+/** Whether a change has reached the table of every sink, or the topic if there is none. */
+export function hasArrived({ row, arrivals }: Change): boolean {
+  return arrivals.size > 0 && row.flow.destinations.every(({ table }) => arrivals.has(table))
+}
+
+export function describeRow({ flow, changes }: Row): string {
+  const pairs = flow.identity.map(({ name }) => `${name}=${changes[0]?.values.get(name)}`)
+  return pairs.length === 0 ? 'a row' : `the row (${pairs.join(', ')})`
+}
+
+function identityOf({ identity, fields }: Flow, values: Values): string {
+  const parts = identity.length > 0 ? identity : fields
+  return JSON.stringify(parts.map(({ name, type }) => normalize(type, values.get(name) ?? '')))
+}
+
+function readRecord(bytes: Buffer | null, trace: Trace): { cells: Cells; isDelete: boolean } {
+  const json = parseJson(bytes)
+  const value =
+    isObject(json) && Object.keys(json).join() === 'schema,payload' ? json['payload'] : json
+  if (!isObject(value)) return { cells: {}, isDelete: true }
+  if (!trace.isEnvelope)
+    return { cells: value, isDelete: String(value[trace.deletedField]) === 'true' }
+
+  const isDelete = value['op'] === 'd'
+  const state = value[isDelete ? 'before' : 'after']
+  return { cells: isObject(state) ? state : {}, isDelete }
+}

@@ -1,0 +1,96 @@
+// What the changes of a table have not tested. Each phrase completes "Not tested:".
+import { hasArrived, type Operation, type Row } from './change-log.ts'
+import { SAMPLES } from './check-solver.ts'
+import { findReceiver, type Field, type Flow } from './table-flow.ts'
+
+/** Fewer changes may all have been in flight at the end of the run. */
+const MIN_CHANGES = 10
+const OPERATIONS = ['insert', 'update', 'delete'] as const
+
+export function countOperations(rows: readonly Row[]): Readonly<Record<Operation, number>> {
+  const counts = { insert: 0, update: 0, delete: 0 }
+  for (const change of rows.flatMap(({ changes }) => changes).filter(hasArrived))
+    counts[change.operation] += 1
+  return counts
+}
+
+/** The operations that the flow should carry, and of which none has been written. */
+export function listPending({ limits }: Flow, rows: readonly Row[]): readonly Operation[] {
+  const written = new Set(rows.flatMap(({ changes }) => changes.map(({ operation }) => operation)))
+  return OPERATIONS.filter(
+    (each) => !written.has(each) && (each === 'insert' || limits[each] === undefined),
+  )
+}
+
+export function hasDeadLetterQueue({ destinations }: Flow): boolean {
+  return destinations.some(({ table }) =>
+    Boolean(table.sink.settings['errors.deadletterqueue.topic.name']),
+  )
+}
+
+/** A dead letter counts as delivered, so a sink that rejects a whole table or operation loses nothing. */
+export function listDeadLettered(flow: Flow, rows: readonly Row[]): readonly string[] {
+  const byOperation = Map.groupBy(
+    rows.flatMap(({ changes }) => changes),
+    ({ operation }) => operation,
+  )
+
+  return (hasDeadLetterQueue(flow) ? [...byOperation] : [])
+    .filter(([, changes]) => changes.length >= MIN_CHANGES && !changes.some(hasArrived))
+    .map(([operation]) => `every ${operation} of ${flow.name} went to the dead letter queue`)
+}
+
+export function listUntested(flow: Flow): readonly string[] {
+  const { name, obstacle, limits, fields, links, destinations, cursor } = flow
+  if (obstacle !== null) return [`updates, deletes and the values of ${name}, because ${obstacle}`]
+
+  const about = (
+    isAffected: (field: Field) => boolean,
+    phrase: (names: string) => string,
+  ): string | false => {
+    const names = fields.filter(isAffected).map((field) => field.name)
+    return names.length > 0 && phrase(`${names.join(', ')} in ${name}`)
+  }
+  const isStored = (field: Field): boolean =>
+    [flow, ...destinations].every(({ trace }) => trace.fields.has(field.name))
+  const isNarrowed = ({ name: field, column, type }: Field): boolean =>
+    type.limit < column.limit ||
+    type.scale < column.scale ||
+    type.kind !== column.kind ||
+    type.members.length !== column.members.length ||
+    (!column.isRequired &&
+      !flow.key.includes(field) &&
+      destinations.some((each) => findReceiver(each, field)?.isRequired))
+  const isReferencing = destinations.some(({ table }) => (table.copy?.parents.size ?? 0) > 0)
+  const hasOwnChecks = destinations.some(
+    ({ table }) => (table.copy?.checks.length ?? 0) > flow.origin.checks.length,
+  )
+
+  return [
+    limits.update !== undefined && `updates of ${name}, because ${limits.update}`,
+    limits.delete !== undefined && `deletes from ${name}, because ${limits.delete}`,
+    about(
+      (field) => isStored(field) && !field.isCompared,
+      (names) => `the values of ${names}, which are written but not compared`,
+    ),
+    about(
+      ({ generate }) => SAMPLES.every((step) => generate(step) === null),
+      (names) => `values other than NULL for ${names}`,
+    ),
+    about(
+      ({ column }) => column.filling === 'default' && !column.isRequired,
+      (names) => `NULL for ${names}, which a converter may replace by the default`,
+    ),
+    destinations.length > 0 &&
+      about(
+        isNarrowed,
+        (names) => `values of ${names} that a narrower column of the pipeline would reject`,
+      ),
+    hasOwnChecks && `rows of ${name} that violate a CHECK of the sink's table`,
+    isReferencing &&
+      `a row of ${name} that reaches the sink before the row that it references, which the sink's foreign key would reject${links.length > 0 ? '; Kafka keeps no order between partitions' : ''}`,
+    cursor.timestamps.length > 0 &&
+      cursor.incrementing === null &&
+      `rows of ${name} with equal timestamps, which mode=timestamp can skip and mode=timestamp+incrementing cannot`,
+  ].filter((phrase) => phrase !== false)
+}

@@ -1,0 +1,228 @@
+// Decides how the rows of each route are filled, recognized and linked.
+import { findColumn } from '../../../../../connect/bundled/jdbc/table-names.ts'
+import { SAMPLES, solveChecks } from './check-solver.ts'
+import { referencedBy } from './table-copy.ts'
+import {
+  findReceiver,
+  isNumeric,
+  mapFields,
+  type Destination,
+  type Field,
+  type Flow,
+  type Route,
+} from './table-flow.ts'
+import { isSameTable, MAX_INT32, type Column, type ValueType } from './table-shape.ts'
+
+export interface FillOptions {
+  readonly hasSource: boolean
+  /** Whether a setting names a time zone, which shifts dates and times on purpose. */
+  readonly shiftsTimes: boolean
+  /** All routes of the run. A key must also fit the columns that reference it. */
+  readonly routes: readonly Route[]
+}
+
+export async function fillRoute(
+  route: Route,
+  options: FillOptions,
+): Promise<Pick<Flow, 'fields' | 'identity' | 'obstacle'>> {
+  const { origin, destinations, trace, presets } = route
+  const columns = origin.shape.columns.filter(
+    ({ name, filling, isRequired }) =>
+      filling !== 'generated' &&
+      (options.hasSource ||
+        trace.fields.has(name) ||
+        (filling === 'none' && (isRequired || origin.shape.key.includes(name)))),
+  )
+  const drafts = columns.map((column) => fieldOf(column, route, options))
+  const key = chooseIdentity(route, drafts)
+  const obstacle =
+    [trace, ...destinations.map((each) => each.trace)].find((each) => each.obstacle)?.obstacle ??
+    (key.length === 0 ? 'no key of the table reaches every output unchanged' : null)
+
+  // Behind an obstacle, any field may be the only one that still has the ID.
+  const fields = drafts.map((field) =>
+    key.includes(field.name) ||
+    (obstacle !== null && field.type.kind !== 'decimal' && !isOperand(field, route))
+      ? { ...field, isUnique: true, mayBeNull: false }
+      : field,
+  )
+  const sinkTables = destinations.flatMap((destination) => {
+    const { copy } = destination.table
+    return copy === null ? [] : { copy, fields: mapFields(destination, fields) }
+  })
+  const own = { copy: origin, fields: new Map(fields.map((field) => [field.name, field])) }
+  await solveChecks(fields, [own, ...sinkTables], presets)
+
+  return { fields, obstacle, identity: fields.filter(({ name }) => key.includes(name)) }
+}
+
+/** Whether the outputs of a flow can be matched with its changes. */
+export function isRecognizable({ obstacle, fields, trace, destinations }: Flow): boolean {
+  const traces = [trace, ...destinations.map((each) => each.trace)]
+  const hasId = ({ name, type, generate }: Field): boolean =>
+    type.kind !== 'decimal' &&
+    traces.every((each) => each.fields.has(name)) &&
+    SAMPLES.every((step) => generate(step)?.includes(`${step.id}`))
+
+  return obstacle === null || fields.some(hasId)
+}
+
+/** Sets the parent of each foreign key. `earlier` has the flows whose tables are created first. */
+export function linkFlow(flow: Flow, earlier: readonly Flow[], hasSource: boolean): void {
+  const { origin, fields, links } = flow
+
+  for (const key of origin.shape.foreignKeys) {
+    const own = fields.filter(({ name }) => key.columns.includes(name))
+    if (own.length < key.columns.length) continue
+
+    const parent = [...earlier, flow].find((each) => isSameTable(each.origin.shape.id, key.parent))
+    const isTaken = ({ name, isCursor }: Field): boolean =>
+      isCursor || links.some((link) => link.key.columns.includes(name))
+    const isLinked =
+      parent?.obstacle === null &&
+      flow.obstacle === null &&
+      !own.some(isTaken) &&
+      (parent !== flow || own.every(({ column }) => !column.isRequired)) &&
+      parent.origin.shape.uniqueColumns.length > 0 &&
+      parent.origin.shape.key.every((name) => parent.trace.fields.has(name))
+
+    if (isLinked) links.push({ key, parent })
+    if (hasSource) origin.parents.set(key, isLinked ? parent.origin : 'keys')
+  }
+
+  for (const destination of flow.destinations) linkDestination(flow, destination)
+}
+
+function linkDestination({ fields, links }: Flow, destination: Destination): void {
+  const { copy, sink } = destination.table
+  if (copy === null) return
+
+  const mapped = mapFields(destination, fields)
+  for (const key of destination.trace.obstacle === null ? copy.shape.foreignKeys : []) {
+    const names = key.columns.flatMap((name) => mapped.get(name)?.name ?? [])
+    if (names.length < key.columns.length) continue
+
+    const link = links.find((each) => each.key.columns.join() === names.join())
+    const parent = link?.parent.destinations.find(({ table }) => table.sink === sink)?.table.copy
+    copy.parents.set(key, parent && isSameTable(parent.shape.id, key.parent) ? parent : 'keys')
+  }
+
+  const received = [...destination.trace.fields.keys()].map((name) =>
+    findReceiver(destination, name),
+  )
+  for (const column of copy.shape.hasTriggers ? copy.shape.columns : []) {
+    const isFilled = received.includes(column) || destination.trace.added.includes(column.name)
+    if (!isFilled && column.isRequired && column.filling === 'none') copy.relaxed.add(column)
+  }
+}
+
+function fieldOf(column: Column, route: Route, { shiftsTimes, routes }: FillOptions): Field {
+  const { name } = column
+  const { origin, trace, destinations, cursor, key } = route
+  const traces = [trace, ...destinations.map((each) => each.trace)]
+  const receivers = destinations.flatMap((each) => findReceiver(each, name) ?? [])
+  const isAltered = traces.some(({ altered }) => altered.includes(name))
+
+  const isNamed = (each: string): boolean => findColumn(origin.shape.columns, each) === column
+  const isTimestamp = cursor.timestamps.some(isNamed)
+  const isIncrementing =
+    cursor.incrementing === ''
+      ? column.kind === 'integer' && key.includes(name)
+      : isNamed(cursor.incrementing ?? '')
+  const isUnique =
+    isIncrementing ||
+    [key, origin.shape.uniqueColumns, ...traces.map(({ keyed }) => keyed)].flat().includes(name) ||
+    destinations.some((each) => isKeyIn(each, name))
+
+  const declared =
+    isTimestamp && column.kind === 'text' ? { ...column, kind: 'timestamp' as const } : column
+  const type = [...(isAltered ? [] : receivers), ...findReferences(name, route, routes)].reduce(
+    narrow,
+    declared,
+  )
+  const isShifted = shiftsTimes && ['date', 'time', 'timestamp'].includes(type.kind)
+  // A converter replaces a null by the column's default, unless replace.null.with.default=false.
+  const isOptional =
+    column.filling === 'none' && ![column, ...receivers].some(({ isRequired }) => isRequired)
+
+  return {
+    name,
+    column,
+    type,
+    isUnique,
+    isCursor: isTimestamp || isIncrementing,
+    isCompared:
+      !isAltered &&
+      !isShifted &&
+      type.kind !== 'other' &&
+      traces.every(({ fields }) => fields.has(name)),
+    mayBeNull: isOptional && !isUnique && !isTimestamp,
+    generate: () => null,
+  }
+}
+
+function findReferences(
+  name: string,
+  { origin: { shape } }: Route,
+  routes: readonly Route[],
+): readonly Column[] {
+  return routes.flatMap(({ origin, destinations }) =>
+    origin.shape.foreignKeys
+      .filter(({ parent }) => isSameTable(parent, shape.id))
+      .flatMap((key) => key.columns[referencedBy(key, shape).indexOf(name)] ?? [])
+      .flatMap((child) => [
+        findColumn(origin.shape.columns, child),
+        ...destinations.map((each) => findReceiver(each, child)),
+      ])
+      .filter((column) => column !== undefined),
+  )
+}
+
+function isKeyIn(destination: Destination, name: string): boolean {
+  const { sink, copy } = destination.table
+  const receiver = findReceiver(destination, name)?.name ?? ''
+  return (
+    sink.keyFields.includes(destination.trace.fields.get(name) ?? '') ||
+    copy?.shape.uniqueColumns.includes(receiver) === true
+  )
+}
+
+/** A large number could overflow a generated column. */
+function isOperand({ name, type }: Field, { origin }: Route): boolean {
+  return (
+    isNumeric(type) && origin.shape.columns.some(({ expression }) => expression?.includes(name))
+  )
+}
+
+/** The user's rows presumably fit both tables. A decimal keeps its scale, so rounding shows. */
+function narrow(type: ValueType, receiver: ValueType): ValueType {
+  if (type.kind === receiver.kind || (isNumeric(type) && isNumeric(receiver))) {
+    const shared = receiver.members.filter(
+      (each) => type.members.length === 0 || type.members.includes(each),
+    )
+    return {
+      kind: type.kind,
+      limit: Math.min(type.limit, receiver.limit),
+      scale: type.kind === 'timestamp' ? Math.min(type.scale, receiver.scale) : type.scale,
+      members: shared.length > 0 ? shared : type.members,
+    }
+  }
+
+  const isText = type.kind === 'text' && type.members.length === 0 && receiver.kind !== 'bytes'
+  return isText || (type.kind === 'integer' && receiver.kind === 'boolean') ? receiver : type
+}
+
+/** Without a usable key, one column that can hold an ID identifies a row, or else all of them do. */
+function chooseIdentity({ key }: Route, fields: readonly Field[]): readonly string[] {
+  const compared = fields.filter(({ isCompared }) => isCompared)
+  if (key.length > 0)
+    return key.every((name) => compared.some((each) => each.name === name)) ? key : []
+
+  const wide = compared.filter(({ type: { kind, limit, members } }) =>
+    kind === 'integer'
+      ? limit >= MAX_INT32
+      : ['text', 'uuid'].includes(kind) && limit >= 10 && members.length === 0,
+  )
+  const chosen = wide.find(({ isUnique }) => isUnique) ?? wide[0]
+  return (chosen === undefined ? compared : [chosen]).map(({ name }) => name)
+}

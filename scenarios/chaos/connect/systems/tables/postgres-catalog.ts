@@ -1,0 +1,183 @@
+// Reads a table's shape from PostgreSQL's catalog. CREATE TABLE LIKE would share its sequences.
+import type { TableId } from '../../../../../connect/bundled/jdbc/dialect.ts'
+import type { ScratchDatabase } from './scratch-database.ts'
+import { findMentioned, tokenize, tokenizeGroups } from './sql-tokens.ts'
+import { parseType, type Check, type Column, type TableShape } from './table-shape.ts'
+
+/** Stands for the sequence of a copy. No identifier or literal can contain this character. */
+export const OWN_SEQUENCE = '\0'
+
+const NEXT_VALUE = /nextval\(\(?'(?:[^']|'')*'(?:::text\))?::regclass\)/g
+
+interface Attribute {
+  readonly name: string
+  readonly type: string
+  readonly base: string
+  readonly collation: string | null
+  readonly required: boolean
+  readonly identity: string
+  readonly generated: string
+  readonly expression: string | null
+  readonly calls: boolean
+  readonly members: readonly string[]
+  readonly checks: readonly string[]
+}
+
+interface Constraint {
+  readonly type: string
+  readonly definition: string
+  readonly expression: string
+  readonly columns: readonly string[]
+  readonly calls: boolean
+  readonly parent: TableId
+  readonly referenced: readonly string[]
+}
+
+interface Relation {
+  readonly kind: string
+  readonly identity: string
+  readonly policies: boolean
+  readonly triggers: boolean
+  readonly indexes: readonly string[]
+  readonly attributes: readonly Attribute[] | null
+  readonly constraints: readonly Constraint[] | null
+}
+
+const namesSql = (table: string, numbers: string): string =>
+  `ARRAY(SELECT attname FROM unnest(${numbers}) WITH ORDINALITY u(num, place)
+    JOIN pg_attribute ON attrelid = ${table} AND attnum = num ORDER BY place)`
+
+/** Whether an expression calls a function of the user, which could write anywhere. */
+const callsSql = (object: string): string =>
+  `EXISTS (SELECT FROM pg_depend JOIN pg_proc p ON p.oid = refobjid
+    JOIN pg_language l ON l.oid = p.prolang
+    WHERE objid = ${object} AND refclassid = 'pg_proc'::regclass
+      AND p.provolatile <> 'i' AND l.lanname NOT IN ('c', 'internal'))`
+
+const ATTRIBUTES = `SELECT a.attname AS name, format_type(a.atttypid, a.atttypmod) AS type,
+    CASE t.typtype WHEN 'd' THEN format_type(t.typbasetype, t.typtypmod)
+      ELSE format_type(a.atttypid, a.atttypmod) END AS base,
+    (SELECT collnamespace::regnamespace || '.' || quote_ident(collname) FROM pg_collation
+      WHERE oid = a.attcollation AND oid <> t.typcollation) AS collation,
+    a.attnotnull OR t.typnotnull AS required, a.attidentity AS identity, a.attgenerated AS generated,
+    coalesce(pg_get_expr(d.adbin, d.adrelid), pg_get_expr(t.typdefaultbin, 0)) AS expression,
+    ${callsSql('coalesce(d.oid, t.oid)')} AS calls,
+    ARRAY(SELECT enumlabel FROM pg_enum WHERE enumtypid IN (t.oid, t.typbasetype)
+      ORDER BY enumsortorder) AS members,
+    ARRAY(SELECT pg_get_expr(conbin, 0) FROM pg_constraint
+      WHERE contypid = t.oid AND contype = 'c') AS checks
+  FROM pg_attribute a JOIN pg_type t ON t.oid = a.atttypid
+  LEFT JOIN pg_attrdef d ON d.adrelid = a.attrelid AND d.adnum = a.attnum
+  WHERE a.attrelid = c.oid AND a.attnum > 0 AND NOT a.attisdropped ORDER BY a.attnum`
+const CONSTRAINTS = `SELECT contype AS type, pg_get_constraintdef(k.oid) AS definition,
+    pg_get_expr(conbin, conrelid) AS expression, ${namesSql('conrelid', 'conkey')} AS columns,
+    ${namesSql('confrelid', 'confkey')} AS referenced, ${callsSql('k.oid')} AS calls,
+    (SELECT json_build_object('schema', nspname, 'name', relname) FROM pg_class p
+      JOIN pg_namespace s ON s.oid = p.relnamespace WHERE p.oid = confrelid) AS parent
+  FROM pg_constraint k WHERE conrelid = c.oid AND (contype <> 'f' OR conparentid = 0) ORDER BY conname`
+const RELATION = `SELECT relkind AS kind, relreplident AS identity, relrowsecurity AS policies,
+    relhasrules OR EXISTS (SELECT FROM pg_trigger WHERE tgrelid = c.oid AND NOT tgisinternal) AS triggers,
+    ARRAY(SELECT pg_get_indexdef(indexrelid) FROM pg_index WHERE indrelid = c.oid AND indisunique
+      AND NOT EXISTS (SELECT FROM pg_constraint WHERE conindid = indexrelid AND contype <> 'f')) AS indexes,
+    (SELECT json_agg(x) FROM (${ATTRIBUTES}) x) AS attributes,
+    (SELECT json_agg(x) FROM (${CONSTRAINTS}) x) AS constraints
+  FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace WHERE relkind IN ('r', 'p')`
+
+export async function readPostgresTable(
+  database: ScratchDatabase,
+  id: TableId,
+): Promise<TableShape | null> {
+  const where = `nspname = ${database.literal(id.schema)} AND relname = ${database.literal(id.name)}`
+  const [table] = await database.selectJson<Relation>(
+    `SELECT to_json(r) FROM (${RELATION} AND ${where}) r`,
+  )
+  if (table === undefined || table.attributes === null) return null
+
+  const ofType = (types: string): readonly Constraint[] =>
+    (table.constraints ?? []).filter(({ type }) => types.includes(type))
+  const columns = table.attributes.map((attribute) => columnOf(attribute, database))
+  const constraints = ofType('pux').map(({ definition }) => definition)
+  const indexes = table.indexes.map((sql) => {
+    const tokens = tokenize(sql)
+    return tokens.slice(tokens.indexOf('USING')).join('')
+  })
+  const groups = [...constraints, ...indexes].map((sql) =>
+    tokenizeGroups(sql).find((token) => token.startsWith('(')),
+  )
+
+  return {
+    id,
+    columns,
+    constraints,
+    indexes,
+    key: ofType('p')[0]?.columns ?? [],
+    uniqueColumns: findMentioned(groups.join(), columns).map(({ name }) => name),
+    checks: [
+      ...table.attributes.flatMap((attribute) => domainChecksOf(attribute, database)),
+      ...ofType('c')
+        .filter(({ calls }) => !calls)
+        .map(({ expression }) => ({ expression })),
+    ],
+    foreignKeys: ofType('f').map((each) => ({
+      columns: each.columns,
+      parent: each.parent,
+      parentColumns: each.referenced,
+      actions: each.definition.replace(/^.*\)| NOT VALID$/gs, ''),
+    })),
+    options: '',
+    hasTriggers: table.triggers,
+    replicaIdentity: ({ f: 'FULL', n: 'NOTHING' } as const)[table.identity],
+    omitted: [
+      table.kind === 'p' ? 'the partitions' : [],
+      ofType('c').flatMap(({ calls, definition }) => (calls ? definition : [])),
+      table.policies ? 'the row security policies' : [],
+      table.identity === 'i' ? 'the replica identity' : [],
+      table.attributes
+        .filter(({ calls }) => calls)
+        .map(({ name }) => `the function in the default of ${name}`),
+    ].flat(),
+  }
+}
+
+function columnOf(attribute: Attribute, database: ScratchDatabase): Column {
+  const { name, type, base, collation, required, identity, generated, expression } = attribute
+  const valueType = parseType(base, 'postgres', attribute.members)
+  const start = `${database.dialect.quote(name)} ${type}${collation === null ? '' : ` COLLATE ${collation}`}`
+  const column = (filling: Column['filling'], clause: string, isRequired = required): Column => ({
+    ...valueType,
+    name,
+    filling,
+    isRequired,
+    sqlType: base,
+    definition: `${start} ${clause}${isRequired ? ' NOT NULL' : ''}`,
+  })
+
+  if (identity === 'a') return column('identity', 'GENERATED ALWAYS AS IDENTITY')
+  if (identity === 'd') return column('serial', 'GENERATED BY DEFAULT AS IDENTITY')
+  if (expression === null) return column('none', '')
+  if (generated !== '') {
+    return { ...column('generated', `GENERATED ALWAYS AS (${expression}) STORED`), expression }
+  }
+
+  const nextValue = `nextval(${OWN_SEQUENCE})`
+  const computesSequence = /\b(?:next|set)val\(/.test(expression.replaceAll(NEXT_VALUE, ''))
+  if (!attribute.calls && !computesSequence) {
+    const own = expression.replaceAll(NEXT_VALUE, nextValue)
+    return column(own === expression ? 'default' : 'serial', `DEFAULT ${own}`)
+  }
+
+  if (valueType.kind === 'uuid') return column('default', 'DEFAULT md5(random()::text)::uuid')
+  const takesNumber = ['integer', 'text'].includes(valueType.kind) && attribute.members.length === 0
+  return takesNumber
+    ? column('default', `DEFAULT ${nextValue}`)
+    : column('default', 'DEFAULT NULL', false)
+}
+
+function domainChecksOf({ name, checks }: Attribute, database: ScratchDatabase): readonly Check[] {
+  return checks.map((sql) => ({
+    isOfType: true,
+    expression: tokenize(sql)
+      .map((token) => (token === 'VALUE' ? database.dialect.quote(name) : token))
+      .join(''),
+  }))
+}

@@ -1,0 +1,184 @@
+// The runner's connection to a SQL database. It writes only to objects with the scratch prefix.
+import { UTC } from '../../../../../connect/bundled/common/time-zone.ts'
+import type { Dialect, Session, TableId } from '../../../../../connect/bundled/jdbc/dialect.ts'
+import { stringLiteral } from '../../../../../connect/bundled/jdbc/dialects/common-sql.ts'
+import { MysqlDialect } from '../../../../../connect/bundled/jdbc/dialects/mysql-dialect.ts'
+import { mysqlLiteral } from '../../../../../connect/bundled/jdbc/dialects/mysql-session.ts'
+import { PostgresDialect } from '../../../../../connect/bundled/jdbc/dialects/postgres-dialect.ts'
+import { SqliteDialect } from '../../../../../connect/bundled/jdbc/dialects/sqlite-dialect.ts'
+import type {
+  MysqlTarget,
+  PostgresTarget,
+  SqliteTarget,
+} from '../../../../../connect/bundled/jdbc/jdbc-url.ts'
+import { SqlCalendar } from '../../../../../connect/bundled/jdbc/sql-calendar.ts'
+import { quotedNameOf } from '../../../../../connect/bundled/jdbc/table-names.ts'
+import { present } from '../../../../../src/base/assert.ts'
+import { KafketteError } from '../../../../../src/base/errors.ts'
+import { poll } from '../../../../../src/real/until.ts'
+import { typed } from '../../../external/sql-sink.ts'
+import type { DatabaseKind, ValueKind } from './table-shape.ts'
+
+const BATCH_ROWS = 2000
+const RETRY = { timeoutMs: 30_000, everyMs: 100 }
+/** The lock timeouts let an interrupted run reach its cleanup. */
+const SESSION_SETUP = {
+  postgres: "SET TIME ZONE 'UTC'; SET standard_conforming_strings = on; SET lock_timeout = '3s'",
+  // Other modes reject a zero date as a default, or change the output of SHOW CREATE TABLE.
+  mysql:
+    "SET NAMES utf8mb4, sql_mode = 'STRICT_ALL_TABLES', time_zone = '+00:00', sql_quote_show_create = 1, lock_wait_timeout = 3, innodb_lock_wait_timeout = 3",
+  sqlite: 'PRAGMA foreign_keys = ON',
+}
+
+/** A row of a result, or the fields of a record. */
+export type Cells = Readonly<Record<string, unknown>>
+
+export class ScratchDatabase {
+  readonly kind: DatabaseKind
+  readonly dialect: Dialect
+  readonly prefix: string
+  readonly description: string
+  #session: Session | null = null
+  #connection = new AbortController()
+  #last: Promise<unknown> = Promise.resolve()
+  #isClosed = false
+
+  /** Connects on first use. */
+  constructor(target: PostgresTarget | MysqlTarget | SqliteTarget, prefix: string) {
+    const calendar = new SqlCalendar(UTC, true)
+    this.kind = target.kind
+    this.prefix = prefix
+
+    if (target.kind === 'sqlite') {
+      this.dialect = new SqliteDialect(target, calendar)
+      this.description = `the tables ${prefix}* in ${target.path}`
+      return
+    }
+
+    const { host, port, database } = target.login
+    this.description = `the tables ${prefix}* in ${host}:${port}/${database ?? ''}`
+    this.dialect =
+      target.kind === 'postgres'
+        ? new PostgresDialect(target, calendar)
+        : new MysqlDialect(target, calendar)
+  }
+
+  /** Runs one action at a time, and repeats it after a lock timeout or a lost connection. */
+  use<Result>(action: (session: Session) => Promise<Result>): Promise<Result> {
+    const attempt = async (mayRetry: boolean): Promise<{ result: Result } | null> => {
+      if (this.#isClosed) throw new KafketteError('STOPPED', 'the run has ended')
+
+      const session = (this.#session ??= await this.#connect())
+      try {
+        return { result: await action(session) }
+      } catch (error) {
+        const isTransient = this.dialect.classify(error) === 'transient'
+        if (isTransient) this.#disconnect()
+        else if (this.kind === 'postgres') await session.execute('ROLLBACK')
+        if (isTransient && mayRetry) return null
+        throw error
+      }
+    }
+
+    const done = this.#last.then(
+      async () => (await poll(RETRY, () => attempt(true))) ?? attempt(false),
+    )
+    this.#last = done.catch(() => undefined)
+    return done.then((outcome) => present(outcome, 'the last attempt').result)
+  }
+
+  execute(sql: string): Promise<void> {
+    return this.use((session) => session.execute(sql))
+  }
+
+  /** Numbers may be raw JSON, which keeps their digits. */
+  select(sql: string): Promise<readonly Cells[]> {
+    return this.use(async (session) => {
+      const cursor = await session.openCursor(sql, BATCH_ROWS)
+      const rows: Cells[] = []
+
+      for (let batch = await cursor.read(); batch.length > 0; batch = await cursor.read()) {
+        for (const row of batch) {
+          const cells = cursor.columns.map((column, at) => {
+            const cell = row[at] ?? null
+            const isBinary = cell !== null && (column.type === 'BYTES' || Buffer.isBuffer(cell))
+            return [
+              column.name,
+              isBinary ? (column.normalize?.(cell) ?? cell) : typed(cell, column),
+            ]
+          })
+          rows.push(Object.fromEntries(cells) as Cells)
+        }
+      }
+      return rows
+    })
+  }
+
+  /** Parses the only column of each row as JSON. */
+  async selectJson<Row>(sql: string): Promise<readonly Row[]> {
+    const rows = await this.select(sql)
+    return rows.map((row) => JSON.parse(String(Object.values(row)[0])) as Row)
+  }
+
+  /** The schema of unqualified names, unless PostgreSQL would reject a new table there. */
+  async findWritableSchema(): Promise<string | null> {
+    const sql = "SELECT 1 WHERE has_schema_privilege(current_schema(), 'CREATE')"
+    if (this.kind === 'postgres' && (await this.select(sql)).length === 0) return null
+    return this.use((session) => Promise.resolve(session.schema))
+  }
+
+  nameOf(table: TableId): string {
+    return quotedNameOf(table, this.dialect)
+  }
+
+  listOf(names: readonly string[]): string {
+    return names.map((name) => this.dialect.quote(name)).join(', ')
+  }
+
+  literal(value: string | null, kind: ValueKind = 'text'): string {
+    if (value === null) return 'NULL'
+    if (this.kind === 'postgres') return stringLiteral(kind === 'bytes' ? `\\x${value}` : value)
+    if (kind === 'bytes') return `X${stringLiteral(value)}`
+
+    const isNumeric = ['integer', 'decimal', 'float', 'boolean', 'other'].includes(kind)
+    if (isNumeric && /^-?\d+(?:\.\d+)?$/.test(value)) return value
+    return this.kind === 'mysql' ? mysqlLiteral(value) : stringLiteral(value)
+  }
+
+  /** Also finds the tables that a sink has created. */
+  async dropTables(): Promise<void> {
+    const tables = await this.use((session) => session.listTables())
+    const names = tables
+      .filter(({ name }) => name.startsWith(this.prefix))
+      .map((table) => this.nameOf(table))
+
+    if (this.kind === 'sqlite') {
+      const drops = names.map((name) => `DROP TABLE IF EXISTS ${name};`)
+      await this.execute(`PRAGMA foreign_keys = OFF; ${drops.join(' ')}`)
+    } else if (names.length > 0) {
+      await this.use(async (session) => {
+        if (this.kind === 'mysql') await session.execute('SET foreign_key_checks = 0')
+        await session.execute(`DROP TABLE IF EXISTS ${names.join(', ')}`)
+      })
+    }
+  }
+
+  /** Waits for the current statement, so that no table appears after the cleanup. */
+  async close(): Promise<void> {
+    this.#isClosed = true
+    await this.#last
+    this.#disconnect()
+  }
+
+  async #connect(): Promise<Session> {
+    const session = await this.dialect.connect(this.#connection.signal)
+    await session.execute(SESSION_SETUP[this.kind])
+    return session
+  }
+
+  #disconnect(): void {
+    this.#session = null
+    this.#connection.abort()
+    this.#connection = new AbortController()
+  }
+}
