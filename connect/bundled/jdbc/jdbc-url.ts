@@ -1,5 +1,6 @@
 // Messages never quote a URL or a parameter's value, because either may contain a password.
 import { ConfigError } from '../../../src/base/errors.ts'
+import { findTimeZone, UTC } from '../common/time-zone.ts'
 import type { DatabaseAddress, SslMode } from '../databases/database-address.ts'
 
 type Pairs = readonly (readonly [name: string, value: string])[]
@@ -21,6 +22,8 @@ export interface PostgresTarget {
   readonly hasUntypedStrings: boolean
   /** `reWriteBatchedInserts`: the original's driver merges the inserts of a batch. */
   readonly rewritesInserts: boolean
+  /** `readOnly`: the original's driver starts read-only transactions. */
+  readonly isReadOnly: boolean
 }
 
 export interface MysqlTarget {
@@ -30,7 +33,13 @@ export interface MysqlTarget {
   readonly isMariadb: boolean
   /** The value of `connectionTimeZone` or `serverTimezone`. */
   readonly timeZone: string | null
+  /** The session's zone, if `forceConnectionTimeZoneToSession` sets it. */
+  readonly sessionTimeZone: string | null
   readonly sessionVariables: string | null
+  /** `jdbcCompliantTruncation`: whether the session rejects a value that does not fit its column. */
+  readonly rejectsTruncation: boolean
+  /** Connector/J sends each row of a batch alone, unless it has `rewriteBatchedStatements`. */
+  readonly sendsSingleRows: boolean
   readonly createsDatabase: boolean
   readonly allowPublicKeyRetrieval: boolean
   readonly listsOnlyCurrentDatabase: boolean
@@ -131,6 +140,10 @@ class Parameters {
   /** Returns a value without marking it as read. */
   peek(name: string): string | undefined {
     return this.#unread.get(name.toLowerCase())?.[1]
+  }
+
+  peekFlag(name: string): boolean {
+    return /^(?:true|yes)$/i.test(this.peek(name) ?? '')
   }
 
   /** Removes a parameter if its value describes what the connector does anyway. */
@@ -282,6 +295,7 @@ function parsePostgres(location: string, parameters: Parameters): PostgresTarget
     mayPrepare,
     hasUntypedStrings,
     rewritesInserts,
+    isReadOnly: parameters.peekFlag('readOnly') && parameters.peek('readOnlyMode') !== 'ignore',
     settings: [...options, ...settings],
   }
 }
@@ -300,8 +314,10 @@ function parsePostgresOptions(options: string): Pairs {
 function parseMysql(location: string, parameters: Parameters, isMariadb: boolean): MysqlTarget {
   parameters.accept('useUnicode', 'true')
   parameters.accept('characterEncoding', /^utf-?8(?:mb4)?$/i)
+  const rewritesBatches = parameters.peekFlag('rewriteBatchedStatements')
   parameters.accept('rewriteBatchedStatements', 'true')
-  parameters.accept('forceConnectionTimeZoneToSession', 'false')
+  const timeZone =
+    parameters.peek('connectionTimeZone') ?? parameters.peek('serverTimezone') ?? null
   const zeroDates = parameters.choice('zeroDateTimeBehavior', {
     exception: 'exception',
     convert_to_null: 'null',
@@ -317,7 +333,10 @@ function parseMysql(location: string, parameters: Parameters, isMariadb: boolean
       tlsFiles: { ca: parameters.text('serverSslCert') },
     },
     isMariadb,
-    timeZone: parameters.peek('connectionTimeZone') ?? parameters.peek('serverTimezone') ?? null,
+    timeZone,
+    sessionTimeZone: parseSessionTimeZone(parameters, timeZone),
+    rejectsTruncation: parameters.flag('jdbcCompliantTruncation') ?? true,
+    sendsSingleRows: !isMariadb && !rewritesBatches,
     sessionVariables: parameters.text('sessionVariables') ?? null,
     allowPublicKeyRetrieval: parameters.flag('allowPublicKeyRetrieval') ?? false,
     createsDatabase: parameters.flag('createDatabaseIfNotExist') ?? false,
@@ -328,11 +347,21 @@ function parseMysql(location: string, parameters: Parameters, isMariadb: boolean
     bitType: isMariadb ? 'BOOLEAN' : 'INT8',
     isTinyIntBit: parameters.flag('tinyInt1isBit') ?? true,
     isYearDate: parameters.flag('yearIsDateType') ?? true,
-    hasBinaryResults: ['useCursorFetch', 'useServerPrepStmts'].some((name) =>
-      /^(?:true|yes)$/i.test(parameters.peek(name) ?? ''),
-    ),
+    hasBinaryResults:
+      parameters.peekFlag('useCursorFetch') || parameters.peekFlag('useServerPrepStmts'),
     zeroDates: zeroDates ?? (isMariadb ? 'null' : 'exception'),
   }
+}
+
+/** Without a zone in the URL, the driver would force the JVM's, which is not supported. */
+function parseSessionTimeZone(parameters: Parameters, timeZone: string | null): string | null {
+  const name = 'forceConnectionTimeZoneToSession'
+  parameters.accept(name, 'false')
+  const zone = timeZone !== null && parameters.peekFlag(name) ? findTimeZone(timeZone) : null
+  if (zone === null) return null
+
+  for (const read of [name, 'connectionTimeZone', 'serverTimezone']) parameters.text(read)
+  return zone === UTC ? '+00:00' : zone.id
 }
 
 function parseMysqlSslMode(parameters: Parameters, isMariadb: boolean): SslMode {

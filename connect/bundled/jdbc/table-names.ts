@@ -1,4 +1,5 @@
 import { DataError } from '../../api/errors.ts'
+import { JavaPattern } from '../../../src/base/patterns/java-pattern.ts'
 import type { Dialect, TableId } from './dialect.ts'
 
 /** One quoted or unquoted part of a name, and the separator after it. */
@@ -41,4 +42,12 @@ export function findColumn<Column extends { readonly name: string }>(
     columns.find((column) => column.name === name) ??
     columns.find((column) => column.name.toLowerCase() === lowerCase)
   )
+}
+
+export function likePattern(like: string): JavaPattern {
+  const source = like.replaceAll(/\\?(.)/gsu, (part, character: string) => {
+    if (part === '%') return '.*'
+    return part === '_' ? '.' : `\\x{${character.codePointAt(0)?.toString(16)}}`
+  })
+  return new JavaPattern(`(?s)${source}`)
 }

@@ -30,13 +30,11 @@ const DATA_CODES = [
   'ER_NO_PARTITION_FOR_GIVEN_VALUE',
 ]
 /**
- * Strict mode rejects values that do not fit, as the JDBC drivers request. Their STRICT_TRANS_TABLES
- * would cover only the first row of a statement in a MyISAM table. The write timeout lets a result
- * wait while Kafka is unavailable or the task is paused. Without autocommit, every poll would read
- * the snapshot of the first one.
+ * The write timeout lets a result wait while Kafka is unavailable or the task is paused. Without
+ * autocommit, every poll would read the snapshot of the first one.
  */
-const SESSION_SETUP = `SET SESSION net_write_timeout = 3600, autocommit = 1,
-  sql_mode = CONCAT_WS(',', NULLIF(@@sql_mode, ''), 'STRICT_ALL_TABLES')`
+const SESSION_SETUP = 'SET SESSION net_write_timeout = 3600, autocommit = 1'
+const REJECT_TRUNCATION = "sql_mode = CONCAT_WS(',', NULLIF(@@sql_mode, ''), 'STRICT_TRANS_TABLES')"
 const COLUMN_TYPES: Readonly<Record<Exclude<ValueType, 'DECIMAL' | 'TIMESTAMP'>, string>> = {
   INT8: 'TINYINT',
   INT16: 'SMALLINT',
@@ -73,7 +71,12 @@ export class MysqlDialect extends Dialect<MysqlTarget> {
       await connection.query(`USE ${this.quote(login.database)}`)
     }
     if (sessionVariables !== null) await connection.query(`SET ${sessionVariables}`)
-    await connection.query(SESSION_SETUP)
+
+    const { rejectsTruncation, sessionTimeZone } = this.target
+    const setup = [SESSION_SETUP]
+    if (rejectsTruncation) setup.push(REJECT_TRUNCATION)
+    if (sessionTimeZone !== null) setup.push(`time_zone = ${mysqlLiteral(sessionTimeZone)}`)
+    await connection.query(setup.join())
     return await MysqlSession.open(connection, this.target, this.calendar)
   }
 

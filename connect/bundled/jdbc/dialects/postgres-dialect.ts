@@ -92,7 +92,9 @@ export class PostgresDialect extends Dialect<PostgresTarget> {
    * offset.
    */
   writeTimestamp(value: Timestamp, type: TemporalType, calendar: SqlCalendar): string {
-    const { year, monthDay, time, offsetMs } = calendar.localTimeOf(value)
+    // pgJDBC rounds half a microsecond up, whereas the server would round it to even.
+    const rounded = value.nanos % 1000 === 500 ? { ...value, nanos: value.nanos + 1 } : value
+    const { year, monthDay, time, offsetMs } = calendar.localTimeOf(rounded)
     const date = `${String(year > 0 ? year : 1 - year).padStart(4, '0')}${monthDay}`
     const era = year > 0 ? '' : ' BC'
     const zone = offsetText(offsetMs)

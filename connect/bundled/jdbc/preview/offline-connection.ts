@@ -10,7 +10,7 @@ export const UNKNOWN_DATABASE = 'DATABASE'
 const PREFIX = 'connection.'
 const DIALECT_SETTINGS = ['dialect.name', 'hibernate.dialect']
 const SQL_PARAMETER =
-  /^(?:stringtype|reWriteBatchedInserts|currentSchema|serverTimezone|connectionTimeZone|date_class|date_precision)=[^${}]*$/i
+  /^(?:stringtype|readOnly(?:Mode)?|reWriteBatchedInserts|currentSchema|serverTimezone|connectionTimeZone|date_class|date_precision)=[^${}]*$/i
 
 export interface OfflineConnection {
   readonly properties: Properties

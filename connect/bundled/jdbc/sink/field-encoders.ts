@@ -9,7 +9,9 @@ import {
 } from '../../../api/data/logical.ts'
 import type { Schema } from '../../../api/data/schema.ts'
 import type { Value } from '../../../api/data/value.ts'
+import { rejectDifference } from '../../../api/differences.ts'
 import { ConnectError, DataError } from '../../../api/errors.ts'
+import type { PluginContext } from '../../../api/plugin-types.ts'
 import { fromVariableDecimal, JSON_SCHEMA, VARIABLE_DECIMAL_SCHEMA } from '../complex-types.ts'
 import { selectAll, type Database } from '../database.ts'
 import type { NewColumn, Parameter, Session, ValueType } from '../dialect.ts'
@@ -59,12 +61,14 @@ export interface FieldEncoder {
 export class FieldEncoders {
   readonly #values: SinkValues
   readonly #database: Database
+  readonly #context: PluginContext
   /** Whether `sql.complex.types.enable` is set and applies. */
   readonly hasComplexTypes: boolean
   /** Null if the extension is missing or has not been needed. */
   #hstoreType: string | null = null
 
-  constructor(values: SinkValues, database: Database) {
+  constructor(values: SinkValues, database: Database, context: PluginContext) {
+    this.#context = context
     this.#values = values
     this.#database = database
     this.hasComplexTypes = values['sql.complex.types.enable'] && database.target.kind === 'postgres'
@@ -210,6 +214,17 @@ export class FieldEncoders {
       const timestamp = timestampOfNanos(BigInt(count) * unitNanos)
       if (!Number.isSafeInteger(timestamp.epochMs))
         throw new DataError('The timestamp is out of range')
+      if (
+        typeof count === 'string' &&
+        unitNanos === 1n &&
+        timestamp.epochMs < 0 &&
+        timestamp.nanos > 0
+      ) {
+        rejectDifference(
+          this.#context,
+          'A string in timestamp.fields.list has nanoseconds before 1970, which the original writes one second late',
+        )
+      }
       return dialect.writeTimestamp(timestamp, type, calendar)
     }
     return { type, encode }

@@ -6,7 +6,8 @@ import { followsOriginal, rejectDifference, strictModeProblem } from '../../../a
 import type { PluginContext } from '../../../api/plugin-types.ts'
 import { hasDriverCode } from '../../common/driver-errors.ts'
 import type { Database } from '../database.ts'
-import type { ValueType } from '../dialect.ts'
+import type { Session, TableId, ValueType } from '../dialect.ts'
+import { likePattern } from '../table-names.ts'
 import type { RecordField } from './record-fields.ts'
 import { RejectedRowError } from './write-errors.ts'
 
@@ -68,6 +69,14 @@ export class OriginalWrites {
     throw new RejectedRowError(strictModeProblem(difference))
   }
 
+  checkWritable(): void {
+    const { target } = this.#database
+    if (target.kind !== 'postgres' || !target.isReadOnly) return
+    this.reject(
+      'The connection parameter readOnly is ignored here, but the original cannot write with it',
+    )
+  }
+
   /** Gives the parameter the type that pgJDBC gives it, unless PostgreSQL would reject that type. */
   async bindingOf(table: string, column: TypedColumn): Promise<Binding> {
     const { name, typeName, type, isArray, isCompared, hasFieldName } = column
@@ -120,6 +129,21 @@ export class OriginalWrites {
         `The name "${name}" is quoted here. With quote.sql.identifiers=never the original does not quote it, which is a syntax error`,
       )
     }
+  }
+
+  /** The original looks for a table with its name as a LIKE pattern. */
+  async checkNewTable(table: TableId, session: Session): Promise<void> {
+    if (!/[_%]/.test(table.name)) return
+
+    const pattern = likePattern(table.name)
+    const similar = (await session.listTables()).find(
+      ({ schema, name, type }) =>
+        type === 'TABLE' && schema === table.schema && name !== table.name && pattern.test(name),
+    )
+    if (similar === undefined) return
+    this.reject(
+      `The table ${table.name} is created here, but the original mistakes ${similar.name} for it; create the table first`,
+    )
   }
 
   /** `type` is the type of the new column, or of its elements. */

@@ -41,7 +41,7 @@ class OfflineJdbcSink implements OfflineSink {
     this.database = new OfflineDatabase(this.#values, connection)
     this.createsTables = this.#values['auto.create']
     this.#planner = new WritePlanner(this.#values, this.database, context)
-    this.#encoders = new FieldEncoders(this.#values, this.database)
+    this.#encoders = new FieldEncoders(this.#values, this.database, context)
     this.#badRecords = new PreviewBadRecords(connection.properties, context, 'reports')
   }
 

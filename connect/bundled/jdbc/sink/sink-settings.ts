@@ -1,3 +1,5 @@
+import { strictModeProblem } from '../../../api/differences.ts'
+import type { PluginMode } from '../../../api/plugin-types.ts'
 import type { ValuesOf } from '../../../api/defined-config.ts'
 import { ConnectorSettings, type SettingProblem } from '../../../api/connector-settings.ts'
 import {
@@ -128,14 +130,14 @@ export const sinkSettings = new ConnectorSettings({
   families: ['connection.*'],
   ineffective: [{ names: 'mssql.use.merge.holdlock', reason: 'It applies only to SQL Server.' }],
   unsupported: [CREDENTIALS_PROVIDER],
-  check: (values, properties) => [
+  check: (values, properties, mode) => [
     ...connectionProblems(values, properties),
-    ...keyProblems(values),
+    ...keyProblems(values, mode),
   ],
   warn: complexTypeWarnings,
 })
 
-function keyProblems(values: SinkValues): readonly SettingProblem[] {
+function keyProblems(values: SinkValues, mode: PluginMode): readonly SettingProblem[] {
   const keyMode = values['pk.mode'].toLowerCase()
   const insertMode = values['insert.mode'].toLowerCase()
   const problems: SettingProblem[] = []
@@ -147,7 +149,11 @@ function keyProblems(values: SinkValues): readonly SettingProblem[] {
   }
   if (insertMode !== 'insert' && keyMode === 'none') {
     const message = `insert.mode=${insertMode} requires a pk.mode other than none.`
-    problems.push({ name: 'insert.mode', message })
+    const differs = mode.strict === true && insertMode === 'update'
+    const difference = strictModeProblem(
+      `${message} The original overwrites every row of the table.`,
+    )
+    problems.push({ name: 'insert.mode', message: differs ? difference : message })
   }
   if (keyMode === 'kafka' && ![0, 3].includes(values['pk.fields'].length)) {
     const message = 'With pk.mode=kafka, pk.fields must be empty or name three columns.'

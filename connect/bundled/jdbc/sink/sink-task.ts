@@ -9,7 +9,8 @@ import type {
 } from '../../../api/plugin-types.ts'
 import { BadRecords } from '../../common/bad-records.ts'
 import { Database, describeError, QueryTimeoutError } from '../database.ts'
-import type { Session } from '../dialect.ts'
+import type { Parameter, Session, WriteStatement } from '../dialect.ts'
+import { isParameterList } from '../dialects/common-sql.ts'
 import { rewriteDifferenceOf } from '../dialects/merged-rows.ts'
 import { sinkSettings, type SinkValues } from './sink-settings.ts'
 import {
@@ -98,9 +99,11 @@ export class JdbcSinkTask implements SinkTask {
       try {
         const plan = this.#planner.cached(record) ?? (await this.#plan(record, session))
         if (plan === null) continue
-        const row = plan.rowOf(record)
-        if (row.some(hasSurrogate))
+        let row = plan.rowOf(record)
+        if (row.some(hasSurrogate)) {
           this.#context.reportLoss?.(`In a row for topic "${record.topic}", ${UNPAIRED_SURROGATE}`)
+          if (this.#context.strict === true) row = row.map(replaceSurrogates)
+        }
         writes.push({ record, plan, row })
       } catch (error) {
         if (!this.#isBadRecord(error)) throw error
@@ -183,8 +186,31 @@ export class JdbcSinkTask implements SinkTask {
       if (difference !== null && followsOriginal(this.#context, difference)) {
         throw new RejectedRowError(strictModeProblem(difference))
       }
-      await session.write(statement, rows)
+
+      const { target } = this.#database
+      const isRowByRow =
+        this.#context.strict === true && target.kind === 'mysql' && target.sendsSingleRows
+      await (isRowByRow ? this.#sendEach(statement, rows, session) : session.write(statement, rows))
     }
+  }
+
+  /**
+   * Like Connector/J, this continues after a rejected row. That shows in the gaps of an
+   * AUTO_INCREMENT column, and in a table without transactions.
+   */
+  async #sendEach(
+    statement: WriteStatement,
+    rows: readonly (readonly Parameter[])[],
+    session: Session,
+  ): Promise<void> {
+    const errors: unknown[] = []
+    for (const row of rows) {
+      await session.write(statement, [row]).catch((error: unknown) => {
+        if (this.#database.dialect.classify(error) !== 'data') throw error
+        errors.push(error)
+      })
+    }
+    if (errors.length > 0) throw errors[0]
   }
 
   #reject(record: SinkRecord, cause: unknown): Rejection {
@@ -224,4 +250,10 @@ export class JdbcSinkTask implements SinkTask {
 function hasSurrogate(parameter: unknown): boolean {
   if (typeof parameter === 'string') return !parameter.isWellFormed()
   return Array.isArray(parameter) && parameter.some(hasSurrogate)
+}
+
+/** Java encodes an unpaired surrogate as a question mark, and Node as U+FFFD. */
+function replaceSurrogates(parameter: Parameter): Parameter {
+  if (typeof parameter === 'string') return parameter.replaceAll(/\p{Surrogate}/gu, '?')
+  return isParameterList(parameter) ? parameter.map(replaceSurrogates) : parameter
 }

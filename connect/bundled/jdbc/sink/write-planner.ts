@@ -67,7 +67,7 @@ export class WritePlanner {
     this.#original = new OriginalWrites(database, context)
     this.#values = values
     this.#database = database
-    this.#encoders = new FieldEncoders(values, database)
+    this.#encoders = new FieldEncoders(values, database, context)
     this.#usesKey = values['pk.mode'].toLowerCase() === 'record_key'
   }
 
@@ -103,6 +103,7 @@ export class WritePlanner {
       await this.#original.checkUnquoted([table.name, ...names])
     }
     this.#original.checkNames(names)
+    this.#original.checkWritable()
 
     const definition = await this.#prepareTable(table, fields, record, session)
     if (definition === null) return null
@@ -144,6 +145,9 @@ export class WritePlanner {
       const difference = `A tombstone for the missing table ${plainNameOf(table)} is skipped here, but the original creates a table that has only the key`
       if (!followsOriginal(this.#context, difference)) return null
     }
+    if (definition === null && this.#values['auto.create'])
+      await this.#original.checkNewTable(table, session)
+
     for (let attempt = 1; ; attempt++) {
       const before = definition
       const statements =

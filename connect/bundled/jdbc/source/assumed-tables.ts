@@ -200,6 +200,8 @@ export class AssumedTables {
 }
 
 function typeProblem(type: string): string | null {
+  // The JDBC drivers also list these, which Kafkette does not read.
+  if (/SYSTEM|TEMPORARY|ALIAS/i.test(type)) return null
   return TABLE_TYPES.includes(type.toUpperCase()) ? null : `the types are ${TABLE_TYPES.join(', ')}`
 }
 

@@ -17,7 +17,7 @@ import type { Database } from '../database.ts'
 import type { Cell, ColumnMapping, Cursor, ResultColumn, TableDefinition } from '../dialect.ts'
 import { dateTextOf, timestampOfMs, type TemporalType, type Timestamp } from '../sql-calendar.ts'
 import { findColumn, storedNameOf } from '../table-names.ts'
-import type { SourceValues } from './source-settings.ts'
+import { queryOf, type SourceValues } from './source-settings.ts'
 
 const ASSUMED_PRECISION = 18
 const TEMPORAL_TYPES = new Map<string | null, TemporalType>([
@@ -35,6 +35,8 @@ export class SampleSession {
   readonly #quoting: string
   readonly #timestampMs: number
   readonly #isGenerated: boolean
+  /** The columns of a PostgreSQL view have no NOT NULL constraints. */
+  readonly #isNullable: boolean
   readonly #columns: Filled<ResultColumn>[] = []
   #autoIncrement: string | null = null
 
@@ -44,6 +46,10 @@ export class SampleSession {
     this.#quoting = values['quote.sql.identifiers']
     this.#timestampMs = sample?.timestampMs ?? 0
     this.#isGenerated = sample?.isGenerated === true
+    this.#isNullable =
+      database.target.kind === 'postgres' &&
+      queryOf(values) === '' &&
+      values['table.types'].every((type) => /VIEW$/i.test(type))
     if (sample === null) return
 
     const {
@@ -113,7 +119,7 @@ export class SampleSession {
     const stored = given?.name ?? storedNameOf(name, this.#database.dialect, this.#quoting)
 
     const column = complete(given?.cell === null ? undefined : given)
-    this.#columns[index] = { ...column, name: stored, isOptional: false }
+    this.#columns[index] = { ...column, name: stored, isOptional: this.#isNullable }
     return stored
   }
 

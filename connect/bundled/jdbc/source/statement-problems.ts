@@ -25,12 +25,15 @@ interface Statement {
   readonly tokens: readonly Token[]
   /** `tokens` in upper case. A name after a dot is no keyword, and is empty. */
   readonly words: readonly string[]
+  readonly selected: readonly SelectedColumn[]
   readonly database: DatabaseKind
 }
 
 interface SelectedColumn {
   /** In lower case. `*` if it may be any column. */
   readonly name: string
+  /** As the query spells it. */
+  readonly label: string
   readonly isAlias: boolean
 }
 
@@ -52,19 +55,25 @@ export function findStatementProblem(
   )
   const lastSelect = words.lastIndexOf('SELECT')
   const problem = clauseProblem(words.slice(Math.max(lastSelect, 0)))
-  if (problem !== null || offsetColumns.length === 0 || lastSelect < 0) return problem
+  if (problem !== null || lastSelect < 0) return problem
   if (words.some((word) => SET_OPERATORS.has(word))) {
     const message = `The connector's WHERE clause filters only the last SELECT of the query, so every poll may repeat the rows of the others. ${USE_SUBQUERY}`
-    return { harm: 'doubtful', message }
+    return offsetColumns.length === 0 ? null : { harm: 'doubtful', message }
   }
 
-  const statement = { code, tokens, words, database }
+  const from = words.findIndex((word, index) => word === 'FROM' && words[index - 1] !== 'DISTINCT')
+  const selected = selectedColumns(tokens.slice(words.indexOf('SELECT') + 1, from))
+  const labels = selected.filter(({ name }) => name !== '*').map(({ label }) => label)
+  if (new Set(labels).size < labels.length)
+    return fails('The query selects two columns with the same name. Give one an alias.')
+
+  const statement = { code, tokens, words, selected, database }
   return offsetColumns.map((column) => columnProblem(column, statement)).find(Boolean) ?? null
 }
 
 function columnProblem(
   column: string,
-  { code, tokens, words, database }: Statement,
+  { code, tokens, words, selected, database }: Statement,
 ): StatementProblem | null {
   const name = column.toLowerCase()
   const where = words.lastIndexOf('WHERE')
@@ -79,8 +88,6 @@ function columnProblem(
     )
   }
 
-  const from = words.findIndex((word, index) => word === 'FROM' && words[index - 1] !== 'DISTINCT')
-  const selected = selectedColumns(tokens.slice(words.indexOf('SELECT') + 1, from))
   const found = selected.find((each) => each.name === name)
   if (found === undefined && selected.every((each) => each.name !== '*')) {
     return fails(`The query does not select the offset column ${column}.`)
@@ -147,7 +154,13 @@ function selectedColumns(list: readonly Token[]): readonly SelectedColumn[] {
     const before = list[index - 1]?.text.toUpperCase() ?? ','
     // The server chooses the name of an expression.
     const isNamed = [',', '.', 'AS', 'DISTINCT'].includes(before)
-    return [{ name: (isNamed ? nameOf(token) : null) ?? '*', isAlias: before === 'AS' }]
+    return [
+      {
+        name: (isNamed ? nameOf(token) : null) ?? '*',
+        label: token.text,
+        isAlias: before === 'AS',
+      },
+    ]
   })
 }
 

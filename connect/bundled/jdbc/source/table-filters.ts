@@ -1,7 +1,7 @@
 import { ConnectError } from '../../../api/errors.ts'
 import { JavaPattern } from '../../../../src/base/patterns/java-pattern.ts'
 import type { Dialect, ListedTable, TableId } from '../dialect.ts'
-import { plainNameOf, quotedNameOf } from '../table-names.ts'
+import { likePattern, plainNameOf, quotedNameOf } from '../table-names.ts'
 import type { SourceValues } from './source-settings.ts'
 
 export function* ignoredFilters(values: SourceValues, dialect: Dialect): Iterable<string> {
@@ -56,12 +56,4 @@ function createFilter(values: SourceValues, dialect: Dialect): (table: TableId) 
 
 export function namesOf(table: TableId, dialect: Dialect): readonly string[] {
   return [table.name, plainNameOf(table), quotedNameOf(table, dialect)]
-}
-
-function likePattern(like: string): JavaPattern {
-  const source = like.replaceAll(/\\?(.)/gsu, (part, character: string) => {
-    if (part === '%') return '.*'
-    return part === '_' ? '.' : `\\x{${character.codePointAt(0)?.toString(16)}}`
-  })
-  return new JavaPattern(`(?s)${source}`)
 }

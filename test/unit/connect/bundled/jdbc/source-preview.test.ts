@@ -99,6 +99,7 @@ describe('the preview of the JDBC source', () => {
     ['SELECT * FROM t LIMIT 5', /^fails.*after LIMIT/],
     ['SELECT * FROM (SELECT * FROM t', /^fails.*unbalanced/],
     ['SELECT a, t.b, f(id) AS c FROM t', /^fails.*does not select/],
+    ['SELECT id, a.name, b.name FROM a, b', /^fails.*same name/],
     ['SELECT n AS id FROM t', /^fails.*alias/],
     ['SELECT a.id FROM a JOIN b ON a.b = b.id', /^fails.*ambiguous/],
     ['SELECT * FROM a WHERE x UNION SELECT * FROM b', /^doubtful.*last SELECT/],
@@ -159,6 +160,20 @@ describe('the preview of the JDBC source', () => {
     [{ 'db.timezone': 'Asia/Seoul' }, { a: [timeSchema(), new Instant(0)] }, 'another day'],
   ])('fails on a row as a strict task does, with %j', async ([settings, row, message]) => {
     await expect((await preview(settings, true)).emit(row)).rejects.toThrow(message)
+  })
+
+  it('needs validate.non.null=false for a PostgreSQL view', async () => {
+    const view = { ...BY_ID, 'table.types': 'VIEW' }
+    await expect(preview(view)).rejects.toThrow('id may be null')
+    expect((await preview({ ...view, 'validate.non.null': 'false' })).reports).toEqual([])
+  })
+
+  it('delivers a row that differs with a warning, outside strict mode', async () => {
+    const { emit, reports } = await preview({ 'db.timezone': 'Asia/Seoul' })
+    const [first] = await emit({ a: [timeSchema(), new Instant(0)] })
+
+    expect((first!.record.value as Struct).get('a')).toEqual(new Instant(15 * 3_600_000))
+    expect(reports).toEqual([expect.stringMatching(/^differs.*another day/)])
   })
 
   it('rejects two tables with one topic', async () => {
