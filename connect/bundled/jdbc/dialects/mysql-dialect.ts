@@ -34,7 +34,8 @@ const DATA_CODES = [
  * autocommit, every poll would read the snapshot of the first one.
  */
 const SESSION_SETUP = 'SET SESSION net_write_timeout = 3600, autocommit = 1'
-const REJECT_TRUNCATION = "sql_mode = CONCAT_WS(',', NULLIF(@@sql_mode, ''), 'STRICT_TRANS_TABLES')"
+/** The drivers set STRICT_TRANS_TABLES, which in MyISAM checks only a statement's first row. */
+const REJECT_TRUNCATION = "sql_mode = CONCAT_WS(',', NULLIF(@@sql_mode, ''), 'STRICT_ALL_TABLES')"
 const COLUMN_TYPES: Readonly<Record<Exclude<ValueType, 'DECIMAL' | 'TIMESTAMP'>, string>> = {
   INT8: 'TINYINT',
   INT16: 'SMALLINT',
