@@ -11,6 +11,7 @@ import { createServerDirectory } from '../../../fixture/launch/servers/external-
 import { startCluster, type Cluster } from '../../../fixture/index.ts'
 import { waitWhileRunning } from '../../support/fixture/connector-runs.ts'
 import { debeziumSinkCases, startDebeziumCopy } from '../debezium-jdbc/debezium-sink-cases.ts'
+import { awkwardCases } from './awkward-cases.ts'
 import { chaosSinkCases } from './chaos-sink-cases.ts'
 import { complexTypeCases } from './complex-type-cases.ts'
 import { connectionCases, writeCertificates, type CertificateFiles } from './connection-cases.ts'
@@ -88,6 +89,11 @@ beforeAll(async () => {
 
 afterAll(async () => {
   for (const stop of stopping) await stop()
+})
+
+// These run first, because the other cases leave sources that poll every MySQL database.
+describe("the results of Confluent's connectors", () => {
+  awkwardCases(get('postgresql'), get('mysql'))
 })
 
 describe('JDBC connectors', () => {
