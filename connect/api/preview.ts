@@ -96,6 +96,8 @@ export interface PreviewWrite {
 export interface SinkPreview extends Preview {
   /** The sink reads fields or headers that no setting names, so a generated row proves nothing. */
   readonly needsSample?: boolean
+  /** Those fields belong to a change event, so a generated row of a CDC source does count. */
+  readonly readsEvents?: boolean
   /**
    * Returns what the sink would write, which is nothing if it ignores the record. It throws the
    * task's error, as a `ToleratedError` if the task would continue. Later calls still work.

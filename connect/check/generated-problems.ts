@@ -7,6 +7,9 @@ import { mentionedIn, type Observation } from './record-findings.ts'
 import { compareAt, scopeOf, type SearchResult } from './row-search.ts'
 import { problemsOf, type Problem, type Trace } from './trace-types.ts'
 
+/** These kinds of record have none of a row's fields. */
+const ROWLESS_KINDS = new Set(['heartbeat', 'schema change', 'transaction metadata'])
+
 export interface GeneratedRun extends SearchResult {
   readonly entry: Entry
   /** Whether the entry's records are like the real ones, apart from their fields. */
@@ -25,7 +28,8 @@ export async function judgeGenerated(
   const observations: Observation[] = []
   for (const trace of best.traces) {
     const task = await pipeline.taskOf(trace.connector, scopeOf(best.row))
-    const needsSample = task.sink?.needsSample === true
+    const hasEvent = task.sink?.readsEvents === true && trace.kind === 'insert'
+    const needsSample = task.sink?.needsSample === true && !hasEvent
 
     for (const problem of problemsOf(trace)) {
       if ((!isRealistic || isOpaque(trace)) && !concernsFormats(trace, problem)) continue
@@ -76,6 +80,7 @@ function evidenceOf(
 
   if (steps[problem.step]?.outcome !== 'failed') return 'every row'
   if (isMain) return evidenceOfFailure(best.row, trace, problem)
+  if (ROWLESS_KINDS.has(trace.kind)) return 'every row'
 
   // If the row's own record has passed the step, the row has the fields that the step needs.
   const main = best.traces.find((each) => each.connector === connector && each.isMain)

@@ -11,8 +11,10 @@ const NAMES_FIELDS =
 const NAMES_NO_INPUT =
   /\.(?:mode|format|regex|replacement|prefix|missing|timezone)$|^(?:add\.|column\.|key\.field\.|(?:static|topic|partition|offset)\.field$)/
 const TYPES = ['number', 'string', 'struct'] as const
+/** In a document, only a large number is a 64-bit integer. */
+const FIELD_TYPES = [...TYPES, 'long'] as const
 
-type FieldType = (typeof TYPES)[number]
+type FieldType = (typeof FIELD_TYPES)[number]
 
 export interface Row {
   readonly fields: readonly (readonly [name: string, type: FieldType])[]
@@ -73,7 +75,7 @@ export function editedRows(row: Row): readonly Variant[] {
   const edited = fields.flatMap(([name, own], index): Variant[] => {
     if (name === OWN_FIELD) return []
 
-    const retyped = TYPES.filter((type) => type !== own).map((type) => ({
+    const retyped = FIELD_TYPES.filter((type) => type !== own).map((type) => ({
       row: { ...row, fields: fields.with(index, [name, type]) },
       isRetyped: type !== 'struct',
     }))
@@ -97,6 +99,7 @@ export function otherForms(row: Row): readonly Variant[] {
 export function toSample({ fields, form, hasStructKey, hasHeaders }: Row): SampleRecord {
   const values = {
     number: 1,
+    long: DEFAULT_TIMESTAMP_MS,
     string: 'sample',
     struct: Object.fromEntries(fields.map(([name]) => [name, 1])),
   }

@@ -44,7 +44,10 @@ export async function createFilePreview(
   createLayout: (loadFormat: LoadFormat) => Promise<FileLayout>,
 ): Promise<FilePreview> {
   const written: PreviewWrite[] = []
+  let valueFormat: string | undefined
   const layout = await createLayout(async (options) => {
+    // The formats of keys and headers are loaded later.
+    valueFormat ??= options.name
     const encoder = await loadEncoder(options)
     const write = (record: unknown): void => void written.push(encoder.describe(record))
     return { ...encoder, createWriter: () => ({ write, finish: () => {} }) }
@@ -57,6 +60,7 @@ export async function createFilePreview(
     const contents = written.splice(0)
 
     if (record.value !== null) {
+      if (valueFormat === 'avro') checkAvroSchema(record, context)
       checkSchemaVersion(record, layout, context)
       checkTimeUnit(record, layout, context)
     }
@@ -69,6 +73,16 @@ export async function createFilePreview(
       })),
     )
   }
+}
+
+function checkAvroSchema({ valueSchema }: SinkRecord, context: PreviewContext): void {
+  if (valueSchema !== null) return
+
+  context.report(
+    'doubtful',
+    'format.class',
+    'The value has no schema, so AvroFormat writes a generic Anything record instead of its fields, and older Java versions of the sink fail. Use JsonFormat, or a converter that provides schemas.',
+  )
 }
 
 function checkSchemaVersion(

@@ -101,7 +101,7 @@ class OfflineJdbcSink implements OfflineSink {
   #checkField(field: RecordField): void {
     const { problem } = this.#encoders.encoderOf(field)
     if (problem !== undefined) this.#context.report('doubtful', null, problem)
-    if (this.createsTables || problem !== undefined) return
+    if (problem !== undefined) return
 
     const { name, schema } = field
     const { target, connection } = this.database
@@ -111,6 +111,12 @@ class OfflineJdbcSink implements OfflineSink {
       schema.type === 'MAP' || schema.type === 'ARRAY'
         ? undefined
         : this.#encoders.encoderOf(field, 'timestamp').unconverted
+    if (this.createsTables) {
+      const message = `auto.create makes an integer column for the ${schema.name} field ${name}. For a date or time column, set time.precision.mode=connect in the source.`
+      if (unconverted === 'INT64') this.#context.report('doubtful', 'auto.create', message)
+      return
+    }
+
     if (
       unconverted === 'INT64' ||
       (unconverted === 'STRING' && (typesStrings || target.kind === 'mysql'))

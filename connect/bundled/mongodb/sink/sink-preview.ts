@@ -43,6 +43,9 @@ export function createMongoSinkPreview(
     get needsSample() {
       return [...topics.values()].some((topic) => topic.needsSample)
     },
+    get readsEvents() {
+      return [...topics.values()].every((topic) => topic.readsEvents)
+    },
     write: (record) =>
       getOrInsert(topics, record.topic, () => previewOf(record.topic)).write(record),
   }
@@ -62,6 +65,7 @@ function readsUnnamedFields(values: TopicValues): boolean {
 class TopicPreview {
   /** It becomes false when a record has had the fields that the sink reads. */
   needsSample: boolean
+  readonly readsEvents: boolean
   readonly #properties: Properties
   readonly #context: PreviewContext
   readonly #workerErrors: PreviewBadRecords
@@ -75,6 +79,7 @@ class TopicPreview {
     this.#values = readTopicValues(properties)
     this.#planner = new WritePlanner(this.#values, FIXED_VALUES, context)
     this.needsSample = readsUnnamedFields(this.#values)
+    this.readsEvents = this.#values['change.data.capture.handler'] !== ''
   }
 
   write(record: SinkRecord): readonly PreviewWrite[] {
