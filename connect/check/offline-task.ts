@@ -14,6 +14,8 @@ import { findSubstitute, hasPlaceholder } from './placeholders.ts'
 import { reportError } from './reported-errors.ts'
 import type { Problem, RecordKind, Trace } from './trace-types.ts'
 
+const NAME_LIST = /\.(?:(?:in|ex)clude\.list|(?:white|black)list)$/
+
 export class OfflineTask {
   readonly connector: CheckedConnector
   readonly plugins: TaskPlugins
@@ -127,7 +129,12 @@ export class OfflineTask {
 /** Replaces the unresolved values that the plugin would reject, such as a port. */
 function withSubstitutes({ plugin, properties }: CheckedConnector): Properties {
   const { config } = plugin
-  const entries = Object.entries(properties).map(([name, text]) => {
+  // An unresolved list would select nothing.
+  const usable = Object.entries(properties).filter(
+    ([name, text]) => !(NAME_LIST.test(name) && hasPlaceholder(text)),
+  )
+
+  const entries = usable.map(([name, text]) => {
     const isRejected =
       hasPlaceholder(text) && config.keys.has(name) && config.problemWith(name, text) !== null
     return [name, isRejected ? (findSubstitute(config, name) ?? text) : text] as const

@@ -173,6 +173,22 @@ describe('generated rows', () => {
       READER,
     ],
     [
+      'a binary payload',
+      'mismatch value.converter',
+      {
+        ...POSTGRES,
+        'heartbeat.interval.ms': '1000',
+        'value.converter': 'ByteArrayConverter',
+        ...transforms({ o: { type: 'EventRouter' } }),
+      },
+    ],
+    [
+      'an unresolved list',
+      'mismatch value.converter',
+      { ...POSTGRES, ...SCHEMALESS, 'table.include.list': '${env:TABLES}' },
+      READER,
+    ],
+    [
       'a source that is not installed',
       'mismatch value.converter',
       { ...FILE_SOURCE, 'connector.class': 'com.example.OwnSource', ...SCHEMALESS },
