@@ -71,7 +71,7 @@ export function awkwardCases(getPostgres: () => TestDatabase, getMysql: () => Te
     original.verify(input, observed)
 
     if (original.isRecording || input.difference !== undefined) return
-    expect(observed.error).toEqual(failure && expect.stringContaining(failure))
+    expect(observed.error ?? 'no error').toContain(failure ?? 'no error')
   })
 }
 
@@ -219,7 +219,7 @@ class AwkwardRun {
     const url = this.#db.isPostgres
       ? `${this.#db.url}?currentSchema=$S&`
       : this.#db.url.replace(/\w+$/, () => '$S?')
-    const all = Object.entries({
+    const all = Object.entries<ConnectorSettings[string]>({
       'connector.class': `io.confluent.connect.jdbc.Jdbc${kind}Connector`,
       'connection.url': parameters === '' ? url.slice(0, -1) : url + parameters,
       'connection.user': USER,

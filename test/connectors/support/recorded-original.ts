@@ -77,7 +77,7 @@ export class RecordedOriginal {
 
     const original = comparable(this.resultOf(input))
     if (input.difference === undefined) {
-      expect(comparable(observed), observed.error).toEqual(original)
+      expect(comparable(observed), `Error: ${observed.error ?? 'none'}`).toEqual(original)
     } else {
       expect(observed.error).toContain(strictModeProblem(''))
       expect(observed.error).toContain(input.difference)

@@ -149,9 +149,12 @@ class JdbcSourcePreview implements SourcePreview {
 function withoutUnknowns(values: SourceValues, isGuessed: boolean): SourceValues {
   const isKnown = (name: keyof SourceValues): boolean => !String(values[name]).includes('${')
   const whitelist = isKnown('table.whitelist') ? values['table.whitelist'] : []
+  // JDBC escapes work in production, so they are read as nested expressions.
+  const query = queryOf(values).replaceAll('{', '(').replaceAll('}', ')')
+  const setting = querySettingOf(values)
   return {
     ...values,
-    ...(!isKnown(querySettingOf(values)) && { query: 'SELECT * FROM sample', 'query.masked': '' }),
+    [setting]: isKnown(setting) ? query : 'SELECT * FROM sample',
     ...(!isKnown('query.suffix') && { 'query.suffix': '' }),
     ...(!(isKnown('incrementing.column.name') && isKnown('timestamp.column.name')) && {
       'quote.sql.identifiers': 'always',

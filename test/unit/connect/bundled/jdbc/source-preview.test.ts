@@ -117,6 +117,7 @@ describe('the preview of the JDBC source', () => {
     ['SELECT id::bigint, count(*) FILTER (WHERE a) OVER (ORDER BY b) FROM t'],
     ['SELECT CAST(id AS bigint) AS id FROM t', { 'query.suffix': 'LIMIT 5 OFFSET 0' }],
     ['${file:secrets:query}'],
+    ['SELECT id, {fn ucase(a)} FROM t'],
     ['SELECT a.id FROM a JOIN b ON a.id = b.a_id'],
     ['SELECT a.id FROM a JOIN b ON a.b = b.id WHERE a.id > ? ORDER BY id --'],
     ['SELECT a FROM t WHERE b ORDER BY a;', { mode: 'bulk' }],
