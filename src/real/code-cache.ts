@@ -57,10 +57,12 @@ export function linkChunk(url: string): object {
       const { href } = new URL(specifier, url)
       // As with `import()`, the caller's code continues before the module runs.
       await Promise.resolve()
-      return isScript(href) ? linkChunk(href) : import(href)
+      return linked.has(href) || isScript(href) ? linkChunk(href) : import(href)
     }
     const chunk = loadChunk(scriptOf(url), new URL('../../', url))
-    exports = chunk({ url }, importLater, link, { loadChunk, saveCodeCache, useCodeCacheProfile })
+    // This module is in the same directory as the chunk.
+    const meta = { url, resolve: (specifier: string) => import.meta.resolve(specifier) }
+    exports = chunk(meta, importLater, link, { loadChunk, saveCodeCache, useCodeCacheProfile })
     linked.set(url, exports)
   }
   return exports

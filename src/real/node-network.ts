@@ -9,6 +9,7 @@ import type {
   Listener,
   Network,
 } from '../ports/network.ts'
+import type { TokenEndpoint } from '../ports/token-endpoint.ts'
 import { acceptOnIpv6Loopback } from './ipv6-loopback.ts'
 import { NodeConnection, type ConnectionOptions } from './node-connection.ts'
 import { nodeTokenEndpoint } from './node-token-endpoint.ts'
@@ -34,7 +35,6 @@ export interface NodeNetworkOptions {
 
 /** A network of real TCP sockets. */
 export class NodeNetwork implements Network {
-  readonly tokenEndpoint = nodeTokenEndpoint
   readonly #options: NodeNetworkOptions
   readonly #connectionOptions: ConnectionOptions
 
@@ -42,6 +42,10 @@ export class NodeNetwork implements Network {
     this.#options = options
     const { highWaterBytes = HIGH_WATER_BYTES, batchesSmallResponses = false } = options
     this.#connectionOptions = { highWaterBytes, batchesSmallResponses }
+  }
+
+  get tokenEndpoint(): TokenEndpoint {
+    return nodeTokenEndpoint
   }
 
   listen(

@@ -36,8 +36,11 @@ const PROGRAMS = [
 const STARTUP_CHUNKS = [
   { chunk: 'plugins', entry: 'connect/main/connector-thread' },
   { chunk: 'workers', entry: 'connect/main/task-thread' },
-  // Otherwise a Streams application would load the broker for a few shared modules.
+  // Otherwise Streams and `connect check` would load the broker for a few shared modules.
   { chunk: 'workers', entry: 'platform/streams/index' },
+  { chunk: 'workers', entry: 'cli/commands/connect' },
+  { chunk: 'workers', entry: 'cli/connect/run-check' },
+  { chunk: 'workers', entry: 'connect/bundled/jdbc/database' },
   { chunk: 'cluster', entry: 'fixture/index' },
 ]
 /** Loaded when a test first uses its cluster, and by most commands. */

@@ -124,6 +124,7 @@ export const OPTIONAL_CODE: Readonly<Record<string, readonly string[]>> = {
     'fixture/security/{acl-notation,cluster-security,common-name,scram-users,stored-security}.ts',
     'src/base/{jaas-config,scram}.ts',
     'src/client/security/!(protocol-mismatch|secured-network).ts',
+    'src/real/node-token-endpoint.ts',
   ],
   'data-directories': [
     'fixture/node/cluster-file.ts',

@@ -1,17 +1,30 @@
 // The passes that make the package start faster. docs/decisions/0022-v8-code-cache.md has what each saves.
 import MagicString from 'magic-string'
-import { globSync } from 'node:fs'
+import { globSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import type { OutputChunk, Plugin } from 'rolldown'
 import { bundleSources, CACHED_CHUNKS, SPLIT_CHUNKS } from './bundle.ts'
 import { makeCacheable } from './cacheable-chunk.ts'
-import { Chunk } from './chunk.ts'
+import { Chunk, type OutputFile } from './chunk.ts'
 import { addCompileHints, findCalledFunctions } from './compile-hints.ts'
 import { DIST, ROOT, sourcePath, writeOutput } from './manifest.ts'
 import { OPTIONAL_CODE } from './optional-code.ts'
 import { markSourceFiles, splitOptionalCode, type FeatureOf } from './optional-scripts.ts'
 import { readyCodecs } from './ready-codecs.ts'
 import { mapEdits, toHookResult, type SourceMapWriter } from './source-maps.ts'
+
+/**
+ * `kafkette connect check` imports these on demand, and with them over a hundred small chunks. As ES
+ * modules, they would take a fifth of its time to resolve and compile.
+ */
+const CACHED_SOURCES = [
+  'cli/{program,commands/connect,connect/run-check}.ts',
+  'connect/bundled/**/*-preview.ts',
+  'connect/bundled/converters/{schema-resolver,*/*-format}.ts',
+  'connect/bundled/{elasticsearch,opensearch}/*-options.ts',
+  'connect/bundled/storage/formats/*.ts',
+  'platform/registry/{client/mock-registry,formats/*/*-schema}.ts',
+]
 
 /** Bundles the sources into `dist` with every pass. Returns the bundler's chunks. */
 export async function writeOptimizedBundle(
@@ -33,11 +46,20 @@ function writeChunks(bundled: readonly OutputChunk[], maps: SourceMapWriter | un
     addCompileHints(chunks.get(file)!, new Set(ends))
 
   const optional = splitOptionalCode(chunks, listFeatures())
+  const sources = new Set(expandGlobs(CACHED_SOURCES))
   const cached = makeCacheable(chunks, {
-    cached: [...filesOf(isCached), ...optional.map(({ chunk }) => chunk.file)],
+    cached: [
+      ...filesOf((chunk) => isCached(chunk, sources)),
+      ...optional.map(({ chunk }) => chunk.file),
+    ],
     loader: filesOf(({ name }) => name === 'code-cache')[0]!,
     entries: filesOf(({ isEntry }) => isEntry),
   })
+  for (const file of findUnusedModules(bundled, cached)) {
+    chunks.delete(file)
+    // `findCalledFunctions` has written it.
+    rmSync(join(DIST, file))
+  }
   const modules = [...chunks].map(([file, chunk]) => ({ file, chunk, text: chunk.printModule() }))
 
   const origins = new Map(bundled.map((chunk) => [chunk.fileName, chunk]))
@@ -47,9 +69,25 @@ function writeChunks(bundled: readonly OutputChunk[], maps: SourceMapWriter | un
   }
 }
 
-function isCached({ name, moduleIds }: OutputChunk): boolean {
+function isCached({ name, moduleIds }: OutputChunk, sources: ReadonlySet<string>): boolean {
+  if (moduleIds.some((id) => sources.has(sourcePath(id)))) return true
+
   // The command `kafkette cluster` has a chunk of the same name as the brokers'.
   return CACHED_CHUNKS.has(name) && !moduleIds.some((id) => sourcePath(id).startsWith('cli/'))
+}
+
+/** A script needs a module in its place only if an ES module imports it. */
+function findUnusedModules(
+  bundled: readonly OutputChunk[],
+  scripts: readonly OutputFile[],
+): ReadonlySet<string> {
+  const replaced = new Set(scripts.map(({ chunk }) => chunk.file))
+  const used = bundled
+    .filter(({ fileName, isEntry }) => isEntry || !replaced.has(fileName))
+    .flatMap(({ fileName, imports, dynamicImports }) => [fileName, ...imports, ...dynamicImports])
+
+  for (const file of used) replaced.delete(file)
+  return replaced
 }
 
 function markSplitChunks(): Plugin {
@@ -67,12 +105,15 @@ function markSplitChunks(): Plugin {
 function listFeatures(): FeatureOf {
   const features = new Map<string, string>()
   for (const [feature, globs] of Object.entries(OPTIONAL_CODE)) {
-    for (const file of globSync([...globs], { cwd: ROOT })) {
-      const path = sourcePath(join(ROOT, file))
+    for (const path of expandGlobs(globs)) {
       if (!features.has(path)) features.set(path, feature)
     }
   }
   return (path) => features.get(path)
+}
+
+function expandGlobs(globs: readonly string[]): readonly string[] {
+  return globSync([...globs], { cwd: ROOT }).map((file) => sourcePath(join(ROOT, file)))
 }
 
 /** Adds the codecs that every cluster uses, so that they need not be generated at run time. */

@@ -130,6 +130,12 @@ describe('a cacheable chunk', () => {
     expect(readFileSync(file).equals(corrupted)).toBe(false)
   })
 
+  it('resolves specifiers as a module does', () => {
+    split('finder', 'const found = import.meta.resolve("./word.js")\nexport { found }\n')
+    const program = "import { found } from './dist/chunks/finder.js'; console.log(found)"
+    expect(use({}, program)).toMatch(/^file:.*\/dist\/chunks\/word\.js\n$/)
+  })
+
   it('leaves module syntax inside strings alone', () => {
     const line = 'const hint = "call import(import.meta.url)"'
     split('hint', `${line}\nexport { hint }\n`)
