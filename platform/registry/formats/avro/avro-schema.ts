@@ -1,4 +1,5 @@
 import { assert } from '../../../../src/base/assert.ts'
+import { setBounded } from '../../../../src/base/bounded-map.ts'
 import { parseExactJson } from '../../../../src/base/exact-json.ts'
 import { findJsonLimitViolation } from '../../../../src/base/json-limits.ts'
 import { checkNumberRange } from '../number-range.ts'
@@ -21,9 +22,21 @@ import { printCanonical, printNormalized } from './type-printer.ts'
 import { readJson, readPlain } from './value-decoder.ts'
 import { encodeValue } from './value-encoder.ts'
 
+const MAX_RECENT_SCHEMAS = 64
+const MAX_RECENT_CHARS = 20_000
+/** A converter, its registry and the converters that read the topic all parse the same text. */
+const recent = new Map<string, ParsedSchema>()
+
 /** Throws `InvalidSchemaError`. */
 export function parseAvroSchema(text: string, options: ParseOptions = {}): ParsedSchema {
   const { imports = [], isNew = false } = options
+  if (imports.length > 0 || text.length > MAX_RECENT_CHARS) return parse(text, imports, isNew)
+
+  const key = `${isNew} ${text}`
+  return recent.get(key) ?? setBounded(recent, key, parse(text, imports, isNew), MAX_RECENT_SCHEMAS)
+}
+
+function parse(text: string, imports: readonly ImportedSchema[], isNew: boolean): ParsedSchema {
   const parser = new TypeParser(isNew)
   const imported = imports.map((each) => parseImport(parser, each)).filter(isNamed)
   const root = parser.parse(text)
