@@ -238,9 +238,11 @@ export class ConnectorSettings<const Table extends SettingTable> {
     groups: readonly Group[] | undefined,
   ): readonly { name: string; group: Group }[] {
     return Object.entries(properties).flatMap(([name, text]) => {
+      if (this.config.keys.has(name)) return []
+
       const group = groups?.find(({ names }) => isListed(name, names))
       const value = text.trim().toLowerCase()
-      if (group === undefined || value === '' || this.config.keys.has(name)) return []
+      if (group === undefined || value === '') return []
       if (group.accepted?.some((each) => each.toLowerCase() === value) === true) return []
       return [{ name, group }]
     })

@@ -16,6 +16,10 @@ import { resolveOffline, type OfflineWorker } from './offline-worker.ts'
 import { hasPlaceholder, hasTemplateVariable } from './placeholders.ts'
 import { addJarPlugins, addStandIns, guessConnectorKind, type ClassSetting } from './stand-ins.ts'
 
+const LIST_SETTINGS = new ConfigDef(
+  [...connectorSettings.common.keys.values()].filter(({ type }) => type === 'list'),
+)
+
 export const CONVERTERS = ['key.converter', 'value.converter', 'header.converter'] as const
 
 export type ConverterName = (typeof CONVERTERS)[number]
@@ -165,8 +169,7 @@ export function listOf(text: string | undefined = ''): readonly string[] {
 
 /** Unlike `parseConnectorConfig`, it accepts invalid settings, and parses only the aliases. */
 export function lenientConfig(plugin: ConnectorPlugin, properties: Properties): ConnectorConfig {
-  const keys = [...connectorSettings.common.keys.values()].filter(({ type }) => type === 'list')
-  const config = new ConfigDef(keys).parse({
+  const config = LIST_SETTINGS.parse({
     transforms: aliasesOf(properties, 'transform').join(),
     predicates: aliasesOf(properties, 'predicate').join(),
   })

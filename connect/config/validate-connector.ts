@@ -40,7 +40,7 @@ export async function validateConnector(
   context: ValidationContext,
 ): Promise<ConfigInfos> {
   const { className, problems, groups, configs } = await runValidation(properties, context)
-  return { name: className, error_count: problems.length, groups, configs }
+  return { name: className, error_count: problems.length, groups: groups(), configs: configs() }
 }
 
 /** Like `validateConnector`, but keeps the kind of each error, which the REST API does not have. */
@@ -77,8 +77,8 @@ export async function runValidation(
   return {
     className,
     problems: infos.flatMap(({ problems }) => problems),
-    groups: [...new Set(infos.flatMap(({ groups }) => groups))],
-    configs: infos.flatMap(({ configs }) => configs),
+    groups: () => [...new Set(infos.flatMap(({ groups }) => groups()))],
+    configs: () => infos.flatMap(({ configs }) => configs()),
   }
 }
 

@@ -9,8 +9,9 @@ import { definitionOf, textOfValue } from './plugin-settings.ts'
 export interface ValidationResult {
   /** The errors in `configs`, with their kinds. */
   readonly problems: readonly SettingProblem[]
-  readonly groups: readonly string[]
-  readonly configs: readonly ConfigInfo[]
+  /** These are built on demand, because only the REST API needs them. */
+  readonly groups: () => readonly string[]
+  readonly configs: () => readonly ConfigInfo[]
 }
 
 /** Pairs values with definitions. Undefined settings come first, and the last value wins. */
@@ -21,25 +22,27 @@ export function buildResult(
 ): ValidationResult {
   const defined = new Map(keys.map((key) => [key.name, key]))
   const last = new Map(values.map((value) => [value.name, value]))
-  const undefinedValues = [...last.values()].filter(({ name }) => !defined.has(name))
-  const configs: ConfigInfo[] = undefinedValues.map((value) => ({
-    definition: null,
-    value: valueOf(value, null, prefix),
-  }))
-  for (const key of defined.values()) {
-    const value = last.get(key.name)
-    if (value === undefined) continue
-    configs.push({ definition: definitionOf(key, prefix), value: valueOf(value, key.type, prefix) })
+  const ordered = [...last.values()].filter(({ name }) => !defined.has(name))
+  for (const name of defined.keys()) {
+    const value = last.get(name)
+    if (value !== undefined) ordered.push(value)
   }
 
-  const problems = configs.flatMap(({ value: { name } }) => {
-    const errors = last.get(name.slice(prefix.length))?.errors ?? []
-    return errors.map(({ kind, message }) => ({ name, kind, message }))
-  })
+  const infoOf = (value: ValidatedConfigValue): ConfigInfo => {
+    const key = defined.get(value.name)
+    return {
+      definition: key === undefined ? null : definitionOf(key, prefix),
+      value: valueOf(value, key?.type ?? null, prefix),
+    }
+  }
   return {
-    problems,
-    groups: [...new Set(keys.flatMap(({ about }) => about?.group ?? []))],
-    configs,
+    problems: ordered
+      .filter(({ errors }) => errors.length > 0)
+      .flatMap(({ name, errors }) =>
+        errors.map(({ kind, message }) => ({ name: prefix + name, kind, message })),
+      ),
+    groups: () => [...new Set(keys.flatMap(({ about }) => about?.group ?? []))],
+    configs: () => ordered.map(infoOf),
   }
 }
 

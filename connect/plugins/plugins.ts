@@ -52,6 +52,8 @@ export class Plugins {
   readonly instances = new PluginInstances()
   readonly #plugins: readonly AnyPlugin[]
   readonly #byKinds = new Map<string, readonly AnyPlugin[]>()
+  /** By kinds and name. */
+  readonly #found = new Map<string, AnyPlugin>()
 
   /** A later plugin overrides an earlier one with the same class name. */
   constructor(plugins: readonly AnyPlugin[]) {
@@ -90,10 +92,16 @@ export class Plugins {
     kinds: readonly K[],
     name: string,
   ): Extract<AnyPlugin, { kind: K }> | null {
+    const key = `${kinds.join()} ${name}`
+    const known = this.#found.get(key)
+    if (known !== undefined) return known as Extract<AnyPlugin, { kind: K }>
+
     // Every name of a plugin is part of its class name.
     const isNamed = (plugin: AnyPlugin): boolean =>
       plugin.className.includes(name) && namesOf(plugin).includes(name)
-    return this.ofKinds(kinds).find(isNamed) ?? null
+    const found = this.ofKinds(kinds).find(isNamed) ?? null
+    if (found !== null) this.#found.set(key, found)
+    return found
   }
 
   /** Omits overridden plugins. */

@@ -58,7 +58,7 @@ export function declaredProviders(properties: Properties): readonly DeclaredProv
 }
 
 export function referencesIn(text: string): readonly ConfigReference[] {
-  return [...text.matchAll(PLACEHOLDER)].flatMap(([match]) => parseReference(match) ?? [])
+  return (text.match(PLACEHOLDER) ?? []).flatMap((match) => parseReference(match) ?? [])
 }
 
 /**

@@ -27,7 +27,7 @@ export function validateConfigs(
   raw: RawConfigValues,
   resolveClass: ClassResolver = (name) => name,
 ): Map<string, ValidatedConfigValue> {
-  const read = [...keys].map((key) => ({ key, ...readValue(key, raw, resolveClass) }))
+  const read = [...keys].map((key) => readValue(key, raw, resolveClass))
   const values = new Map(read.map(({ key, value }) => [key.name, value]))
   return new Map(
     read.map(({ key, value, errors }) => {
@@ -56,7 +56,7 @@ function readValue(
   key: ConfigKey,
   raw: RawConfigValues,
   resolveClass: ClassResolver,
-): { readonly value: ConfigValue; readonly errors: ConfigProblem[] } {
+): { readonly key: ConfigKey; readonly value: ConfigValue; readonly errors: ConfigProblem[] } {
   const { name, type, defaultValue } = key
   const errors: ConfigProblem[] = []
   let value: ConfigValue = null
@@ -81,5 +81,5 @@ function readValue(
   }
   const problem = toProblem(validateNullableValue(key, value))
   if (problem !== null) errors.push(problem)
-  return { value, errors }
+  return { key, value, errors }
 }

@@ -189,6 +189,8 @@ export class Redactor {
 
   #addEmbedded(text: string): void {
     for (const pattern of PATTERNS) {
+      // `matchAll` copies the pattern, which takes longer than the search.
+      if (text.search(pattern) < 0) continue
       for (const [, , secret = ''] of text.matchAll(pattern)) {
         if (PLACEHOLDER.test(secret)) continue
         for (const form of [secret, secret.replaceAll(/\\(.)/g, '$1'), decodeUrlPart(secret)])

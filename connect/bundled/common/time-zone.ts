@@ -2,6 +2,7 @@ import { setBounded } from '../../../src/base/bounded-map.ts'
 
 const DAY_MS = 86_400_000
 const MAX_CACHED_DAYS = 50_000
+const MAX_CACHED_ZONES = 16
 /** The range of `Date`, less the margin that the lookups add. */
 const MAX_DATE_MS = 8.63e15
 
@@ -14,6 +15,8 @@ export interface TimeZone {
 
 export const UTC: TimeZone = { id: 'UTC', offsetAt: () => 0 }
 
+const namedZones = new Map<string, TimeZone>()
+
 /** Accepts the forms of Java's `ZoneId.of`. Returns null for an unknown zone. */
 export function findTimeZone(id: string): TimeZone | null {
   if (/^(?:Z|UTC?)$/.test(id)) return UTC
@@ -25,9 +28,12 @@ export function findTimeZone(id: string): TimeZone | null {
     const offsetMs = parseOffsetMs(text)
     return offsetMs === 0 ? UTC : { id: text, offsetAt: () => offsetMs }
   }
+
+  const known = namedZones.get(id)
+  if (known !== undefined) return known
   try {
     const format = new Intl.DateTimeFormat('en-US', { timeZone: id, timeZoneName: 'longOffset' })
-    return { id, offsetAt: cacheByDay(format) }
+    return setBounded(namedZones, id, { id, offsetAt: cacheByDay(format) }, MAX_CACHED_ZONES)
   } catch (error) {
     if (error instanceof RangeError) return null
     throw error

@@ -36,6 +36,8 @@ export function definePlugin<Settings extends Readonly<Record<string, SettingOpt
   loadFormat: (values: ValuesOf<Settings>) => Promise<ConnectFormat>,
 ): AsyncConverterPlugin {
   const config = defineConfig({ ...COMMON_SETTINGS, ...formatSettings })
+  const commonConfig = defineConfig(COMMON_SETTINGS)
+  const formatConfig = defineConfig(formatSettings)
   return {
     kind: 'converter',
     convertsHeaders: false,
@@ -44,8 +46,8 @@ export function definePlugin<Settings extends Readonly<Record<string, SettingOpt
     config,
     validate,
     create: (properties, use, context) => {
-      const settings = defineConfig(COMMON_SETTINGS).read(properties)
-      const values = defineConfig(formatSettings).read(properties)
+      const settings = commonConfig.read(properties)
+      const values = formatConfig.read(properties)
       rejectUnsupported(properties)
       const client = registryClientOptions(properties)
       for (const warning of ignoredSettings(properties, config, context.omitsNotices))

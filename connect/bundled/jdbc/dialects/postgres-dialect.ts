@@ -79,6 +79,8 @@ export class PostgresDialect extends Dialect<PostgresTarget> {
 
   override storedName(name: string, isQuoted: boolean): string {
     const folded = isQuoted ? name : name.replaceAll(/[A-Z]+/g, (text) => text.toLowerCase())
+    if (Buffer.byteLength(folded) <= MAX_NAME_BYTES) return folded
+
     const { read } = new TextEncoder().encodeInto(folded, new Uint8Array(MAX_NAME_BYTES))
     return folded.slice(0, read)
   }
