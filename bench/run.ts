@@ -23,6 +23,7 @@ const SCRIPTS = {
   groups: 'Time until a large consumer group is stable',
   connect: 'Startup, memory and throughput of Connect workers, against Apache Kafka',
   connectors: 'Change data capture against the Java originals, and sinks against bare driver loops',
+  check: 'Time of kafkette connect check on 100 files',
   mirror: 'Startup, throughput and memory of MirrorMaker, against Apache Kafka',
   streams: 'Throughput, startup and heap of Kafka Streams applications, against Java',
   dashboard: 'Load time and responsiveness of the dashboard, and its cost in throughput',
