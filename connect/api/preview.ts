@@ -98,6 +98,8 @@ export interface SinkPreview extends Preview {
   readonly needsSample?: boolean
   /** Those fields belong to a change event, so a generated row of a CDC source does count. */
   readonly readsEvents?: boolean
+  /** The setting that has turned deletes on, if the sink needs a tombstone for them. */
+  readonly deleteSetting?: string
   /**
    * Returns what the sink would write, which is nothing if it ignores the record. It throws the
    * task's error, as a `ToleratedError` if the task would continue. Later calls still work.

@@ -1,4 +1,5 @@
 // Checks the connectors as one pipeline, by running records through their own code.
+import { checkDeletes, checkHistoryReaders, checkLinks } from './broken-links.ts'
 import type { CheckedConnector } from './checked-connector.ts'
 import { DEFAULT_TOPIC } from './fallback-preview.ts'
 import { isOpaque, judgeGenerated, type GeneratedRun } from './generated-problems.ts'
@@ -7,6 +8,7 @@ import { Pipeline, type Entry } from './pipeline.ts'
 import { hasPlaceholder } from './placeholders.ts'
 import { reportObservations, type Observation } from './record-findings.ts'
 import { listServerNeeds, reportGaps, reportUnreadSource } from './record-gaps.ts'
+import { searchRoutedInputs } from './routed-inputs.ts'
 import { firstRowOf, scopeOf, searchRows, type SearchResult } from './row-search.ts'
 import type { SampleRecord } from './sample-records.ts'
 import { runSamples, SAMPLE_SCOPE, type SampleRun } from './sample-runs.ts'
@@ -42,6 +44,14 @@ export async function checkRecords(
   const partial = groupTraces(unsampled.flatMap((run) => (run.hasAllFields ? [] : run.best)))
   const scopes = new Set([SAMPLE_SCOPE, ...unsampled.map(({ best }) => scopeOf(best.row))])
 
+  const sourceRuns = [
+    ...fromSources.filter(({ isRealistic }) => isRealistic).map(({ best }) => best.traces),
+    ...sampleRuns
+      .filter(({ entry }) => sources.includes(entry.connector))
+      .map(({ traces }) => traces),
+  ]
+  checkLinks(pipeline, sinks, sourceRuns)
+
   const results = new Map<CheckedConnector, RecordResult>()
   for (const connector of connectors) {
     const runs = fromSources.filter(({ entry }) => entry.connector === connector)
@@ -54,8 +64,17 @@ export async function checkRecords(
       ({ topic, isAssumed }) => !isAssumed && !hasPlaceholder(topic),
     )
 
-    checkFilters(connector, traces, { hasAllTopics, hasAllFields: !partial.has(connector) })
-    if (!isSource) checkSubscription(connector)
+    checkFilters(connector, traces, {
+      hasAllTopics,
+      hasAllFields: !partial.has(connector),
+      hasOnlySamples: !otherTraces.has(connector),
+    })
+    if (isSource) checkHistoryReaders(pipeline, connector)
+    else checkSubscription(connector)
+
+    const deleteSetting = tasks[0]?.sink?.deleteSetting
+    if (deleteSetting !== undefined) checkDeletes(connector, deleteSetting, sourceRuns)
+
     reportGaps(connector, tasks[0]?.failure ?? null, samples.length === 0 ? null : sampled)
     if (isSource && sinks.length > 0) reportUnreadSource(pipeline, connector, runs, sampled)
 
@@ -92,7 +111,7 @@ async function searchSources(
       runs.push({ ...result, entry, isRealistic })
     }
   }
-  return runs
+  return [...runs, ...(await searchRoutedInputs(pipeline, runs, topics))]
 }
 
 /** Covers the topics of the sinks whose content no source has shown. */

@@ -1,6 +1,7 @@
 // Finds the converters that do not preserve the data, or do not agree on a topic's format.
 import { Struct } from '../api/data/struct.ts'
 import type { ConnectRecord } from '../api/plugin-types.ts'
+import type { PreviewWrite } from '../api/preview.ts'
 import type { Converter, ConverterName } from './checked-connector.ts'
 import { describeConverter, formatOf, SIDES } from './converter-formats.ts'
 import type { OfflineTask } from './offline-task.ts'
@@ -49,6 +50,25 @@ export function checkReading(task: OfflineTask, written: Written): void {
     const result = change ?? 'their schema.registry.url differs'
     task.report(harm, setting, `${setting}: ${pair}: ${result}`)
   }
+}
+
+/** StringConverter is a common way to ignore a key, so this depends on what the sink writes. */
+export function checkKeyUse(
+  task: OfflineTask,
+  written: Written | null,
+  writes: readonly PreviewWrite[],
+): void {
+  const setting = 'key.converter'
+  if (written === null || written.stored.key === null) return
+  if (formatOf(task.connector.converters[setting]) !== 'string') return
+  if (formatOf(written.source.converters[setting]) !== 'json-envelope') return
+
+  const key = written.stored.key.toString()
+  if (!writes.some(({ text }) => text.includes(key) || text.includes(JSON.stringify(key)))) return
+
+  const result =
+    'this sink reads it with StringConverter, and stores the JSON of the schema as part of the key'
+  task.report('doubtful', setting, `${setting}: ${describeWriter(written, setting)}, but ${result}`)
 }
 
 export function describeWriter({ source, stored }: Written, setting: ConverterName): string {

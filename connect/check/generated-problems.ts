@@ -8,7 +8,7 @@ import { compareAt, scopeOf, type SearchResult } from './row-search.ts'
 import { problemsOf, type Problem, type Trace } from './trace-types.ts'
 
 /** These kinds of record have none of a row's fields. */
-const ROWLESS_KINDS = new Set(['heartbeat', 'schema change', 'transaction metadata'])
+const ROWLESS_KINDS = new Set(['heartbeat', 'schema change', 'signal', 'transaction metadata'])
 
 export interface GeneratedRun extends SearchResult {
   readonly entry: Entry

@@ -1,16 +1,22 @@
 // Reports the transforms and predicates that select nothing, or drop everything.
-import { jsonText, type Json } from '../../src/base/exact-json.ts'
+import { Struct } from '../api/data/struct.ts'
+import { isMap, type Value } from '../api/data/value.ts'
 import type { ConnectRecord } from '../api/plugin-types.ts'
 import { simpleName } from '../plugins/plugins.ts'
-import type { Aliased, CheckedConnector } from './checked-connector.ts'
+import { listOf, type Aliased, type CheckedConnector } from './checked-connector.ts'
 import { hasPlaceholder } from './placeholders.ts'
 import { predicateOf } from './record-trace.ts'
-import { viewRecord } from './record-views.ts'
 import { canMatchTopic } from './sink-topics.ts'
 import type { Step, Trace } from './trace-types.ts'
 
 const MAX_LISTED_TOPICS = 3
 const ANY_TOPIC = '.*'
+const FIELD_SETTINGS = new Map([
+  ['Cast', ['spec']],
+  ['MaskField', ['fields']],
+  ['ReplaceField', ['exclude', 'include', 'renames']],
+  ['TimestampConverter', ['field']],
+])
 
 /** One record at one transform. */
 interface Visit {
@@ -24,13 +30,15 @@ export interface Coverage {
   readonly hasAllTopics: boolean
   /** No field that the settings name was left out of a generated row. */
   readonly hasAllFields: boolean
+  readonly hasOnlySamples: boolean
 }
 
 export function checkFilters(
   connector: CheckedConnector,
   traces: readonly Trace[],
-  { hasAllTopics, hasAllFields }: Coverage,
+  { hasAllTopics, hasAllFields, hasOnlySamples }: Coverage,
 ): void {
+  let knowsFields = hasAllFields
   let otherTopics = hasAllTopics ? null : possibleTopics(connector, traces)
   for (const transform of connector.transforms) {
     const visits = traces.flatMap((trace) => visitOf(trace, transform) ?? [])
@@ -39,8 +47,11 @@ export function checkFilters(
     if (visits.length === 0 || isCutShort || isUnknown) return
 
     checkTopicPatterns(connector, transform, visits, otherTopics)
-    if (hasAllFields) checkFields(connector, transform, visits)
+    if (knowsFields) checkFields(connector, transform, visits)
     checkDrops(connector, transform, visits, otherTopics === null)
+
+    // A generated row lacks the nested fields that Flatten would move up.
+    if (nameOf(transform) === 'Flatten') knowsFields &&= hasOnlySamples
 
     // Only RegexRouter chooses the topic without looking at the data.
     const isRouter = nameOf(transform).endsWith('Router') || visits.some(changesTopic)
@@ -101,18 +112,26 @@ function checkFields(
   transform: Aliased,
   visits: readonly Visit[],
 ): void {
-  const names = { MaskField: ['fields'], ReplaceField: ['exclude', 'blacklist', 'renames'] }
   const name = nameOf(transform)
-  if (name !== 'MaskField' && name !== 'ReplaceField') return
+  const side = transform.plugin?.className.endsWith('$Key') === true ? 'key' : 'value'
+  const applied = visits.filter(({ step }) => step.outcome === 'ok')
+  const fields = applied.flatMap(({ before }) => fieldsOf(before[side]))
+  if (fields.length === 0) return
 
-  const setting = names[name].find((each) => (transform.settings[each] ?? '').trim() !== '')
-  const applied = visits.filter(
-    ({ before, step }) => step.outcome === 'ok' && before.value !== null,
-  )
-  if (setting === undefined || applied.length === 0 || applied.some(changesData)) return
+  for (const setting of FIELD_SETTINGS.get(name) ?? []) {
+    const wanted = listOf(transform.settings[setting]).map((item) => item.replace(/\s*:.*/, ''))
+    const missing = wanted.filter((field) => !fields.includes(field))
+    // A sample may leave some fields out, but it does not change their case.
+    const reported = missing.filter(
+      (field) =>
+        missing.length === wanted.length ||
+        fields.some((each) => each.toLowerCase() === field.toLowerCase()),
+    )
+    if (reported.length === 0) continue
 
-  const message = `${transform.prefix}${setting} changes none of the checked records; ${name} reads only top-level fields`
-  findings.add('doubtful', transform.prefix + setting, message)
+    const message = `${transform.prefix}${setting}: no checked record has the field ${reported.join(' or ')}; ${name} reads only top-level fields, and their names are case-sensitive`
+    findings.add('doubtful', transform.prefix + setting, message)
+  }
 }
 
 function checkDrops(
@@ -151,12 +170,9 @@ function changesTopic({ before, step: { record = before } }: Visit): boolean {
   return record.topic !== before.topic
 }
 
-function changesData({ before, step: { record = before } }: Visit): boolean {
-  const textOf = (each: ConnectRecord): string => {
-    const { key, value } = viewRecord(each)
-    return jsonText([key, value] as Json)
-  }
-  return textOf(before) !== textOf(record)
+function fieldsOf(data: Value): readonly string[] {
+  if (data instanceof Struct) return data.schema.fields.map(({ name }) => name)
+  return isMap(data) ? [...data.keys()].filter((key) => typeof key === 'string') : []
 }
 
 function nameOf({ plugin }: Aliased): string {

@@ -14,6 +14,7 @@ import type { CheckedConnector } from './checked-connector.ts'
 import { Findings, type Finding, type FindingOptions } from './findings.ts'
 import { checkRecords, type RecordResult } from './check-records.ts'
 import { createOfflineWorker, requireRelevant, type OfflineWorker } from './offline-worker.ts'
+import { hideProvidedValues } from './provided-values.ts'
 import type { SampleRecord } from './sample-records.ts'
 
 export type { Finding } from './findings.ts'
@@ -91,7 +92,12 @@ export async function checkConnectorFiles(
     }
   })
   const verdict = verdictOf([...general, ...connectors.flatMap(({ findings }) => findings)])
-  return { verdict, strict, connectors, findings: general }
+  return {
+    verdict,
+    strict,
+    connectors: hideProvidedValues(connectors, prepared),
+    findings: general,
+  }
 }
 
 async function readFiles(

@@ -10,7 +10,7 @@ import { sourceStages, sourceWork } from '../runtime/source/source-pipeline.ts'
 import { runStages, StageFailure, type Stage } from '../runtime/stages.ts'
 import type { Aliased, CheckedConnector, Component } from './checked-connector.ts'
 import { describeConverter, describeConverters, formatOf, type Side } from './converter-formats.ts'
-import { checkReading, checkWriting } from './converter-problems.ts'
+import { checkKeyUse, checkReading, checkWriting } from './converter-problems.ts'
 import { UnavailableError } from './offline-plugins.ts'
 import type { OfflineTask } from './offline-task.ts'
 import { hasPlaceholder } from './placeholders.ts'
@@ -168,6 +168,8 @@ export class RecordTracer {
     const place: Place = { stage: 'connector', name: simpleName(plugin.className) }
     try {
       const output = await sink.write(record)
+      if (this.trace.isMain) checkKeyUse(this.#task, this.trace.written, output)
+
       const writes = output.map(({ name, text }) => ({ name, text: redactor.redact(text) }))
       if (writes.length === 0) this.trace.steps.push({ ...place, outcome: 'dropped' })
       else this.#pass({ ...place, writes }, record)

@@ -22,6 +22,7 @@ type JsonObject = { readonly [name: string]: Json }
 const FIELDS = new Set(['topic', 'partition', 'timestamp', 'key', 'value', 'headers'])
 const MAX_SAMPLES = 100
 const MAX_DEPTH = 64
+const MAX_DATE_MS = 8.64e15
 /** 2024-01-01T00:00Z, as in `startConnector`. */
 export const DEFAULT_TIMESTAMP_MS = 1_704_067_200_000
 
@@ -63,7 +64,8 @@ function sampleOf(json: Json): SampleRecord {
   if (topic !== null && typeof topic !== 'string') throw wrongField('topic', 'a string')
   if (partition !== null && typeof partition !== 'number')
     throw wrongField('partition', 'an integer')
-  if (typeof timestamp !== 'number') throw wrongField('timestamp', 'milliseconds since the epoch')
+  if (typeof timestamp !== 'number' || Math.abs(timestamp) > MAX_DATE_MS)
+    throw wrongField('timestamp', 'milliseconds since the epoch')
   if (!isJsonObject(headers)) throw wrongField('headers', 'an object')
   return { topic, partition, timestampMs: timestamp, key, value, headers: Object.entries(headers) }
 }

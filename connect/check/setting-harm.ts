@@ -20,6 +20,8 @@ const INERT = [
   /^(?:internal\.(?:key|value)\.converter|offset\.flush|plugin\.path|rest\.port)\b/,
   // Elasticsearch has no mapping types any more, and an index is created when it is first used.
   /^(?:type\.name|auto\.create\.indices\.at\.start)$/,
+  // The partitioner of a storage sink now chooses this class.
+  /^schema\.generator\.class$/,
   // Debezium now finds these out by itself.
   /^mongodb\.(?:members\.auto\.discover|connection\.mode|task\.id)$/,
   /^(?:database\.server\.id\.offset|gtid\.new\.channel\.position|snapshot\.new\.tables)$/,

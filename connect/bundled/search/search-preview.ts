@@ -54,6 +54,7 @@ class PreviewRejections extends RejectedRecords {
 class SearchPreview implements SinkPreview, Indices {
   readonly needsServer = ['the login', 'existing mappings', 'index templates']
   readonly needsSample: boolean
+  readonly deleteSetting?: string
   readonly #options: SinkOptions
   readonly #context: PreviewContext
   readonly #rejected: PreviewRejections
@@ -73,6 +74,7 @@ class SearchPreview implements SinkPreview, Indices {
     this.#planner = new RecordPlanner(options, this, this.#rejected, taskContext)
 
     this.needsSample = options.versionHeader !== null || options.routingOf !== undefined
+    if (options.onNullValue === 'delete') this.deleteSetting = 'behavior.on.null.values'
     if (options.existingResources !== null) this.needsServer.push('the mapped resources')
 
     const reportsSkipped = [

@@ -44,10 +44,7 @@ export async function createFilePreview(
   createLayout: (loadFormat: LoadFormat) => Promise<FileLayout>,
 ): Promise<FilePreview> {
   const written: PreviewWrite[] = []
-  let valueFormat: string | undefined
   const layout = await createLayout(async (options) => {
-    // The formats of keys and headers are loaded later.
-    valueFormat ??= options.name
     const encoder = await loadEncoder(options)
     const write = (record: unknown): void => void written.push(encoder.describe(record))
     return { ...encoder, createWriter: () => ({ write, finish: () => {} }) }
@@ -60,7 +57,7 @@ export async function createFilePreview(
     const contents = written.splice(0)
 
     if (record.value !== null) {
-      if (valueFormat === 'avro') checkAvroSchema(record, context)
+      if (layout.format.extension === '.avro') checkAvroSchema(record, context)
       checkSchemaVersion(record, layout, context)
       checkTimeUnit(record, layout, context)
     }

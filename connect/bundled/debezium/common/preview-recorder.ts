@@ -16,7 +16,6 @@ const KINDS: Readonly<Record<string, Pick<PreviewRecord, 'disabledBy' | 'isRare'
   'transaction metadata': { disabledBy: 'provide.transaction.metadata=false' },
   'logical decoding message': { disabledBy: 'message.prefix.exclude.list=.*', isRare: true },
   'key change': { isRare: true },
-  signal: { isRare: true },
 }
 
 /** Stands in for the worker, and labels the records that a task's emitter queues. */

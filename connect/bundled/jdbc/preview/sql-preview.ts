@@ -10,6 +10,7 @@ export interface OfflineSink {
   /** A batch has only the last change of each key. */
   readonly reducesBatches?: boolean
   readonly needsSample?: boolean
+  readonly deleteSetting?: string
   /** Returns null if the record is skipped. */
   write(record: SinkRecord): Promise<OfflineSession | null>
 }
@@ -17,6 +18,7 @@ export interface OfflineSink {
 /** Each record gets a table of its own shape, because the samples need not share a schema. */
 export class SqlPreview implements SinkPreview {
   readonly needsSample: boolean
+  readonly deleteSetting?: string
   readonly #sinks: readonly OfflineSink[]
   readonly #context: PreviewContext
   readonly #needs = new Set(['the login and its privileges'])
@@ -31,6 +33,7 @@ export class SqlPreview implements SinkPreview {
 
     const [first] = sinks
     this.needsSample = first?.needsSample === true
+    this.deleteSetting = first?.deleteSetting
     if (first?.database.connection.isGuessed === true) {
       this.#needs.add("the SQL and the column types of the database's dialect")
     }

@@ -29,6 +29,7 @@ export function createJdbcSinkPreview(
 class OfflineJdbcSink implements OfflineSink {
   readonly database: OfflineDatabase
   readonly createsTables: boolean
+  readonly deleteSetting?: string
   readonly #values: SinkValues
   readonly #context: PreviewContext
   readonly #planner: WritePlanner
@@ -40,6 +41,7 @@ class OfflineJdbcSink implements OfflineSink {
     this.#context = context
     this.database = new OfflineDatabase(this.#values, connection)
     this.createsTables = this.#values['auto.create']
+    if (this.#values['delete.enabled']) this.deleteSetting = 'delete.enabled'
     this.#planner = new WritePlanner(this.#values, this.database, context)
     this.#encoders = new FieldEncoders(this.#values, this.database, context)
     this.#badRecords = new PreviewBadRecords(connection.properties, context, 'reports')

@@ -19,6 +19,7 @@ import { idStrategyOf, type TopicValues } from './topic-settings.ts'
 import { encodeModel, type WriteModel } from './write-models.ts'
 import { WritePlanner, type GeneratedValues } from './write-planner.ts'
 
+const DELETES = 'delete.on.null.values'
 const OVERWRITE = 'document.id.strategy.overwrite.existing'
 const FIXED_VALUES: GeneratedValues = {
   objectId: () => SAMPLE_OBJECT_ID,
@@ -43,6 +44,9 @@ export function createMongoSinkPreview(
     get needsSample() {
       return [...topics.values()].some((topic) => topic.needsSample)
     },
+    get deleteSetting() {
+      return [...topics.values()].every((topic) => topic.needsTombstones) ? DELETES : undefined
+    },
     get readsEvents() {
       return [...topics.values()].every((topic) => topic.readsEvents)
     },
@@ -66,6 +70,7 @@ class TopicPreview {
   /** It becomes false when a record has had the fields that the sink reads. */
   needsSample: boolean
   readonly readsEvents: boolean
+  readonly needsTombstones: boolean
   readonly #properties: Properties
   readonly #context: PreviewContext
   readonly #workerErrors: PreviewBadRecords
@@ -80,6 +85,7 @@ class TopicPreview {
     this.#planner = new WritePlanner(this.#values, FIXED_VALUES, context)
     this.needsSample = readsUnnamedFields(this.#values)
     this.readsEvents = this.#values['change.data.capture.handler'] !== ''
+    this.needsTombstones = this.#values[DELETES] && !this.readsEvents
   }
 
   write(record: SinkRecord): readonly PreviewWrite[] {

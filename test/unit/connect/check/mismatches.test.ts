@@ -122,7 +122,11 @@ describe('a source and a sink', () => {
       FILE_SINK,
       'mismatch value.converter',
     ],
-    [{ ...POSTGRES, ...SCHEMALESS, ...transforms({ r: router }) }, FILE_SINK, 'note null'],
+    [
+      { ...POSTGRES, ...SCHEMALESS, ...transforms({ r: router }) },
+      FILE_SINK,
+      'mismatch value.converter',
+    ],
     [
       { ...POSTGRES, ...registryConverter('Protobuf') },
       { ...READER, ...registryConverter('Protobuf'), ...transforms({ u: { type: UNWRAP } }) },
@@ -136,7 +140,12 @@ describe('a source and a sink', () => {
       { ...JDBC_SINK, ...transforms({ u: { type: UNWRAP } }) },
       'mismatch transforms.u.type',
     ],
-    [{ ...POSTGRES, ...transforms({ o: { type: 'EventRouter' } }) }, READER, 'note null'],
+    [
+      { ...POSTGRES, ...transforms({ o: { type: 'EventRouter' } }) },
+      READER,
+      'note null',
+      'doubtful topics',
+    ],
   ])('are compared in %j and %j', async (source, sink, ...expected) => {
     expect(summaryOf(await check([source, sink]))).toEqual(expected)
   })

@@ -1,0 +1,52 @@
+// Keeps the values of config providers out of a report. Records carry them to other connectors.
+import { ExactNumber } from '../../src/base/exact-json.ts'
+import { Redactor } from '../../src/base/redaction.ts'
+import { listOf, type CheckedConnector } from './checked-connector.ts'
+
+const LOGIN_SETTING = /\.(?:password|user|username)$/
+/** The fields of a result that can quote a setting. */
+const TEXT_FIELDS = new Set(['message', 'topic', 'schema', 'text', 'hex', 'name'])
+/** The fields whose own field names are data too. */
+const DATA_FIELDS = new Set(['data', 'decoded'])
+
+/** Replaces each value with its reference. */
+export function hideProvidedValues<Result extends { readonly name: string | null }>(
+  results: readonly Result[],
+  connectors: readonly CheckedConnector[],
+): readonly Result[] {
+  const redactor = createRedactor(connectors)
+  if (redactor.secrets.size === 0) return results
+
+  const hide = (value: unknown, field = '', isData = false): unknown => {
+    if (typeof value === 'string')
+      return isData || TEXT_FIELDS.has(field) ? redactor.redact(value) : value
+    if (Array.isArray(value)) return value.map((item) => hide(item, field, isData))
+    if (typeof value !== 'object' || value === null || value instanceof ExactNumber) return value
+
+    const entries = Object.entries(value).map(([name, item]) => [
+      isData ? redactor.redact(name) : name,
+      hide(item, name, isData || DATA_FIELDS.has(name)),
+    ])
+    return Object.fromEntries(entries)
+  }
+  return results.map((result) => ({ ...(hide(result) as Result), name: result.name }))
+}
+
+function createRedactor(connectors: readonly CheckedConnector[]): Redactor {
+  const redactor = new Redactor()
+  for (const { definition, properties } of connectors) {
+    // No record has a login, and replacing a word such as "postgres" everywhere would reveal it.
+    const settings = Object.entries(definition.config).filter(([name]) => !LOGIN_SETTING.test(name))
+    redactor.addResolved(Object.fromEntries(settings), properties)
+  }
+
+  for (const [value, reference] of new Map(redactor.secrets)) {
+    for (const item of [value, ...listOf(value)]) {
+      for (const form of [item, item.toLowerCase()]) redactor.add(form, reference)
+    }
+    redactor.add(Buffer.from(value).toString('hex'), reference)
+    // A message may already have the reference, whose path may contain the value.
+    redactor.add(reference, reference)
+  }
+  return redactor
+}

@@ -1,0 +1,43 @@
+// A source that names no tables and renames its topics shows its tables only through its sinks.
+import type { GeneratedRun } from './generated-problems.ts'
+import type { Entry, Pipeline } from './pipeline.ts'
+import { searchRows } from './row-search.ts'
+import { outputsOf } from './sample-runs.ts'
+
+/** Returns a run for each topic that `runs` do not write, and that exactly one source can. */
+export async function searchRoutedInputs(
+  pipeline: Pipeline,
+  runs: readonly GeneratedRun[],
+  topics: readonly string[],
+): Promise<readonly GeneratedRun[]> {
+  const written = new Set(runs.flatMap(({ best }) => outputsOf(best.traces)))
+  const assumed = runs.filter(({ entry, isRealistic }) => entry.isAssumed && isRealistic)
+  const models = new Map(assumed.map((run) => [run.entry.connector, run]))
+
+  const found: GeneratedRun[] = []
+  for (const topic of topics.filter((each) => !written.has(each))) {
+    const [guess, ...others] = [...models.values()].flatMap(
+      (model) => guessEntry(model, topic) ?? [],
+    )
+    if (guess === undefined || others.length > 0) continue
+
+    const result = await searchRows(pipeline, guess)
+    if (outputsOf(result.best.traces).includes(topic))
+      found.push({ ...result, entry: guess, isRealistic: true })
+  }
+  return found
+}
+
+/** Assumes that the routers copy any table's name as they have copied that of the model. */
+function guessEntry({ entry, best }: GeneratedRun, topic: string): Entry | null {
+  const [output = ''] = outputsOf(best.traces)
+  const table = /[^.]*$/.exec(entry.topic)?.[0] ?? ''
+  const start = output.lastIndexOf(table)
+  if (output === entry.topic || start < 0) return null
+
+  const suffix = output.slice(start + table.length)
+  if (!topic.startsWith(output.slice(0, start)) || !topic.endsWith(suffix)) return null
+
+  const name = topic.slice(start, topic.length - suffix.length)
+  return { ...entry, topic: entry.topic.slice(0, -table.length) + name }
+}
