@@ -62,6 +62,24 @@ const CONNECT_CHUNKS = [
 const NOT_IN_CONNECT_CHUNKS = /^fixture\/|^connect\/main\/(connector|task)-thread\.ts$/
 /** Connect's imports from src/ and platform/registry/, so that no other feature loads Connect for them. */
 const UTILITIES_CHUNK = { chunk: 'utilities' }
+/**
+ * Split automatically, the command line and the record code of the bundled connectors would be over
+ * a hundred files. Each of these chunks has the imports of its `entries` that match `modules`.
+ */
+const FEATURE_CHUNKS = [
+  {
+    chunk: 'command-line',
+    entries: /^cli\/program\.ts$/,
+    modules: /^cli\/|node_modules\/commander\//,
+  },
+  {
+    chunk: 'connector-records',
+    entries: /^connect\/bundled\/.*-preview\.ts$/,
+    modules: /^connect\//,
+  },
+]
+/** Their other imports, so that no other feature loads those chunks. */
+const FEATURE_UTILITIES_CHUNK = { chunk: 'feature-utilities' }
 /** Every HTTP server loads it, and so does every cluster that a binding starts. */
 const FASTIFY_CHUNK = { chunk: 'http-framework', entry: 'node_modules/fastify/fastify.js' }
 const CACHE_LOADER = 'src/real/code-cache'
@@ -79,6 +97,7 @@ export const CACHED_CHUNKS: ReadonlySet<string> = new Set([
   STREAMS_CHUNK.chunk,
   FASTIFY_CHUNK.chunk,
   UTILITIES_CHUNK.chunk,
+  'connector-records',
   ...CONNECT_CHUNKS.map(({ chunk }) => chunk),
 ])
 /** Every cluster loads these, so their optional code is moved into separate scripts. */
@@ -121,6 +140,8 @@ export async function bundleSources(
         ...CONNECT_CHUNKS,
         STREAMS_CHUNK,
         FASTIFY_CHUNK,
+        FEATURE_UTILITIES_CHUNK,
+        ...FEATURE_CHUNKS,
       ].map(({ chunk }, index, all) => ({
         name: chunk,
         priority: all.length - index,
@@ -172,6 +193,18 @@ function assignChunks(chunkByModule: Map<string, string>): Plugin {
           ? STREAMS_CHUNK
           : CLIENT_CHUNK
         assign(chunk, [id])
+      }
+
+      const paths = [...this.getModuleIds()].map(sourcePath)
+      for (const { chunk, entries, modules } of FEATURE_CHUNKS) {
+        const ids = paths
+          .filter((path) => entries.test(path))
+          .flatMap((path) => [...staticImports(path.replace(/\.ts$/, ''))])
+        assign(
+          chunk,
+          ids.filter((id) => modules.test(sourcePath(id))),
+        )
+        assign(FEATURE_UTILITIES_CHUNK.chunk, ids)
       }
     },
   }

@@ -14,12 +14,12 @@ import { readyCodecs } from './ready-codecs.ts'
 import { mapEdits, toHookResult, type SourceMapWriter } from './source-maps.ts'
 
 /**
- * `kafkette connect check` imports these on demand, and with them over a hundred small chunks. As ES
- * modules, they would take a fifth of its time to resolve and compile.
+ * `kafkette connect check` imports these on demand, and with them dozens of small chunks. As ES
+ * modules, they would take longer to resolve and compile.
  */
 const CACHED_SOURCES = [
-  'cli/{program,commands/connect,connect/run-check}.ts',
-  'connect/bundled/**/*-preview.ts',
+  'cli/connect/run-check.ts',
+  'connect/check/**/*.ts',
   'connect/bundled/converters/{schema-resolver,*/*-format}.ts',
   'connect/bundled/{elasticsearch,opensearch}/*-options.ts',
   'connect/bundled/storage/formats/*.ts',
