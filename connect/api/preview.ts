@@ -100,6 +100,8 @@ export interface SinkPreview extends Preview {
   readonly readsEvents?: boolean
   /** The setting that has turned deletes on, if the sink needs a tombstone for them. */
   readonly deleteSetting?: string
+  /** A delete event with its envelope can take the place of that tombstone. */
+  readonly appliesDeleteEvents?: boolean
   /**
    * Returns what the sink would write, which is nothing if it ignores the record. It throws the
    * task's error, as a `ToleratedError` if the task would continue. Later calls still work.

@@ -1,9 +1,15 @@
 // Reports the sinks that run without an error, but do not get the records that they are meant for.
+import type { ConnectRecord } from '../api/plugin-types.ts'
+import type { SinkPreview } from '../api/preview.ts'
 import type { CheckedConnector } from './checked-connector.ts'
+import { describeConverter, formatOf } from './converter-formats.ts'
+import { describeWriter } from './converter-problems.ts'
+import type { GeneratedRun } from './generated-problems.ts'
 import type { Pipeline } from './pipeline.ts'
+import { hasPlaceholder } from './placeholders.ts'
 import { outputsOf } from './sample-runs.ts'
 import { topicsOf } from './sink-topics.ts'
-import { firstError, type Trace } from './trace-types.ts'
+import { firstError, type Trace, type Written } from './trace-types.ts'
 
 const HISTORY_TOPIC = 'schema.history.internal.kafka.topic'
 
@@ -45,12 +51,54 @@ export function checkHistoryReaders(pipeline: Pipeline, source: CheckedConnector
   }
 }
 
-/** `setting` makes the sink delete on a tombstone. */
+/** Reports a source that writes a topic in another format than an earlier source. */
+export function checkSharedTopics(
+  sinks: readonly CheckedConnector[],
+  runs: readonly GeneratedRun[],
+): void {
+  const setting = 'value.converter'
+  const named = new Set(sinks.flatMap(topicsOf).map(({ topic }) => topic))
+  const writers = new Map<string, Written>()
+
+  for (const { entry, best, isRealistic } of runs) {
+    const written = best.traces[0]?.written ?? null
+    if (written === null || entry.isAssumed || !isRealistic) continue
+
+    // A router may have taken the topic from a generated field.
+    const { topic } = written.stored
+    if (hasPlaceholder(topic) || (topic !== entry.topic && !named.has(topic))) continue
+
+    const { source } = written
+    const own = source.converters[setting]
+    if (['string', 'bytes', 'unknown'].includes(formatOf(own))) continue
+
+    // Files with one name are versions of one connector, which do not run together.
+    const first = writers.get(topic) ?? written
+    writers.set(topic, first)
+    if (nameOf(first.source) === nameOf(source)) continue
+
+    const other = first.source.converters[setting]
+    if (other.plugin === own.plugin && formatOf(other) === formatOf(own)) continue
+
+    const message = `${setting}: ${describeWriter(first, setting)}, and this source writes it with ${describeConverter(source, own)}, so the topic has two formats`
+    source.findings.add('doubtful', setting, message)
+  }
+}
+
 export function checkDeletes(
   sink: CheckedConnector,
-  setting: string,
+  { deleteSetting: setting, appliesDeleteEvents = false }: SinkPreview,
   runs: readonly (readonly Trace[])[],
 ): void {
+  if (setting === undefined) return
+
+  const isDelete = ({ kind, steps }: Trace): boolean => {
+    const record = steps.at(-2)?.record
+    return (
+      record?.value === null || (appliesDeleteEvents && kind === 'delete' && hasEnvelope(record))
+    )
+  }
+
   for (const traces of runs) {
     const own = traces.filter(({ connector }) => connector === sink)
     const deleted = traces.find(({ kind }) => kind === 'delete')
@@ -60,14 +108,18 @@ export function checkDeletes(
       (trace) =>
         trace.isRare !== true && (firstError(trace) || trace.steps.at(-1)?.outcome === 'unchecked'),
     )
-    const hasTombstone = own.some(
-      (trace) => reachesSink(trace) && trace.steps.at(-2)?.record?.value === null,
-    )
-    if (isCutShort || hasTombstone) continue
+    if (isCutShort || own.filter(reachesSink).some(isDelete)) continue
 
     const message = `${setting}: a delete in "${nameOf(deleted.connector)}" does not reach this sink as a tombstone, so the sink deletes nothing. Check tombstones.on.delete, delete.tombstone.handling.mode and any Filter`
     sink.findings.add('doubtful', setting, message)
   }
+}
+
+function hasEnvelope(record: ConnectRecord | undefined): boolean {
+  const schema = record?.valueSchema
+  return (
+    schema?.type === 'STRUCT' && (schema.name?.endsWith('Envelope') ?? schema.field('op') !== null)
+  )
 }
 
 function reachesSink({ steps }: Trace): boolean {

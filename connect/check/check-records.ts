@@ -1,5 +1,5 @@
 // Checks the connectors as one pipeline, by running records through their own code.
-import { checkDeletes, checkHistoryReaders, checkLinks } from './broken-links.ts'
+import { checkDeletes, checkHistoryReaders, checkLinks, checkSharedTopics } from './broken-links.ts'
 import type { CheckedConnector } from './checked-connector.ts'
 import { DEFAULT_TOPIC } from './fallback-preview.ts'
 import { isOpaque, judgeGenerated, type GeneratedRun } from './generated-problems.ts'
@@ -8,12 +8,12 @@ import { Pipeline, type Entry } from './pipeline.ts'
 import { hasPlaceholder } from './placeholders.ts'
 import { reportObservations, type Observation } from './record-findings.ts'
 import { listServerNeeds, reportGaps, reportUnreadSource } from './record-gaps.ts'
-import { searchRoutedInputs } from './routed-inputs.ts'
-import { firstRowOf, scopeOf, searchRows, type SearchResult } from './row-search.ts'
+import { scopeOf, searchRows, type SearchResult } from './row-search.ts'
 import type { SampleRecord } from './sample-records.ts'
 import { runSamples, SAMPLE_SCOPE, type SampleRun } from './sample-runs.ts'
 import { checkClaims } from './shared-resources.ts'
 import { checkSubscription, topicsOf } from './sink-topics.ts'
+import { searchSources } from './source-inputs.ts'
 import { problemsOf, type Trace, type TraceStep } from './trace-types.ts'
 
 export interface RecordResult {
@@ -33,7 +33,8 @@ export async function checkRecords(
   const sinks = connectors.filter(({ plugin }) => plugin.kind === 'sink')
   const pipeline = new Pipeline(sinks)
 
-  const fromSources = await searchSources(pipeline, sources, sinks, samples)
+  const named = [...sinks.flatMap(topicsOf), ...samples].flatMap(({ topic }) => topic ?? [])
+  const fromSources = await searchSources(pipeline, sources, [...new Set(named)])
   const generated = [...fromSources, ...(await searchSinks(pipeline, sinks, fromSources))]
   const sampleRuns = await runSamples(pipeline, connectors, samples, fromSources)
   reportObservations(await observe(pipeline, generated, sampleRuns))
@@ -51,6 +52,7 @@ export async function checkRecords(
       .map(({ traces }) => traces),
   ]
   checkLinks(pipeline, sinks, sourceRuns)
+  checkSharedTopics(sinks, fromSources)
 
   const results = new Map<CheckedConnector, RecordResult>()
   for (const connector of connectors) {
@@ -72,8 +74,8 @@ export async function checkRecords(
     if (isSource) checkHistoryReaders(pipeline, connector)
     else checkSubscription(connector)
 
-    const deleteSetting = tasks[0]?.sink?.deleteSetting
-    if (deleteSetting !== undefined) checkDeletes(connector, deleteSetting, sourceRuns)
+    const sink = tasks[0]?.sink ?? null
+    if (sink !== null) checkDeletes(connector, sink, sourceRuns)
 
     reportGaps(connector, tasks[0]?.failure ?? null, samples.length === 0 ? null : sampled)
     if (isSource && sinks.length > 0) reportUnreadSource(pipeline, connector, runs, sampled)
@@ -88,30 +90,6 @@ export async function checkRecords(
   checkClaims(connectors.flatMap((each) => pipeline.tasksOf(each, scopes)))
   pipeline.close()
   return results
-}
-
-async function searchSources(
-  pipeline: Pipeline,
-  sources: readonly CheckedConnector[],
-  sinks: readonly CheckedConnector[],
-  samples: readonly SampleRecord[],
-): Promise<readonly GeneratedRun[]> {
-  const named = [...sinks.flatMap(topicsOf), ...samples].flatMap(({ topic }) => topic ?? [])
-  const topics = [...new Set(named)]
-
-  const runs: GeneratedRun[] = []
-  for (const connector of sources) {
-    const task = await pipeline.taskOf(connector, scopeOf(firstRowOf(connector)))
-
-    const isRealistic = task.hasPreview || task.isApproximated
-    let result: SearchResult | undefined
-    for (const input of task.source.inputs(topics)) {
-      const entry = { ...input, connector }
-      result = await searchRows(pipeline, entry, result)
-      runs.push({ ...result, entry, isRealistic })
-    }
-  }
-  return [...runs, ...(await searchRoutedInputs(pipeline, runs, topics))]
 }
 
 /** Covers the topics of the sinks whose content no source has shown. */

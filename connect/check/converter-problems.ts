@@ -4,14 +4,15 @@ import type { ConnectRecord } from '../api/plugin-types.ts'
 import type { PreviewWrite } from '../api/preview.ts'
 import type { Converter, ConverterName } from './checked-connector.ts'
 import { describeConverter, formatOf, SIDES } from './converter-formats.ts'
+import { checkDecimals, checkNulls } from './data-changes.ts'
 import type { OfflineTask } from './offline-task.ts'
 import type { Problem, Trace, Written } from './trace-types.ts'
 
 /** The index of the step in which a sink's converters run. */
 const SINK_CONVERTERS = 1
 
-/** `record` is what the source's converters have accepted. */
-export function checkWriting(task: OfflineTask, record: ConnectRecord): void {
+/** `record` is what the source's converters have accepted, and `value` is its serialized value. */
+export function checkWriting(task: OfflineTask, record: ConnectRecord, value: Buffer | null): void {
   const { connector } = task
   const copiesBytes = connector.plugin.kind === 'source' && connector.plugin.copiesBytes === true
 
@@ -33,10 +34,17 @@ export function checkWriting(task: OfflineTask, record: ConnectRecord): void {
       task.report('doubtful', setting, message)
     }
   }
+
+  const writer = connector.converters['value.converter']
+  checkNulls(task, writer, record.value)
+  if (value !== null && formatOf(writer) === 'json')
+    checkDecimals(task, writer, record.value, [{ text: value.toString() }])
 }
 
-/** `written` is what the sink's converters have accepted. */
-export function checkReading(task: OfflineTask, written: Written): void {
+/** The sink's converters have turned `written` into `record`. */
+export function checkReading(task: OfflineTask, written: Written, record: ConnectRecord): void {
+  checkNulls(task, task.connector.converters['value.converter'], written.record.value, record.value)
+
   for (const side of SIDES.filter((each) => written.stored[each] !== null)) {
     const setting = `${side}.converter` as const
     const writer = written.source.converters[setting]
@@ -55,15 +63,21 @@ export function checkReading(task: OfflineTask, written: Written): void {
 /** StringConverter is a common way to ignore a key, so this depends on what the sink writes. */
 export function checkKeyUse(
   task: OfflineTask,
+  storedKey: Buffer | null,
   written: Written | null,
   writes: readonly PreviewWrite[],
 ): void {
   const setting = 'key.converter'
-  if (written === null || written.stored.key === null) return
-  if (formatOf(task.connector.converters[setting]) !== 'string') return
-  if (formatOf(written.source.converters[setting]) !== 'json-envelope') return
+  if (storedKey === null || formatOf(task.connector.converters[setting]) !== 'string') return
 
-  const key = written.stored.key.toString()
+  const key = storedKey.toString()
+  const isQuoted = /^".*"$/.test(key)
+  if (isQuoted && writes.some(({ text }) => text === key || text.includes(JSON.stringify(key)))) {
+    const message = `${setting}: the key is a JSON string, so with StringConverter the sink stores its quotes. Use JsonConverter with schemas.enable=false`
+    task.report('doubtful', setting, message)
+  }
+
+  if (written === null || formatOf(written.source.converters[setting]) !== 'json-envelope') return
   if (!writes.some(({ text }) => text.includes(key) || text.includes(JSON.stringify(key)))) return
 
   const result =

@@ -10,6 +10,8 @@ const NAMES_FIELDS =
 /** These settings have a mode or a pattern, or name a field that is added. */
 const NAMES_NO_INPUT =
   /\.(?:mode|format|regex|replacement|prefix|missing|timezone)$|^(?:add\.|column\.|key\.field\.|(?:static|topic|partition|offset)\.field$)/
+/** A wildcard or a piece of JSON is not a name, and Avro could not write a row that had it. */
+const PLAIN_NAME = /^[^*[\]{}"]+$/
 const TYPES = ['number', 'string', 'struct'] as const
 /** In a document, only a large number is a 64-bit integer. */
 const FIELD_TYPES = [...TYPES, 'long'] as const
@@ -46,7 +48,7 @@ export function fieldNamesOf(connector: CheckedConnector): readonly string[] {
     .map((item) => item.replace(/^[^:]*\.[^:]*:/, '').replace(/:.*/, ''))
     .flatMap((path) => path.split('.'))
     .map((name) => name.trim())
-  return [...new Set(names)].filter((name) => name !== '')
+  return [...new Set(names)].filter((name) => PLAIN_NAME.test(name))
 }
 
 function fieldSettingsOf({ plugin, settings }: Component): readonly string[] {

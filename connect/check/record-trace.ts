@@ -8,9 +8,15 @@ import { simpleName } from '../plugins/plugins.ts'
 import { sinkStages, sinkWork } from '../runtime/sink/sink-pipeline.ts'
 import { sourceStages, sourceWork } from '../runtime/source/source-pipeline.ts'
 import { runStages, StageFailure, type Stage } from '../runtime/stages.ts'
-import type { Aliased, CheckedConnector, Component } from './checked-connector.ts'
+import {
+  componentOf,
+  type Aliased,
+  type CheckedConnector,
+  type Component,
+} from './checked-connector.ts'
 import { describeConverter, describeConverters, formatOf, type Side } from './converter-formats.ts'
 import { checkKeyUse, checkReading, checkWriting } from './converter-problems.ts'
+import { checkDecimals, checkNulls } from './data-changes.ts'
 import { UnavailableError } from './offline-plugins.ts'
 import type { OfflineTask } from './offline-task.ts'
 import { hasPlaceholder } from './placeholders.ts'
@@ -23,6 +29,7 @@ import {
   type StoredRecord,
 } from './record-views.ts'
 import { isStandIn } from './stand-ins.ts'
+import { checkTimes } from './time-mistakes.ts'
 import type { RecordKind, Step, Trace, Written } from './trace-types.ts'
 
 type Place = Pick<Step, 'stage' | 'name' | 'alias'>
@@ -56,7 +63,7 @@ export class RecordTracer {
       value: header.value === null ? null : Buffer.from(header.value),
     }))
     const stored = { ...record, partition: record.kafkaPartition, key, value, headers }
-    if (this.trace.isMain) checkWriting(this.#task, record)
+    if (this.trace.isMain) checkWriting(this.#task, record, value)
     this.trace.steps.push({
       stage: 'converter',
       name: describeConverters(this.#connector),
@@ -86,9 +93,9 @@ export class RecordTracer {
     this.trace.steps.push({ stage: 'input', name: 'from the topic', outcome: 'ok', view })
     if (!(await this.#convert(stages, work)) || work.record === null) return
 
-    if (written !== null && this.trace.isMain) checkReading(this.#task, written)
+    if (written !== null && this.trace.isMain) checkReading(this.#task, written, work.record)
     this.#pass({ stage: 'converter', name: describeConverters(this.#connector) }, work.record)
-    if (await this.#transform(stages, work, false)) await this.#deliver(work.record)
+    if (await this.#transform(stages, work, false)) await this.#deliver(work.record, stored.key)
   }
 
   /** Ends the trace with an error of the connector's own code. */
@@ -149,7 +156,11 @@ export class RecordTracer {
         continue
       }
 
-      if (this.trace.isMain) this.#checkRecognized(transform, name, before)
+      if (this.trace.isMain) {
+        this.#checkRecognized(transform, name, before)
+        checkNulls(this.#task, transform, before.value, work.record.value)
+        checkTimes(this.#task, transform, before)
+      }
       this.#pass(place, work.record)
     }
     return true
@@ -160,7 +171,7 @@ export class RecordTracer {
     if (reason !== null) this.#task.report('corrupts', setting, `the transform ${name} ${reason}`)
   }
 
-  async #deliver(record: SinkRecord): Promise<void> {
+  async #deliver(record: SinkRecord, storedKey: Buffer | null): Promise<void> {
     const { sink } = this.#task
     if (sink === null) return
 
@@ -168,7 +179,10 @@ export class RecordTracer {
     const place: Place = { stage: 'connector', name: simpleName(plugin.className) }
     try {
       const output = await sink.write(record)
-      if (this.trace.isMain) checkKeyUse(this.#task, this.trace.written, output)
+      if (this.trace.isMain) {
+        checkKeyUse(this.#task, storedKey, this.trace.written, output)
+        checkDecimals(this.#task, componentOf(this.#connector, ''), record.value, output)
+      }
 
       const writes = output.map(({ name, text }) => ({ name, text: redactor.redact(text) }))
       if (writes.length === 0) this.trace.steps.push({ ...place, outcome: 'dropped' })

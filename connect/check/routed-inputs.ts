@@ -29,7 +29,7 @@ export async function searchRoutedInputs(
 }
 
 /** Assumes that the routers copy any table's name as they have copied that of the model. */
-function guessEntry({ entry, best }: GeneratedRun, topic: string): Entry | null {
+export function guessEntry({ entry, best }: GeneratedRun, topic: string): Entry | null {
   const [output = ''] = outputsOf(best.traces)
   const table = /[^.]*$/.exec(entry.topic)?.[0] ?? ''
   const start = output.lastIndexOf(table)

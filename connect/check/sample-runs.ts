@@ -32,7 +32,11 @@ export async function runSamples(
     const own: SampleRun[] = []
     for (const source of sources) {
       const inputs = fromSources.filter(({ entry }) => entry.connector === source)
-      own.push(await runSample(pipeline, source, chooseTopic(pipeline, inputs, sample), sample))
+      const topic = chooseTopic(pipeline, inputs, sample)
+      const isOfAnother =
+        fed.includes(topic) &&
+        inputs.every(({ entry, isRealistic }) => isRealistic && entry.topic !== topic)
+      if (!isOfAnother) own.push(await runSample(pipeline, source, topic, sample))
     }
 
     // A sink that has a source gets only what the source has written.
@@ -67,7 +71,7 @@ function chooseTopic(
     topic === null ? pipeline.readersOf(output).length > 0 : output === topic
 
   const chosen =
-    inputs.find(({ entry }) => entry.topic === topic) ??
+    inputs.find(({ entry }) => entry.topic === topic && !entry.isAssumed) ??
     inputs.find(({ best }) => outputsOf(best.traces).some(isWanted))
   return chosen?.entry.topic ?? topic ?? inputs[0]?.entry.topic ?? DEFAULT_TOPIC
 }

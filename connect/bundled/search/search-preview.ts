@@ -77,6 +77,12 @@ class SearchPreview implements SinkPreview, Indices {
     if (options.onNullValue === 'delete') this.deleteSetting = 'behavior.on.null.values'
     if (options.existingResources !== null) this.needsServer.push('the mapped resources')
 
+    if (options.isUpsert && options.ignoresAllKeys && options.keylessIdStrategy !== 'record.key') {
+      const message =
+        'With key.ignore=true, every record gets a new document ID, so an upsert never updates an earlier document'
+      context.report('doubtful', 'key.ignore', message)
+    }
+
     const reportsSkipped = [
       options.onNullValue,
       options.onInvalidRecord,

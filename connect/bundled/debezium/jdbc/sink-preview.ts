@@ -30,6 +30,8 @@ class OfflineDebeziumSink implements OfflineSink {
   readonly createsTables: boolean
   readonly reducesBatches: boolean
   readonly needsSample: boolean
+  readonly deleteSetting?: string
+  readonly appliesDeleteEvents = true
   readonly #reader: ChangeReader
   readonly #tables: TargetTables
 
@@ -42,6 +44,7 @@ class OfflineDebeziumSink implements OfflineSink {
     this.needsSample =
       values['primary.key.mode'].toLowerCase() === 'record_header' ||
       values['collection.name.format'].includes('${source.')
+    if (values['delete.enabled']) this.deleteSetting = 'delete.enabled'
     this.#reader = new ChangeReader(values, (message) => warnOnce(context, message))
     this.#tables = new TargetTables(values, this.database, { ...context, nowMs: () => 0 })
   }

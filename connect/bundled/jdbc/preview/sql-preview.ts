@@ -11,6 +11,7 @@ export interface OfflineSink {
   readonly reducesBatches?: boolean
   readonly needsSample?: boolean
   readonly deleteSetting?: string
+  readonly appliesDeleteEvents?: boolean
   /** Returns null if the record is skipped. */
   write(record: SinkRecord): Promise<OfflineSession | null>
 }
@@ -19,6 +20,7 @@ export interface OfflineSink {
 export class SqlPreview implements SinkPreview {
   readonly needsSample: boolean
   readonly deleteSetting?: string
+  readonly appliesDeleteEvents?: boolean
   readonly #sinks: readonly OfflineSink[]
   readonly #context: PreviewContext
   readonly #needs = new Set(['the login and its privileges'])
@@ -34,6 +36,7 @@ export class SqlPreview implements SinkPreview {
     const [first] = sinks
     this.needsSample = first?.needsSample === true
     this.deleteSetting = first?.deleteSetting
+    this.appliesDeleteEvents = first?.appliesDeleteEvents
     if (first?.database.connection.isGuessed === true) {
       this.#needs.add("the SQL and the column types of the database's dialect")
     }

@@ -20,6 +20,7 @@ import { encodeModel, type WriteModel } from './write-models.ts'
 import { WritePlanner, type GeneratedValues } from './write-planner.ts'
 
 const DELETES = 'delete.on.null.values'
+const DELETE_STRATEGY = 'delete.writemodel.strategy'
 const OVERWRITE = 'document.id.strategy.overwrite.existing'
 const FIXED_VALUES: GeneratedValues = {
   objectId: () => SAMPLE_OBJECT_ID,
@@ -144,6 +145,15 @@ class TopicPreview {
         OVERWRITE,
         `The value has its own _id, so ${strategy} applies only with ${OVERWRITE}=true`,
       )
+
+    const deletesById =
+      this.needsTombstones && this.#values[DELETE_STRATEGY].endsWith('.DeleteOneDefaultStrategy')
+    if (deletesById && this.#values['writemodel.strategy'].includes('BusinessKey')) {
+      report(
+        DELETES,
+        `Writes match a business key, but a tombstone looks for that key in _id and deletes nothing. Set ${DELETE_STRATEGY} to DeleteOneTombstoneBusinessKeyStrategy, with PartialKeyStrategy`,
+      )
+    }
 
     if (model.kind === 'delete' && !this.#values['bulk.write.ordered']) {
       report(

@@ -21,6 +21,7 @@ import {
   S3,
   SEARCH,
   SMT,
+  STRING_KEY,
   UNWRAP,
   UNWRAP_DOCUMENT,
   UPSERT,
@@ -34,6 +35,49 @@ interface Report {
   readonly needsSample?: boolean
   readonly connectors: (fixed: boolean) => readonly Settings[]
   readonly record: (fixed: boolean) => object
+}
+
+const STRING = { 'value.converter': 'org.apache.kafka.connect.storage.StringConverter' }
+const PLAIN_JSON_KEY = { 'key.converter': JSON_CONVERTER, 'key.converter.schemas.enable': 'false' }
+const ORDER = { key: { id: 1 }, value: { id: 1, item: 'pen' } }
+const DECIMAL = {
+  type: 'bytes',
+  name: 'org.apache.kafka.connect.data.Decimal',
+  version: 1,
+  parameters: { scale: '2' },
+}
+const DEBEZIUM_SINK = {
+  'connector.class': 'io.debezium.connector.jdbc.JdbcSinkConnector',
+  'connection.url': 'jdbc:postgresql://warehouse.invalid/shop',
+  'connection.username': 'app',
+  'connection.password': 'secret',
+  'insert.mode': 'upsert',
+  'primary.key.mode': 'record_key',
+  'delete.enabled': 'true',
+  'schema.evolution': 'basic',
+}
+const KEY_FROM_VALUE = {
+  transforms: 'key,id',
+  'transforms.key.type': `${SMT}.ValueToKey`,
+  'transforms.key.fields': 'id',
+  'transforms.id.type': `${SMT}.ExtractField$Key`,
+  'transforms.id.field': 'id',
+}
+const BY_TIME = {
+  'partitioner.class': 'io.confluent.connect.storage.partitioner.TimeBasedPartitioner',
+  'partition.duration.ms': '3600000',
+  'path.format': 'YYYY/MM/dd',
+  locale: 'en',
+  timezone: 'UTC',
+}
+
+/** A sample with an ID and one field of the given schema. */
+function typedRow(field: string, schema: object, value: unknown): object {
+  const fields = [
+    { field: 'id', type: 'int64' },
+    { field, ...schema },
+  ]
+  return { value: { schema: { type: 'struct', fields }, payload: { id: 1, [field]: value } } }
 }
 
 const REPORTS: readonly Report[] = [
@@ -397,7 +441,271 @@ const REPORTS: readonly Report[] = [
     connectors: (fixed) => [{ ...MYSQL, 'topic.prefix': fixed ? 'shop_eu' : 'shop$eu' }],
     record: () => ({ key: { id: 1 }, value: { id: 1, item: 'pen' } }),
   },
+  {
+    url: 'https://github.com/confluentinc/kafka-connect-jdbc/issues/789',
+    cause: 'deletes are enabled without a primary key',
+    finding: /^error: .*requires pk.mode/,
+    connectors: (fixed) => [
+      { ...JDBC_SINK, ...AVRO, ...AVRO_KEY, 'delete.enabled': 'true', ...(fixed && UPSERT) },
+    ],
+    record: () => ORDER,
+  },
+  {
+    url: 'https://github.com/aliyun/kafka-connect-oss/issues/3',
+    cause: 'the partition time is a field of a string',
+    finding: /^error: .*needs a struct/,
+    connectors: (fixed) => [
+      {
+        ...S3,
+        ...BY_TIME,
+        'timestamp.extractor': 'RecordField',
+        'timestamp.field': 'placed',
+        ...(fixed ? PLAIN_JSON : STRING),
+      },
+    ],
+    record: () => ({ value: { id: 1, placed: 1_700_000_000_000 } }),
+  },
+  {
+    url: 'https://github.com/confluentinc/kafka-connect-elasticsearch/issues/236',
+    cause: 'JsonConverter reads Avro',
+    finding: /^error: .*with AvroConverter/,
+    connectors: (fixed) => [
+      { ...JDBC_SOURCE, query: 'SELECT * FROM orders', ...AVRO },
+      { ...SEARCH, 'key.ignore': 'true', ...(fixed && AVRO) },
+    ],
+    record: () => ({ value: ORDER.value }),
+  },
+  {
+    url: 'https://github.com/ClickHouse/clickhouse-kafka-connect/issues/346',
+    cause: 'a decimal is Base64 text in schemaless JSON',
+    finding: /^warning: .*Base64/,
+    needsSample: true,
+    connectors: (fixed) => [
+      { ...POSTGRES, ...PLAIN_JSON, ...(fixed && { 'decimal.handling.mode': 'string' }) },
+    ],
+    record: (fixed) =>
+      fixed ? typedRow('total', { type: 'string' }, '12.34') : typedRow('total', DECIMAL, 'BNI='),
+  },
+  {
+    url: 'https://github.com/confluentinc/kafka-connect-jdbc/issues/1347',
+    cause: 'the JDBC sink gets schemaless JSON',
+    finding: /^error: .*has no schema/,
+    connectors: (fixed) => [
+      { ...JDBC_SINK, 'auto.create': 'true', ...(fixed ? AVRO : PLAIN_JSON) },
+    ],
+    record: () => ({ value: ORDER.value }),
+  },
+  {
+    url: 'https://github.com/confluentinc/kafka-connect-jdbc/issues/46',
+    cause: 'the JDBC sink gets a map field',
+    finding: /^error: .*type MAP/,
+    needsSample: true,
+    connectors: (fixed) => [
+      { ...JDBC_SINK, 'auto.create': 'true', ...(fixed && { 'fields.whitelist': 'id' }) },
+    ],
+    record: () =>
+      typedRow(
+        'tags',
+        { type: 'map', keys: { type: 'string' }, values: { type: 'string' } },
+        { a: 'b' },
+      ),
+  },
+  {
+    url: 'https://github.com/confluentinc/kafka-connect-jdbc/issues/563',
+    cause: 'numeric.mapping does not apply to MySQL',
+    finding: /^warning: .*numeric.mapping has no effect/,
+    connectors: (fixed) => [
+      {
+        ...JDBC_SOURCE,
+        'table.whitelist': 'orders',
+        ...AVRO,
+        ...(fixed
+          ? {
+              transforms: 'cast',
+              'transforms.cast.type': `${SMT}.Cast$Value`,
+              'transforms.cast.spec': 'total:float64',
+            }
+          : { 'numeric.mapping': 'best_fit' }),
+      },
+    ],
+    record: () => typedRow('total', DECIMAL, 'BNI='),
+  },
+  {
+    url: 'https://github.com/confluentinc/kafka-connect-jdbc/issues/1532',
+    cause: 'TimestampConverter parses microseconds',
+    finding: /^warning: .*number of milliseconds/,
+    needsSample: true,
+    connectors: (fixed) => [
+      {
+        ...JDBC_SINK,
+        ...AVRO,
+        ...(fixed
+          ? { 'connection.url': 'jdbc:postgresql://warehouse.invalid/shop?stringtype=unspecified' }
+          : {
+              transforms: 'time',
+              'transforms.time.type': `${SMT}.TimestampConverter$Value`,
+              'transforms.time.field': 'placed',
+              'transforms.time.target.type': 'Timestamp',
+              'transforms.time.format': 'yyyy-MM-dd HH:mm:ss.SSSSSS',
+            }),
+      },
+    ],
+    record: () => ({ value: { id: 1, placed: '2024-03-05 10:00:00.654321' } }),
+  },
+  {
+    url: 'https://github.com/hpgrahsl/kafka-connect-mongodb/issues/29',
+    cause: 'the business key is listed in the key projection',
+    finding: /^warning: .*key.projection.list has no effect/,
+    connectors: (fixed) => [
+      {
+        ...MONGO_SINK,
+        ...AVRO,
+        'writemodel.strategy': `${MONGO}.sink.writemodel.strategy.ReplaceOneBusinessKeyStrategy`,
+        'document.id.strategy': `${MONGO}.sink.processor.id.strategy.PartialValueStrategy`,
+        'document.id.strategy.partial.value.projection.type': 'AllowList',
+        [fixed ? 'document.id.strategy.partial.value.projection.list' : 'key.projection.list']:
+          'id,item',
+      },
+    ],
+    record: () => ({ value: ORDER.value }),
+  },
+  {
+    url: 'https://github.com/confluentinc/kafka-connect-elasticsearch/issues/426',
+    cause: 'an upsert uses generated document IDs',
+    finding: /^warning: .*never updates/,
+    connectors: (fixed) => [
+      {
+        ...SEARCH,
+        ...AVRO,
+        'write.method': 'upsert',
+        ...(fixed ? KEY_FROM_VALUE : { 'key.ignore': 'true' }),
+      },
+    ],
+    record: () => ({ value: ORDER.value }),
+  },
+  {
+    url: 'https://github.com/debezium/debezium/pull/6039',
+    cause: 'ExtractNewRecordState replaces NULL with the default of the column',
+    finding: /^warning: .*unwrap.replace.null/,
+    needsSample: true,
+    connectors: (fixed) => [
+      {
+        ...POSTGRES,
+        ...PLAIN_JSON,
+        'value.converter.replace.null.with.default': 'false',
+        ...UNWRAP,
+        'transforms.unwrap.delete.tombstone.handling.mode': 'rewrite',
+        ...(fixed && { 'transforms.unwrap.replace.null.with.default': 'false' }),
+      },
+    ],
+    record: () => typedRow('stock', { type: 'int32', optional: true, default: 5 }, null),
+  },
+  {
+    url: 'https://github.com/hpgrahsl/kafka-connect-mongodb/issues/141',
+    cause: 'writes match a business key, and deletes match the ID',
+    finding: /^warning: .*deletes nothing/,
+    connectors: (fixed) => [
+      {
+        ...MONGO_SINK,
+        ...PLAIN_JSON,
+        ...PLAIN_JSON_KEY,
+        'writemodel.strategy': `${MONGO}.sink.writemodel.strategy.ReplaceOneBusinessKeyStrategy`,
+        'document.id.strategy': `${MONGO}.sink.processor.id.strategy.PartialKeyStrategy`,
+        'document.id.strategy.partial.key.projection.type': 'AllowList',
+        'document.id.strategy.partial.key.projection.list': 'id',
+        'document.id.strategy.overwrite.existing': 'true',
+        'delete.on.null.values': 'true',
+        ...(fixed && {
+          'delete.writemodel.strategy': `${MONGO}.sink.writemodel.strategy.DeleteOneTombstoneBusinessKeyStrategy`,
+        }),
+      },
+    ],
+    record: () => [ORDER, { ...ORDER, value: null }],
+  },
+  {
+    url: 'https://github.com/confluentinc/kafka-connect-storage-cloud/issues/48',
+    cause: 'JsonFormat writes a decimal as Base64 text',
+    finding: /^warning: .*json.decimal.format/,
+    needsSample: true,
+    connectors: (fixed) => [
+      { ...MYSQL, ...AVRO, ...UNWRAP },
+      {
+        ...S3,
+        ...AVRO,
+        topics: 'cdc.shop.orders',
+        'behavior.on.null.values': 'ignore',
+        ...(fixed && { 'json.decimal.format': 'NUMERIC' }),
+      },
+    ],
+    record: () => typedRow('total', DECIMAL, 'BNI='),
+  },
+  {
+    url: 'https://github.com/confluentinc/kafka-connect-elasticsearch/issues/339',
+    cause: 'the document ID keeps the quotes of a JSON key',
+    finding: /^warning: .*its quotes/,
+    needsSample: true,
+    connectors: (fixed) => [
+      {
+        ...SEARCH,
+        ...PLAIN_JSON,
+        'schema.ignore': 'true',
+        ...(fixed ? PLAIN_JSON_KEY : STRING_KEY),
+      },
+    ],
+    record: (fixed) => ({ key: fixed ? 'a1' : '"a1"', value: ORDER.value }),
+  },
+  {
+    url: 'https://github.com/confluentinc/kafka-connect-jdbc/issues/1421',
+    cause: 'the source drops the deletes that the sink should apply',
+    finding: /^warning: .*deletes nothing/,
+    connectors: (fixed) => [
+      {
+        ...POSTGRES,
+        ...UNWRAP,
+        'transforms.unwrap.delete.tombstone.handling.mode': fixed ? 'tombstone' : 'drop',
+      },
+      { ...DEBEZIUM_SINK, topics: 'cdc.public.orders' },
+    ],
+    record: () => ORDER,
+  },
+  {
+    url: 'https://github.com/confluentinc/schema-registry/issues/2314',
+    cause: 'AvroConverter replaces NULL with the default of the column',
+    finding: /^warning: .*ignore.default.for.nullables/,
+    needsSample: true,
+    connectors: (fixed) => [
+      {
+        ...MYSQL,
+        ...AVRO,
+        ...(fixed && { 'value.converter.ignore.default.for.nullables': 'true' }),
+      },
+    ],
+    record: () => typedRow('state', { type: 'string', optional: true, default: 'new' }, null),
+  },
+  {
+    url: 'https://github.com/airbytehq/airbyte/pull/36011',
+    cause: 'JsonConverter replaces NULL with the default of the column',
+    finding: /^warning: .*converter.replace.null/,
+    needsSample: true,
+    connectors: (fixed) => [
+      {
+        ...MYSQL,
+        ...PLAIN_JSON,
+        ...(fixed && { 'value.converter.replace.null.with.default': 'false' }),
+      },
+    ],
+    record: () => typedRow('stock', { type: 'int32', optional: true, default: 5 }, null),
+  },
 ]
+
+// https://github.com/confluentinc/kafka-connect-storage-cloud/issues/54
+it('accepts a slash at the end of path.format, which current versions remove', async () => {
+  const sink = { ...S3, ...PLAIN_JSON, ...BY_TIME, 'path.format': 'YYYY/' }
+  const report = await checkPipeline([sink], { value: ORDER.value })
+
+  expect(alarmsOf(report)).toEqual([])
+  expect(report.connectors[0]?.records[0]?.at(-1)?.writes?.[0]?.text).toContain('/2024/orders+')
+})
 
 describe.each(REPORTS)('$cause', ({ finding, needsSample = false, connectors, record }) => {
   it('is reported', async () => {

@@ -8,6 +8,7 @@ import {
   AVRO_KEY,
   checkPipeline,
   JDBC_SINK,
+  JDBC_SOURCE,
   MONGO,
   MONGO_CDC,
   MONGO_SINK,
@@ -163,6 +164,67 @@ it('warns of one masked field in the wrong case', async () => {
   }
   expect(alarmsOf(await checkPipeline([sink], ROW))).toEqual([
     expect.stringContaining('field CARD;'),
+  ])
+})
+
+it.each<[Settings, number, string | null]>([
+  [{ format: 'yyyy-MM-DD' }, 1.7e12, 'day of the year'],
+  [{ format: 'hh:mm' }, 1.7e12, 'from 1 to 12'],
+  [{}, 1.7e9, 'unix.precision=seconds'],
+  [{}, 1.7e15, 'unix.precision=microseconds'],
+  [{ 'unix.precision': 'seconds' }, 1.7e9, null],
+  [{ format: 'YYYY-ww hh a' }, 1.7e12, null],
+  [{ format: "yyyy-MM-dd 'hour' HH.SSS" }, 1.7e12, null],
+])('checks TimestampConverter with %o on %d', async (settings, placed, warning) => {
+  const convert = transform('TimestampConverter$Value', {
+    field: 'placed',
+    'target.type': 'string',
+    format: 'yyyy',
+    ...settings,
+  })
+  const report = await checkPipeline([{ ...S3, ...PLAIN_JSON, ...convert }], { value: { placed } })
+
+  expect(alarmsOf(report).join()).toMatch(warning ?? /^$/)
+})
+
+it.each(['public.orders', 'public.*'])(
+  "does not take the routed topic of %s for another source's table",
+  async (tables) => {
+    const topic = 'cdc.public.orders-flat'
+    const plain = { ...POSTGRES, ...AVRO, 'table.include.list': 'public.*', 'slot.name': 'plain' }
+    const route = { type: `${SMT}.RegexRouter`, regex: '(.*)', replacement: '$1-flat' }
+    const flat = {
+      ...POSTGRES,
+      ...AVRO,
+      'table.include.list': tables,
+      ...transforms({ unwrap: { type: UNWRAP['transforms.unwrap.type'] }, route }),
+    }
+
+    for (const sample of [undefined, ROW, { ...ROW, topic }]) {
+      const report = await checkPipeline(
+        [plain, flat, { ...TABLE, ...AVRO, topics: topic }],
+        sample,
+      )
+      expect(alarmsOf(report).filter((alarm) => alarm.startsWith('error'))).toEqual([])
+      expect(report.connectors[2]?.recordKinds).toContain('insert')
+    }
+  },
+)
+
+it('follows a table that one source names and another also captures', async () => {
+  const all = { ...POSTGRES, 'table.include.list': 'public.*', 'slot.name': 'all' }
+
+  expect(alarmsOf(await checkPipeline([SOURCE, all, TABLE]))).toContainEqual(
+    expect.stringMatching(/^error: .*"c1"/),
+  )
+})
+
+it('warns if two sources write one topic in different formats', async () => {
+  const source = { ...JDBC_SOURCE, query: 'SELECT * FROM orders' }
+
+  expect(alarmsOf(await checkPipeline([source, source]))).toEqual([])
+  expect(alarmsOf(await checkPipeline([source, { ...source, ...AVRO }]))).toEqual([
+    expect.stringMatching(/^warning: .*two formats/),
   ])
 })
 

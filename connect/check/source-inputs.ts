@@ -1,0 +1,70 @@
+// Chooses the tables or other inputs of each source, and runs generated rows through them.
+import type { PreviewInput } from '../api/preview.ts'
+import type { CheckedConnector } from './checked-connector.ts'
+import type { GeneratedRun } from './generated-problems.ts'
+import type { OfflineTask } from './offline-task.ts'
+import type { Entry, Pipeline } from './pipeline.ts'
+import { guessEntry, searchRoutedInputs } from './routed-inputs.ts'
+import { firstRowOf, scopeOf, searchRows } from './row-search.ts'
+import { outputsOf } from './sample-runs.ts'
+
+/** A topic of `topics` that a source is known to write is not taken for an assumed input. */
+export async function searchSources(
+  pipeline: Pipeline,
+  sources: readonly CheckedConnector[],
+  topics: readonly string[],
+): Promise<readonly GeneratedRun[]> {
+  const runs: GeneratedRun[] = []
+  const writers = new Map<string, Entry>()
+
+  const search = async (
+    task: OfflineTask,
+    input: PreviewInput,
+    isKnown: boolean,
+  ): Promise<GeneratedRun> => {
+    const { connector, hasPreview, isApproximated } = task
+    const entry = { ...input, connector }
+    const previous = runs.findLast((each) => each.entry.connector === connector)
+    const result = await searchRows(pipeline, entry, previous)
+
+    const run = { ...result, entry, isRealistic: hasPreview || isApproximated }
+    if (isKnown && run.isRealistic)
+      for (const topic of outputsOf(run.best.traces)) writers.set(topic, entry)
+    return run
+  }
+
+  const pending: { readonly task: OfflineTask; readonly inputs: readonly PreviewInput[] }[] = []
+  for (const connector of sources) {
+    const task = await pipeline.taskOf(connector, scopeOf(firstRowOf(connector)))
+    const inputs = task.source.inputs(topics)
+    for (const input of inputs) if (!input.isAssumed) runs.push(await search(task, input, true))
+    pending.push({ task, inputs })
+  }
+
+  // A router that adds a suffix explains a topic better than a table with that suffix does.
+  pending.sort((a, b) => Number(hasRouter(b.task)) - Number(hasRouter(a.task)))
+  for (const { task, inputs } of pending) {
+    const free = inputs.filter(({ topic, isAssumed }) => {
+      const writer = writers.get(topic)
+      // Two sources of one class can capture the same table.
+      const isSameTable =
+        writer?.topic === topic &&
+        writer.connector.plugin.className === task.connector.plugin.className
+      return !isAssumed || writer === undefined || isSameTable
+    })
+
+    for (const input of free.length > 0 ? free : task.source.inputs([])) {
+      if (!input.isAssumed) continue
+
+      const run = await search(task, input, false)
+      const addsSuffix = outputsOf(run.best.traces).some((topic) => topic.startsWith(input.topic))
+      const origin = addsSuffix ? guessEntry(run, input.topic) : null
+      runs.push(origin === null ? run : await search(task, origin, true))
+    }
+  }
+  return [...runs, ...(await searchRoutedInputs(pipeline, runs, topics))]
+}
+
+function hasRouter({ connector }: OfflineTask): boolean {
+  return connector.transforms.some(({ plugin }) => plugin?.className.endsWith('Router'))
+}
