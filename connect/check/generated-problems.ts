@@ -82,10 +82,6 @@ function evidenceOf(
   if (isMain) return evidenceOfFailure(best.row, trace, problem)
   if (ROWLESS_KINDS.has(trace.kind)) return 'every row'
 
-  // A source's records for other topics, such as heartbeats, do not have the row's fields.
-  const topic = steps[0]?.record?.topic
-  if (topic !== undefined && topic !== best.traces[0]?.steps[0]?.record?.topic) return 'every row'
-
   // If the row's own record has passed the step, the row has the fields that the step needs.
   const main = best.traces.find((each) => each.connector === connector && each.isMain)
   const outcome = main === undefined ? 'ok' : (main.steps[problem.step]?.outcome ?? 'failed')
