@@ -134,7 +134,7 @@ async function run({ name, seed, count }: Job): Promise<readonly Result[]> {
       name,
       isExpected: verdict === (cause === undefined ? 'pass' : 'fail'),
       hasCause: [violation?.cause, ...(violation?.otherCauses ?? [])].includes(cause),
-      guarantee: checks.at(-1)?.name.replace(/ .*/, ''),
+      guarantee: checks.flatMap((check) => /^\S+-once/.exec(check.name) ?? []).at(-1),
       seconds,
     }
   })

@@ -217,6 +217,8 @@ const BUNDLED: Readonly<Record<string, Case>> = {
     ],
   },
   'mongodb-sink': {
+    // The driver retries a write only once.
+    flags: () => ['--restart-failed-tasks'],
     servers: ['mongodb'],
     connectors: (port) => [
       sink('com.mongodb.kafka.connect.MongoSinkConnector', {
@@ -261,6 +263,7 @@ const BUNDLED: Readonly<Record<string, Case>> = {
         ...PLAIN_JSON,
         'connection.url': `http://127.0.0.1:${port}`,
         'schema.ignore': 'true',
+        'max.retries': '10',
         'behavior.on.version.conflict': 'ignore',
       }),
     ],
@@ -271,6 +274,7 @@ const BUNDLED: Readonly<Record<string, Case>> = {
       sink('io.confluent.connect.elasticsearch.ElasticsearchSinkConnector', {
         'connection.url': `http://127.0.0.1:${port}`,
         'key.ignore': 'true',
+        'max.retries': '10',
       }),
     ],
   },

@@ -43,6 +43,8 @@ const WARM_UP_MS = 20_000
 
 const GENERATED_INPUT =
   "The runner derived the records from the table's columns. If yours have another shape, pass --records."
+const GENERATED_ROWS =
+  "The generated rows satisfy the tables' constraints, but no rule that only your application knows."
 const RESTARTED = 'A task failed and was restarted, so production depends on the declared restarts'
 const RECOVERED =
   'A task failed, and ran again only because its worker restarted or a rebalance moved it'
@@ -151,7 +153,10 @@ export class ConnectorApp implements Application {
 
   explain({ conclusion, tallies }: Judgement): Conclusion {
     if (conclusion.verdict === 'error') {
-      const hints = this.#lastFailure && this.tables?.shapesInput === true ? [GENERATED_INPUT] : []
+      const hints =
+        this.#lastFailure && this.#scratch?.isShaped === true
+          ? [this.tables?.shapesInput === true ? GENERATED_INPUT : GENERATED_ROWS]
+          : []
       return {
         ...conclusion,
         reason: [conclusion.reason, ...this.#failureRemedies(), ...hints].join('\n'),

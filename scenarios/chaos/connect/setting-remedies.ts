@@ -107,7 +107,7 @@ function retryAdvice(settings: Settings): Advice {
     return `${start} Raise connection.attempts, connection.backoff.ms or query.retry.attempts.`
   if ('errors.max.retries' in settings) return `${start} Set errors.max.retries=-1.`
   if (/MongoSink/.test(className))
-    return `${start} Check retryWrites and serverSelectionTimeoutMS in connection.uri.`
+    return `${start} It retries a write only once, unless connection.uri has retryWrites=false.`
   return /searchSink|HttpSink/i.test(className) && `${start} Raise max.retries or retry.backoff.ms.`
 }
 
@@ -140,11 +140,9 @@ function deleteAdvice(settings: Settings, { row: { flow } }: Change): readonly A
   )
   const ofTransforms = transformsOf(settings).map(({ alias, type, values }): Advice => {
     if (type === 'Filter') {
-      const isOnTombstones = /Tombstone$/.test(
-        settings[`predicates.${values['predicate']}.type`] ?? '',
-      )
+      const predicate = settings[`predicates.${values['predicate']}.type`] ?? ''
       return (
-        isOnTombstones &&
+        predicate.endsWith('Tombstone') &&
         `the sink needs the tombstones that "${alias}" drops. Remove it from transforms.`
       )
     }

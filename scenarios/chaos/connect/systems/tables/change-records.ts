@@ -94,9 +94,9 @@ export class ChangeEncoder {
     const extracted = transforms.find(({ type }) => type === 'ExtractField$Key')?.values['field']
     if (extracted !== undefined) return this.#struct('Key', [[extracted, single]])
 
-    if (/^Long/.test(this.#keyConverter))
-      return { schema: INT64_SCHEMA, value: BigInt(single.value as bigint) }
-    if (/^Integer/.test(this.#keyConverter))
+    if (this.#keyConverter.startsWith('Long'))
+      return { schema: INT64_SCHEMA, value: BigInt(single.value as number | bigint) }
+    if (this.#keyConverter.startsWith('Integer'))
       return { schema: new Schema('INT32'), value: Number(single.value) }
 
     const isHoisted = transforms.some(({ type }) => type === 'HoistField$Key')
@@ -112,7 +112,7 @@ export class ChangeEncoder {
       const name = trace.fields.get(field.name)
       return name === undefined
         ? []
-        : [[name, this.#inputOf(field, name, values.get(field.name) ?? null)] as const]
+        : [[name, dataOf(field, values.get(field.name) ?? null)] as const]
     })
     const row = this.#struct('Value', members, trace.isEnvelope)
     const isDelete = operation === 'delete'
@@ -140,18 +140,6 @@ export class ChangeEncoder {
       ['op', text(CODES[operation])],
       ...times,
     ])
-  }
-
-  /** TimestampConverter accepts a Timestamp, whatever it makes of it. */
-  #inputOf(field: Field, name: string, text: string | null): Data {
-    const isConverted = transformsOf(this.#sink.settings).some(
-      ({ type, values }) => type === 'TimestampConverter$Value' && values['field'] === name,
-    )
-    if (!isConverted || field.type.kind !== 'text') return dataOf(field, text)
-    return {
-      schema: timestampSchema(),
-      value: new Instant(1000 * Number(/\d+/.exec(text ?? '')?.[0] ?? 0)),
-    }
   }
 
   #struct(name: string, members: readonly (readonly [string, Data])[], optional = false): Data {

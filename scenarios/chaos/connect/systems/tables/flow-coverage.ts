@@ -61,6 +61,10 @@ export function listUntested(flow: Flow): readonly string[] {
     (!column.isRequired &&
       !flow.key.includes(field) &&
       destinations.some((each) => findReceiver(each, field)?.isRequired))
+  const rejectsTombstones = destinations.some(
+    ({ table: { sink }, trace }) =>
+      !sink.isDebezium && sink.limits.delete !== undefined && trace.deletes.tombstones > 0,
+  )
   const isReferencing = destinations.some(({ table }) => (table.copy?.parents.size ?? 0) > 0)
   const hasOwnChecks = destinations.some(
     ({ table }) => (table.copy?.checks.length ?? 0) > flow.origin.checks.length,
@@ -68,7 +72,8 @@ export function listUntested(flow: Flow): readonly string[] {
 
   return [
     limits.update !== undefined && `updates of ${name}, because ${limits.update}`,
-    limits.delete !== undefined && `deletes from ${name}, because ${limits.delete}`,
+    limits.delete !== undefined &&
+      `deletes from ${name}, because ${limits.delete}${rejectsTombstones ? '; the sink would reject a tombstone' : ''}`,
     about(
       (field) => isStored(field) && !field.isCompared,
       (names) => `the values of ${names}, which are written but not compared`,

@@ -1,6 +1,8 @@
 // Decides how the rows of each route are filled, recognized and linked.
 import { findColumn } from '../../../../../connect/bundled/jdbc/table-names.ts'
 import { SAMPLES, solveChecks } from './check-solver.ts'
+import { generatorFor } from './converted-values.ts'
+import { TEXT } from './stand-in-table.ts'
 import { referencedBy } from './table-copy.ts'
 import {
   findReceiver,
@@ -25,7 +27,7 @@ export async function fillRoute(
   route: Route,
   options: FillOptions,
 ): Promise<Pick<Flow, 'fields' | 'identity' | 'obstacle'>> {
-  const { origin, destinations, trace, presets } = route
+  const { origin, destinations, trace } = route
   const columns = origin.shape.columns.filter(
     ({ name, filling, isRequired }) =>
       filling !== 'generated' &&
@@ -51,7 +53,7 @@ export async function fillRoute(
     return copy === null ? [] : { copy, fields: mapFields(destination, fields) }
   })
   const own = { copy: origin, fields: new Map(fields.map((field) => [field.name, field])) }
-  await solveChecks(fields, [own, ...sinkTables], presets)
+  await solveChecks(fields, [own, ...sinkTables], presetsOf(route))
 
   return { fields, obstacle, identity: fields.filter(({ name }) => key.includes(name)) }
 }
@@ -107,13 +109,30 @@ function linkDestination({ fields, links }: Flow, destination: Destination): voi
     copy.parents.set(key, parent && isSameTable(parent.shape.id, key.parent) ? parent : 'keys')
   }
 
-  const received = [...destination.trace.fields.keys()].map((name) =>
-    findReceiver(destination, name),
+  // The name of a scratch table may be longer than that of the original.
+  const labelled = findColumn(copy.shape.columns, destination.trace.tableField ?? '')
+  if (labelled !== undefined && labelled.limit < 64) copy.relaxed.set(labelled, TEXT)
+
+  const received = new Set(
+    Array.from(destination.trace.fields.keys(), (name) => findReceiver(destination, name)),
   )
   for (const column of copy.shape.hasTriggers ? copy.shape.columns : []) {
-    const isFilled = received.includes(column) || destination.trace.added.includes(column.name)
-    if (!isFilled && column.isRequired && column.filling === 'none') copy.relaxed.add(column)
+    const isFilled = received.has(column) || destination.trace.added.includes(column.name)
+    if (!isFilled && column.isRequired && column.filling === 'none')
+      copy.relaxed.set(column, column.sqlType)
   }
+}
+
+function presetsOf({ origin, trace, destinations, presets }: Route): Route['presets'] {
+  const conversions = new Map(
+    [trace, ...destinations.map((each) => each.trace)].flatMap((each) => [...each.conversions]),
+  )
+  const converted = origin.shape.columns.flatMap((column) => {
+    const conversion = conversions.get(column.name)
+    const generate = conversion && generatorFor(column, conversion)
+    return generate === undefined ? [] : [[column.name, generate] as const]
+  })
+  return new Map([...converted, ...presets])
 }
 
 function fieldOf(column: Column, route: Route, { shiftsTimes, routes }: FillOptions): Field {

@@ -40,8 +40,7 @@ export function findMentioned<Named extends { readonly name: string }>(
   sql: string,
   columns: readonly Named[],
 ): readonly Named[] {
-  const names = tokenize(sql)
-    .filter((token) => !token.startsWith("'"))
-    .map((token) => unquote(token).toLowerCase())
-  return columns.filter(({ name }) => names.includes(name.toLowerCase()))
+  const identifiers = tokenize(sql).filter((token) => !token.startsWith("'"))
+  const names = new Set(identifiers.map((token) => unquote(token).toLowerCase()))
+  return columns.filter(({ name }) => names.has(name.toLowerCase()))
 }

@@ -28,8 +28,8 @@ export class TableCopy {
    * the referenced columns. Any other foreign key is omitted.
    */
   readonly parents = new Map<ForeignKey, TableCopy | 'keys'>()
-  /** Columns that lose NOT NULL, because a trigger may fill them. */
-  readonly relaxed = new Set<Column>()
+  /** Columns that have only this type and no constraint, as when a trigger may fill them. */
+  readonly relaxed = new Map<Column, string>()
   readonly #parentRows = new Set<string>()
 
   constructor(database: ScratchDatabase, shape: TableShape, id: TableId) {
@@ -55,9 +55,10 @@ export class TableCopy {
     }
 
     const parts = [
-      ...shape.columns.map((each) =>
-        this.relaxed.has(each) ? this.#plainColumn(each) : each.definition,
-      ),
+      ...shape.columns.map((each) => {
+        const type = this.relaxed.get(each)
+        return type === undefined ? each.definition : `${database.listOf([each.name])} ${type}`
+      }),
       ...shape.constraints,
       ...this.checks.flatMap(({ isOfType, expression }) =>
         isOfType === true ? [] : `CHECK (${expression})`,
@@ -119,7 +120,7 @@ export class TableCopy {
     const parts = [
       ...omitted,
       ...(hasTriggers ? ['the triggers'] : []),
-      ...[...this.relaxed].map(({ name }) => `the constraints on ${name}`),
+      ...[...this.relaxed.keys()].map(({ name }) => `the constraints on ${name}`),
       ...foreignKeys
         .filter((key) => !this.parents.has(key))
         .map(({ columns }) => `the foreign key (${columns.join(', ')})`),

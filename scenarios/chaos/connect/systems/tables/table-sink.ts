@@ -6,7 +6,7 @@ import type { ScratchDatabase } from './scratch-database.ts'
 import { readTable } from './table-copy.ts'
 import type { TableShape } from './table-shape.ts'
 import type { Limits } from './table-sources.ts'
-import { selectFields, traceTransforms, type Trace } from './transform-trace.ts'
+import { convertFields, selectFields, traceTransforms, type Trace } from './transform-trace.ts'
 
 const COORDINATES = ['__connect_topic', '__connect_partition', '__connect_offset']
 
@@ -43,16 +43,20 @@ export class TableSink {
     const appends = insertMode === 'insert' ? `${name} has insert.mode=insert` : undefined
     return {
       update: keyMode === 'kafka' ? `${name} uses the offset as the key` : appends,
-      delete: isTrue(settings['delete.enabled'])
-        ? undefined
-        : `${name} lacks delete.enabled=true${this.isDebezium ? '' : ', so a tombstone would fail its task'}`,
+      delete: isTrue(settings['delete.enabled']) ? undefined : `${name} lacks delete.enabled=true`,
     }
   }
 
   /** Applies the transforms and the lists of fields. `key` has the columns of the record's key. */
   trace(start: Trace, key: readonly string[] = []): Trace {
     const { settings, keyMode, keyFields } = this
-    const trace = traceTransforms(settings, start)
+    const unit = settings['timestamp.precision.mode']?.toLowerCase() ?? 'microseconds'
+    const times = listOf(settings['timestamp.fields.list'])
+    const trace = convertFields(traceTransforms(settings, start), times, {
+      to: 'time',
+      unit,
+      format: "yyyy-MM-dd'T'HH:mm:ss'Z'",
+    })
     const namesIn = (setting: string): readonly string[] =>
       listOf(settings[setting])
         .filter((entry) => !entry.includes(':') || entry.startsWith(`${trace.topic}:`))

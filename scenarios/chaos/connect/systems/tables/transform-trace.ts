@@ -10,6 +10,14 @@ import { isTrue, listOf, transformsOf, type Settings, type Transform } from '../
 const NEUTRAL =
   /^(?:InsertHeader|DropHeaders|SetSchemaMetadata.*|TimestampRouter|PartitionRouting|.*\$Key)$/
 
+export type Conversion =
+  | { readonly to: 'number'; readonly limit: number }
+  | {
+      readonly to: 'time'
+      readonly format?: string | undefined
+      readonly unit?: string | undefined
+    }
+
 /** The records of one table at one point of the pipeline. */
 export interface Trace {
   readonly topic: string
@@ -17,6 +25,10 @@ export interface Trace {
   readonly fields: ReadonlyMap<string, string>
   /** The columns whose values are masked or converted. */
   readonly altered: readonly string[]
+  /** How a transform first parses a column. */
+  readonly conversions: ReadonlyMap<string, Conversion>
+  /** The added field that has the name of the source's table. */
+  readonly tableField?: string | undefined
   /** The fields that transforms add. */
   readonly added: readonly string[]
   /** The columns that are copied to the key. */
@@ -36,6 +48,7 @@ export function startTrace(topic: string, columns: readonly string[] = []): Trac
     topic,
     fields: new Map(columns.map((name) => [name, name])),
     altered: [],
+    conversions: new Map(),
     added: [],
     keyed: [],
     isEnvelope: false,
@@ -52,7 +65,7 @@ export function traceTransforms(
   start: Trace,
   outboxTopic = start.topic,
 ): Trace {
-  return transformsOf(settings).reduce((trace, transform) => {
+  const step = (trace: Trace, transform: Transform): Trace => {
     const scope = scopeOf(settings, transform, trace.topic)
     if (scope === 'tombstones' && transform.type === 'Filter') {
       return { ...trace, deletes: { ...trace.deletes, tombstones: 0 } }
@@ -62,7 +75,9 @@ export function traceTransforms(
     }
     if (scope === 'unknown') return blocked(trace, transform)
     return scope === 'rows' ? applyTransform(trace, transform) : trace
-  }, start)
+  }
+
+  return transformsOf(settings).reduce(step, start)
 }
 
 /** The name that a field must have in a sink's input to end up with this name. */
@@ -130,10 +145,8 @@ function applyTransform(trace: Trace, transform: Transform): Trace {
 }
 
 function changeRow(trace: Trace, { type, values }: Transform): Trace | null {
-  const named = pairsOf(values['fields'] ?? values['field'] ?? values['spec']).map(([name]) => name)
-  const columns = [...trace.fields].flatMap(([column, field]) =>
-    named.includes(field) ? column : [],
-  )
+  const named = listOf(values['fields'] ?? values['field'])
+  const columns = columnsOf(trace, named)
 
   switch (type) {
     case 'Flatten$Value':
@@ -141,9 +154,19 @@ function changeRow(trace: Trace, { type, values }: Transform): Trace | null {
     case 'ValueToKey':
       return { ...trace, keyed: [...trace.keyed, ...columns] }
     case 'MaskField$Value':
-    case 'Cast$Value':
-    case 'TimestampConverter$Value':
       return { ...trace, altered: [...trace.altered, ...columns] }
+    case 'Cast$Value':
+      return pairsOf(values['spec']).reduce(
+        (each, [field = '', to]) =>
+          convertFields(each, [field], { to: 'number', limit: to === 'int8' ? 127 : 32_767 }),
+        trace,
+      )
+    case 'TimestampConverter$Value':
+      return convertFields(trace, named, {
+        to: 'time',
+        format: values['format'],
+        unit: values['unix.precision'],
+      })
     case 'ReplaceField$Value': {
       const included = listOf(values['include'] ?? values['whitelist'])
       const excluded = listOf(values['exclude'] ?? values['blacklist'])
@@ -155,11 +178,32 @@ function changeRow(trace: Trace, { type, values }: Transform): Trace | null {
         fields: new Map([...fields].map(([column, field]) => [column, rename(field)])),
         added: added.map(rename),
         deletedField: rename(trace.deletedField),
+        tableField: trace.tableField && rename(trace.tableField),
       }
     }
     default:
       return null
   }
+}
+
+export function convertFields(
+  trace: Trace,
+  fields: readonly string[],
+  conversion: Conversion,
+): Trace {
+  const columns = columnsOf(trace, fields)
+  return {
+    ...trace,
+    altered: [...trace.altered, ...columns],
+    conversions: new Map([
+      ...columns.map((each) => [each, conversion] as const),
+      ...trace.conversions,
+    ]),
+  }
+}
+
+function columnsOf(trace: Trace, fields: readonly string[]): readonly string[] {
+  return [...trace.fields].flatMap(([column, field]) => (fields.includes(field) ? column : []))
 }
 
 /** An empty `included` selects every field. */
@@ -186,6 +230,7 @@ function unwrap(trace: Trace, settings: Settings): Trace {
   return {
     ...trace,
     isEnvelope: false,
+    tableField: added[values['add.fields'].findIndex((each) => /^(?:source\.)?table\b/.test(each))],
     added: hasValue ? [...added, '__deleted'] : added,
     deletes: { hasValue, tombstones: tombstones + Number(!hasValue && deletes !== 'drop') },
   }

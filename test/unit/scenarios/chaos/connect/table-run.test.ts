@@ -122,6 +122,19 @@ it.for<[string, string, object?, object?]>([
   expect(await (await open(schema, sink, source)).report()).toContain(text)
 })
 
+it('generates values that a transform can parse, and keys that fit their references', async () => {
+  const { write } = await open(
+    'CREATE TABLE t (id BIGINT PRIMARY KEY, parent SMALLINT REFERENCES t, day TEXT NOT NULL)',
+    {
+      transforms: 'day',
+      'transforms.day.type': 'TimestampConverter$Value',
+      'transforms.day.field': 'day',
+      'transforms.day.format': 'dd.MM.yyyy',
+    },
+  )
+  expect(Object.fromEntries((await write()).values)).toMatchObject({ id: '1', day: '01.01.2001' })
+})
+
 it('blames itself when it runs out of rows', async () => {
   const { write } = await open('CREATE TABLE t (id INT PRIMARY KEY CHECK (id = 1))')
   await write()
