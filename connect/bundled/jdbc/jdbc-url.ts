@@ -46,6 +46,8 @@ export interface MysqlTarget {
   /** The type of TINYINT(1) and BIT(1), on which the MySQL and MariaDB drivers disagree. */
   readonly bitType: 'INT8' | 'BOOLEAN'
   readonly isTinyIntBit: boolean
+  /** `transformedBitIsBoolean`: Connector/J reports TINYINT(1) as a boolean. */
+  readonly isTinyIntBoolean: boolean
   readonly isYearDate: boolean
   /** The original's driver prepares statements on the server, whose results are binary. */
   readonly hasBinaryResults: boolean
@@ -74,6 +76,10 @@ type Target = PostgresTarget | MysqlTarget | SqliteTarget | OracleTarget
 export type JdbcTarget = Target & {
   readonly socketTimeoutMs: number | undefined
   readonly warnings: readonly string[]
+  /** The driver's parameters as they were written. */
+  readonly parameters: Readonly<Record<string, string>>
+  /** The correct name of each parameter that applies although it was written in another case. */
+  readonly miscased: readonly string[]
 }
 
 const CONNECT_TIMEOUT_MS = 10_000
@@ -92,7 +98,7 @@ const UNSUPPORTED = {
   postgres:
     /^(?:ssl(?!ResponseTimeout|Negotiation)|socketFactory|gss|kerberos|jaas|authenticationPlugin|channelBinding|requireAuth|service$|PG(?:HOST|PORT|DBNAME)|(?:host|port|dbname)$)/i,
   mysql:
-    /(?:key|trust)Store|socket(?:Factory|$)|tls(?:Versions|Protocols|Ciphersuites)|enabledSsl|CipherSuites|authenticationPlugin|^password\d|forceConnectionTimeZone|transformedBitIsBoolean|useOldAliasMetadata|databaseTerm|Interceptors|AreStrings|BlobToStoreUTF8|padCharsWithSpace|initSql|^(?:host|port|dbname|timezone)$/i,
+    /(?:key|trust)Store|socket(?:Factory|$)|tls(?:Versions|Protocols|Ciphersuites)|enabledSsl|CipherSuites|authenticationPlugin|^password\d|forceConnectionTimeZone|useOldAliasMetadata|databaseTerm|Interceptors|AreStrings|BlobToStoreUTF8|padCharsWithSpace|initSql|^(?:host|port|dbname|timezone)$/i,
   sqlite:
     /^(?:key|cipher|hexkey_mode|date_string_format|open_mode|mode|vfs|\w+_triggers|case_sensitive_like)$/i,
   oracle:
@@ -101,6 +107,7 @@ const UNSUPPORTED = {
 
 /** Parameters by name, ignoring case. Each is removed when it is read, so that none is overlooked. */
 class Parameters {
+  readonly miscased: string[] = []
   readonly #unread: Map<string, readonly [string, string]>
 
   /** The last value of a name wins. */
@@ -115,6 +122,7 @@ class Parameters {
   text(name: string): string | undefined {
     const pair = this.#unread.get(name.toLowerCase())
     this.#unread.delete(name.toLowerCase())
+    if (pair !== undefined && pair[0] !== name) this.miscased.push(name)
     return pair?.[1]
   }
 
@@ -149,7 +157,8 @@ class Parameters {
   /** Removes a parameter if its value describes what the connector does anyway. */
   accept(name: string, values: RegExp | string): void {
     const value = this.peek(name) ?? ''
-    if (typeof values === 'string' ? values === value : values.test(value)) this.text(name)
+    if (typeof values === 'string' ? values === value : values.test(value))
+      this.#unread.delete(name.toLowerCase())
   }
 }
 
@@ -163,7 +172,8 @@ export function parseJdbcUrl(url: string, properties: Pairs, timeZone: string): 
   const inUrl = queryStart < 0 ? [] : parseQuery(rest.slice(queryStart + 1))
   // The URL takes precedence in the PostgreSQL and MariaDB drivers, and the properties in the others.
   const urlWins = scheme === 'postgresql' || scheme === 'mariadb'
-  const parameters = new Parameters(urlWins ? [...properties, ...inUrl] : [...inUrl, ...properties])
+  const pairs = urlWins ? [...properties, ...inUrl] : [...inUrl, ...properties]
+  const parameters = new Parameters(pairs)
   const target = parseTarget(scheme, location, parameters)
   const socketTimeoutMs = parseSocketTimeoutMs(target, parameters)
   parameters.accept('serverTimezone', timeZone)
@@ -177,7 +187,8 @@ export function parseJdbcUrl(url: string, properties: Pairs, timeZone: string): 
     const hint = /timezone$/i.test(name) ? ' Timestamps are converted with db.timezone.' : ''
     return `The connection parameter ${name} has no effect.${hint}`
   })
-  return { ...target, socketTimeoutMs, warnings }
+  const { miscased } = parameters
+  return { ...target, socketTimeoutMs, warnings, miscased, parameters: Object.fromEntries(pairs) }
 }
 
 function parseTarget(scheme: string, location: string, parameters: Parameters): Target {
@@ -288,6 +299,8 @@ function parsePostgres(location: string, parameters: Parameters): PostgresTarget
     keyPassword: parameters.text('sslpassword'),
   }
   const options = parsePostgresOptions(parameters.text('options') ?? '')
+  // -1 prepares every statement.
+  parameters.accept('prepareThreshold', '-1')
   const mayPrepare = parameters.integer('prepareThreshold') !== 0
   return {
     kind: 'postgres',
@@ -346,6 +359,7 @@ function parseMysql(location: string, parameters: Parameters, isMariadb: boolean
       false,
     bitType: isMariadb ? 'BOOLEAN' : 'INT8',
     isTinyIntBit: parameters.flag('tinyInt1isBit') ?? true,
+    isTinyIntBoolean: !isMariadb && parameters.flag('transformedBitIsBoolean') === true,
     isYearDate: parameters.flag('yearIsDateType') ?? true,
     hasBinaryResults:
       parameters.peekFlag('useCursorFetch') || parameters.peekFlag('useServerPrepStmts'),

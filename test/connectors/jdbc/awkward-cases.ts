@@ -62,9 +62,15 @@ export function awkwardCases(getPostgres: () => TestDatabase, getMysql: () => Te
     k = await original.startCluster()
     // An extension can be installed only once in a database.
     databases = { postgresql: await getPostgres().createDatabase('awkward'), mysql: getMysql() }
+
+    // The results were recorded on servers in UTC.
+    await getMysql().query("SET GLOBAL time_zone = '+00:00'")
     await getPostgres().query("ALTER DATABASE awkward SET timezone = 'UTC'")
   })
-  afterAll(() => k.stop())
+  afterAll(async () => {
+    await k.stop()
+    await getMysql().query("SET GLOBAL time_zone = 'SYSTEM'")
+  })
 
   it.concurrent.for(inputs)('$name', async ({ failure, ...input }) => {
     const observed = await new AwkwardRun(k, databases[input.database], input).observe()

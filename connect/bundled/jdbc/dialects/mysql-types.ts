@@ -52,7 +52,9 @@ function mappingOf(field: FieldPacket, target: MysqlTarget): ColumnMapping {
   switch (field.columnType) {
     case TYPE.tiny:
       if (isUnsigned) return { type: 'INT16' }
-      return { type: length === 1 && target.isTinyIntBit ? target.bitType : 'INT8' }
+      if (length !== 1 || !target.isTinyIntBit) return { type: 'INT8' }
+      if (!target.isTinyIntBoolean) return { type: target.bitType }
+      return { type: 'BOOLEAN', normalize: (cell) => Number(cell) > 0 || cell === '-1' }
     case TYPE.short:
       return { type: isUnsigned ? 'INT32' : 'INT16' }
     case TYPE.int24:
@@ -85,7 +87,7 @@ function mappingOf(field: FieldPacket, target: MysqlTarget): ColumnMapping {
     case TYPE.datetime:
       return { type: 'TIMESTAMP', normalize, differenceOf: dateDifferenceOf }
     case TYPE.time:
-      return { type: 'TIME' }
+      return { type: 'TIME', ...(!target.isMariadb && { differenceOf: timeDifferenceOf }) }
     case TYPE.null:
       return { type: null }
     case TYPE.json:
@@ -115,4 +117,10 @@ function dateDifferenceOf(cell: Cell): string | null {
   )
   if (days !== null || text.startsWith('0000-00-00')) return null
   return 'has a date that does not exist. It fails the task here, but the original reads a nearby date.'
+}
+
+function timeDifferenceOf(cell: Cell): string | null {
+  return Number.parseInt(String(cell), 10) >= 24
+    ? "has a duration of 24 hours or more, which the original's driver fails on. Cast it to text."
+    : null
 }

@@ -30,6 +30,16 @@ const CAST_TYPES = new Set(['json', 'jsonb', 'uuid'])
 const MISMATCH_STATES = ['42804', '42883', '42846']
 /** These types would read bytes as their internal representation. */
 const BINARY_ENCODED = /^(?:int|float|numeric|money|bool|date|time|oid|_)/
+const PLAIN_NAME = /^[\p{L}_][\p{L}\d_$]*$/u
+/** MySQL also allows a name to start with a digit or a dollar sign, unless it reads as a number. */
+const PLAIN_MYSQL_NAME = /^(?!\d+(?:$|e\d))[\p{L}\d_$]+$/iu
+/** The MySQL columns that store the same value for a binary parameter as for a literal. */
+const EXACT_COLUMNS: Partial<Record<ValueType, RegExp>> = {
+  FLOAT32: /^float/,
+  FLOAT64: /^(?:float|double|decimal)/,
+  TIME: /^time$/,
+  TIMESTAMP: /^(?:date|time)/,
+}
 
 /** How a field is sent to its column. */
 export interface Binding {
@@ -37,6 +47,8 @@ export interface Binding {
   readonly casts: string
   /** Why the original could not write a value to the column, if it could not. */
   readonly difference: string | null
+  /** The original does not send such a record to the dead letter queue. */
+  readonly failsTask?: boolean
 }
 
 export const UNTYPED: Binding = { casts: '', difference: null }
@@ -81,6 +93,15 @@ export class OriginalWrites {
   async bindingOf(table: string, column: TypedColumn): Promise<Binding> {
     const { name, typeName, type, isArray, isCompared, hasFieldName } = column
     const { target } = this.#database
+    if (
+      target.kind === 'mysql' &&
+      target.hasBinaryResults &&
+      EXACT_COLUMNS[type]?.test(typeName) === false
+    ) {
+      const difference = `The ${typeName} column ${name} of ${table} gets a ${type} field as a literal here. With useServerPrepStmts or useCursorFetch the original sends it in binary, which MySQL rounds differently`
+      return { ...UNTYPED, difference, failsTask: true }
+    }
+
     const element = PARAMETER_TYPES[type]
     if (target.kind !== 'postgres' || element === undefined) return UNTYPED
 
@@ -101,14 +122,17 @@ export class OriginalWrites {
     return {
       // As text, the bytes are rejected, and a null is still accepted.
       casts: isMisread ? `::bytea::text::${this.#database.dialect.quote(typeName)}` : '',
-      difference: `The ${typeName} column ${name} of ${table} ${isCompared ? 'is compared with' : 'gets'} a ${type} field. The original sends it as ${parameter}, which PostgreSQL rejects${advice}`,
+      difference: `The ${typeName} column ${name} of ${table} ${isCompared ? 'is compared with' : 'gets'} a ${type} ${isArray ? 'array' : 'field'}. The original sends it as ${parameter}, which PostgreSQL rejects${advice}`,
     }
   }
 
   /** The original neither escapes the quotes in a name nor expects the database to truncate it. */
   checkNames(names: readonly string[]): void {
-    const { dialect } = this.#database
+    const { dialect, target } = this.#database
     for (const name of names) {
+      if (target.kind === 'mysql' && name.endsWith('\\')) {
+        this.reject(`The original's driver reads the end of the name ${name} as an escaped quote`)
+      }
       if (dialect.quote(name).length > name.length + 2) {
         this.reject(`The quote in the name ${name} is escaped here, but not by the original`)
       }
@@ -120,11 +144,23 @@ export class OriginalWrites {
     }
   }
 
+  /** Kafkette reads both kinds of quotes in a table's name, and the original only the database's. */
+  checkQuotes(tableName: string): void {
+    const { kind } = this.#database.target
+    const [own, other] = kind === 'mysql' ? ['`', '"'] : ['"', '`']
+    if (kind === 'sqlite' || !tableName.split('.').some((part) => part.startsWith(other))) return
+
+    rejectDifference(
+      this.#context,
+      `The quotes in the table name ${tableName} are removed here, but the original keeps them as part of the name. Quote it with ${own} instead`,
+    )
+  }
+
   /** With `quote.sql.identifiers=never`, the original writes names into its SQL as they are. */
   async checkUnquoted(names: readonly string[]): Promise<void> {
+    const plainName = this.#database.target.kind === 'mysql' ? PLAIN_MYSQL_NAME : PLAIN_NAME
     for (const name of names) {
-      const isPlain = /^[\p{L}_][\p{L}\d_$]*$/u.test(name)
-      if (isPlain && !(await this.#database.isReserved(name))) continue
+      if (plainName.test(name) && !(await this.#database.isReserved(name))) continue
       this.reject(
         `The name "${name}" is quoted here. With quote.sql.identifiers=never the original does not quote it, which is a syntax error`,
       )

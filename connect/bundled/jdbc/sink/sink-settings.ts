@@ -9,6 +9,7 @@ import {
   CREDENTIALS_PROVIDER,
   ORIGINAL,
 } from '../connection-settings.ts'
+import { OriginalSettings } from '../original-settings.ts'
 
 const SETTINGS = {
   ...CONNECTION_SETTINGS,
@@ -124,6 +125,8 @@ const SETTINGS = {
 
 export type SinkValues = ValuesOf<typeof SETTINGS>
 
+const originalSettings = new OriginalSettings('sink')
+
 export const sinkSettings = new ConnectorSettings({
   ...ORIGINAL,
   settings: SETTINGS,
@@ -133,8 +136,13 @@ export const sinkSettings = new ConnectorSettings({
   check: (values, properties, mode) => [
     ...connectionProblems(values, properties),
     ...keyProblems(values, mode),
+    ...originalSettings.problems(values, properties, mode),
   ],
-  warn: complexTypeWarnings,
+  rejectedByOriginal: (values, properties) => originalSettings.rejected(values, properties),
+  warn: (values, properties) => [
+    ...complexTypeWarnings(values),
+    ...originalSettings.warnings(values, properties),
+  ],
 })
 
 function keyProblems(values: SinkValues, mode: PluginMode): readonly SettingProblem[] {

@@ -1,7 +1,7 @@
-import { followsOriginal } from '../../../api/differences.ts'
+import { followsOriginal, rejectDifference, strictModeProblem } from '../../../api/differences.ts'
 import type { Schema } from '../../../api/data/schema.ts'
 import { sameSchema } from '../../../api/data/struct.ts'
-import { ConnectError } from '../../../api/errors.ts'
+import { ConnectError, DataError } from '../../../api/errors.ts'
 import type { PluginContext, SinkRecord } from '../../../api/plugin-types.ts'
 import type { Database } from '../database.ts'
 import type {
@@ -45,7 +45,7 @@ interface MatchedColumn extends RecordField, FieldEncoder {
   readonly hasFieldName: boolean
 }
 
-type PlannedColumn = MatchedColumn & WrittenColumn & Pick<Binding, 'difference'>
+type PlannedColumn = MatchedColumn & WrittenColumn & Omit<Binding, 'casts'>
 
 interface CachedPlan extends WritePlan {
   readonly keySchema: Schema | null
@@ -122,9 +122,11 @@ export class WritePlanner {
     if (rest.length > 0 || (catalog !== undefined && !this.#database.isOwnCatalog(catalog))) {
       const original = rest.length > 0 ? ', of which the original uses only the first two' : ''
       const message = `The table name ${text} has too many parts${original}. Set table.name.format, or rename the topic with RegexRouter.`
-      throw rest.length > 0 ? new ConnectError(message) : new UnusableTableError(message)
+      if (rest.length === 0) throw new UnusableTableError(message)
+      throw new ConnectError(this.#context.strict === true ? strictModeProblem(message) : message)
     }
 
+    this.#original.checkQuotes(text)
     this.#original.checkNames(parts.map((part) => part.slice(0, MAX_TABLE_CHARS)))
     if (this.#database.target.kind === 'mysql' && schema !== undefined && session.schema !== null) {
       this.#original.reject(
@@ -189,9 +191,14 @@ export class WritePlanner {
     { type, columns }: TableDefinition,
     fields: readonly RecordField[],
   ): readonly string[] {
-    const { dialect } = this.#database
+    const { dialect, target } = this.#database
     const tableName = plainNameOf(table)
-    if (!this.#values['table.types'].some((allowed) => allowed.toUpperCase() === type)) {
+    // After its CREATE TABLE has failed, the original uses whatever MySQL has under that name.
+    const allowsAnyType = target.kind === 'mysql' && this.#values['auto.create']
+    if (
+      !allowsAnyType &&
+      !this.#values['table.types'].some((allowed) => allowed.toUpperCase() === type)
+    ) {
       throw new UnusableTableError(`${tableName} is a ${type}, which table.types does not include`)
     }
     const missing = fields.filter(
@@ -250,9 +257,9 @@ export class WritePlanner {
     for (const field of fields) {
       const isCompared = field.isKey && (kind === 'delete' || kind === 'update')
       const column = this.#columnOf(field, definition)
-      const { casts, difference } = await this.#bindingOf(column, quotedTable, isCompared)
+      const { casts, ...binding } = await this.#bindingOf(column, quotedTable, isCompared)
       const expression = casts === '' ? undefined : (parameter: string): string => parameter + casts
-      columns.push({ ...column, expression, difference })
+      columns.push({ ...column, ...binding, expression })
     }
     if (new Set(columns.map(({ name }) => name)).size < columns.length) {
       throw new RejectedRowError(
@@ -270,10 +277,13 @@ export class WritePlanner {
     }
     const rowOf = (each: SinkRecord): Parameter[] => {
       const row: Parameter[] = []
-      for (const { read, encode, difference } of columns) {
+      for (const { read, encode, difference, failsTask } of columns) {
         const value = read(each)
         // The original sends a null without a type, which suits every column.
-        if (difference !== null && value !== null) this.#original.reject(difference)
+        if (difference !== null && value !== null) {
+          if (failsTask === true) rejectDifference(this.#context, difference)
+          else this.#original.reject(difference)
+        }
         row.push(value === null ? null : encode(value))
       }
       return row
@@ -313,7 +323,7 @@ export class WritePlanner {
       return UNTYPED
     if (!hasComplexTypes && schema.type === 'ARRAY' && !PRIMITIVE_ELEMENTS.test(type)) {
       const difference = `An array of ${type} is written to the column ${name} of ${table} here, but the original writes only arrays of numbers, booleans and strings`
-      return { ...UNTYPED, difference }
+      return { ...UNTYPED, difference, failsTask: true }
     }
 
     // PostgreSQL can parse the string, if the original sends it without a type.
@@ -333,7 +343,12 @@ export class WritePlanner {
   }
 
   #stored(name: string): string {
-    return storedNameOf(name, this.#database.dialect, this.#values['quote.sql.identifiers'])
+    try {
+      return storedNameOf(name, this.#database.dialect, this.#values['quote.sql.identifiers'])
+    } catch (error) {
+      // The original leaves an invalid name for the database to reject.
+      throw error instanceof DataError ? new RejectedRowError(error.message) : error
+    }
   }
 
   #quoted(name: string): string {

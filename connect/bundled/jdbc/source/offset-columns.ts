@@ -1,3 +1,4 @@
+import { strictModeProblem } from '../../../api/differences.ts'
 import { ConnectError } from '../../../api/errors.ts'
 import { JavaPattern } from '../../../../src/base/patterns/java-pattern.ts'
 import type { Session, TableColumn, TableId } from '../dialect.ts'
@@ -55,11 +56,7 @@ export async function findOffsetColumns(
   const find = (name: string): TableColumn => {
     const column =
       name === '' ? columns.find((each) => each.isAutoIncrement) : findColumn(columns, name)
-    if (column === undefined) {
-      const wanted =
-        name === '' ? 'auto-increment column. Set incrementing.column.name.' : `column ${name}`
-      throw new ConnectError(`The table ${tableName} has no ${wanted}`)
-    }
+    if (column === undefined) throw missingColumn(tableName, name, input)
     compareName(name || column.name, column.name, input)
     return column
   }
@@ -79,6 +76,14 @@ export async function findOffsetColumns(
     incrementingField: idName === '' ? incrementing : idName,
     timestamps: times.map(({ name }) => name),
   }
+}
+
+function missingColumn(tableName: string, name: string, { context }: SourceInput): ConnectError {
+  if (name !== '') return new ConnectError(`The table ${tableName} has no column ${name}`)
+
+  const message = `The table ${tableName} has no auto-increment column. Set incrementing.column.name.`
+  const difference = `${message} The task fails here, but the original stays RUNNING and delivers nothing.`
+  return new ConnectError(context.strict === true ? strictModeProblem(difference) : message)
 }
 
 function mappedColumns(

@@ -1,6 +1,7 @@
 // Reports the tables and columns that Kafkette finds and the original does not.
 import { rejectDifference } from '../../../api/differences.ts'
 import type { TableId } from '../dialect.ts'
+import { UNKNOWN_DATABASE } from '../preview/offline-connection.ts'
 import { isReservedWord } from '../preview/reserved-words.ts'
 import type { SourceInput } from './source-input.ts'
 
@@ -11,7 +12,19 @@ export function compareTableName({ schema, name }: TableId, input: SourceInput):
   compareKeywords([schema ?? name], input)
 
   const { target } = input.database
-  const catalog = input.values['catalog.pattern'] ?? schema
+  const catalog = input.values['catalog.pattern']
+  // A preview may have placeholders for the pattern and for the database.
+  if (catalog === null || catalog.includes('${')) return
+
+  if (
+    target.kind === 'postgres' &&
+    ![catalog, UNKNOWN_DATABASE].includes(target.login.database ?? catalog)
+  ) {
+    rejectDifference(
+      input.context,
+      'catalog.pattern is ignored here, but the original finds no table unless it is the database of connection.url. Use schema.pattern to select a schema.',
+    )
+  }
   if (target.kind === 'mysql' && !target.isMariadb && catalog !== schema) {
     rejectDifference(
       input.context,

@@ -1,7 +1,7 @@
-import { rejectDifference } from '../../../api/differences.ts'
+import { rejectDifference, strictModeProblem } from '../../../api/differences.ts'
 import { ConnectError, DataError } from '../../../api/errors.ts'
 import type { SourceMap, SourceRecord, SourceTaskContext } from '../../../api/plugin-types.ts'
-import type { Cursor, ResultColumn, Row, Session, TableId } from '../dialect.ts'
+import type { Cell, Cursor, ResultColumn, Row, Session, TableId } from '../dialect.ts'
 import { timestampOfMs, type Timestamp } from '../sql-calendar.ts'
 import { findColumn, plainNameOf, quotedNameOf } from '../table-names.ts'
 import type { OffsetColumns } from './offset-columns.ts'
@@ -93,7 +93,7 @@ export class PolledQuery {
   #convert(result: Result, rows: readonly Row[]): readonly SourceRecord[] {
     return rows.map((row) => {
       if (result.idIndex === null) return this.#recordOf(row, result, this.#offset)
-      const incrementing = this.#idOf(row, result.idIndex)
+      const incrementing = this.#idOf(cellOf(row, result.idIndex, result.cursor))
       const time = result.timeIndexes.length === 0 ? null : this.#timeOf(row, result)
       const offset = time === null ? { incrementing } : { incrementing, ...offsetOf(time) }
       return this.#recordOf(row, result, offset)
@@ -131,8 +131,8 @@ export class PolledQuery {
     }
   }
 
-  #idOf(row: Row, index: number): number | bigint {
-    const id = parseInt64(row[index] ?? null)
+  #idOf(cell: Cell): number | bigint {
+    const id = parseInt64(cell)
     if (id !== null) return id
     throw new DataError(
       `The incrementing column ${this.#options.columns.incrementing} must contain 64-bit integers`,
@@ -142,9 +142,7 @@ export class PolledQuery {
   #timeOf(row: Row, { timeIndexes, cursor }: Result): Timestamp {
     const { dialect, calendar } = this.#options.database
     for (const index of timeIndexes) {
-      const raw = row[index] ?? null
-      const normalize = cursor.columns[index]?.normalize
-      const cell = raw === null || normalize === undefined ? raw : normalize(raw)
+      const cell = cellOf(row, index, cursor)
       if (cell !== null) return dialect.readTimestamp(cell, calendar)
     }
     throw new DataError('Every timestamp column of a selected row is null')
@@ -192,8 +190,11 @@ export class PolledQuery {
         `The column ${name} is not a timestamp, which fails the task here. With timestamp.granularity=${granularity}, the original compares it with timestamps anyway.`,
       )
     }
+
+    const message = `The column ${name} must have ${expected} type to track offsets, but its type is ${column.type ?? 'not supported'}`
+    const difference = `${message}. The task fails at once here, but the original stays RUNNING until its query returns a row.`
     throw new ConnectError(
-      `The column ${name} must have ${expected} type to track offsets, but its type is ${column.type ?? 'not supported'}`,
+      this.#options.context.strict === true ? strictModeProblem(difference) : message,
     )
   }
 
@@ -245,6 +246,12 @@ export class PolledQuery {
 
 export function topicOf(table: TableId | null, values: SourceValues): string {
   return values['topic.prefix'] + (table?.name ?? '')
+}
+
+function cellOf(row: Row, index: number, { columns }: Cursor): Cell {
+  const raw = row[index] ?? null
+  const normalize = columns[index]?.normalize
+  return raw === null || normalize === undefined ? raw : normalize(raw)
 }
 
 function offsetOf({ epochMs, nanos }: Timestamp): SourceMap {

@@ -61,9 +61,21 @@ export class SelectStatement {
   }
 
   #compareDriverSyntax(context: PluginContext): void {
+    const texts = new Set([...this.#query, ...this.#suffix].map(({ text }) => text))
+    if (this.#database === 'mysql' && texts.has('?')) {
+      rejectDifference(
+        context,
+        'A ? in the query gets no value. The task fails here, but the original stays RUNNING and delivers nothing.',
+      )
+    }
+    if (this.#database === 'mysql' && texts.has('{')) {
+      rejectDifference(
+        context,
+        "MySQL evaluates JDBC escapes such as {d '2020-01-01'} here, but the original's driver translates them, which can give another type. Use MySQL's own syntax.",
+      )
+    }
     if (this.#database !== 'postgres') return
 
-    const texts = new Set([...this.#query, ...this.#suffix].map(({ text }) => text))
     if (texts.has('?')) {
       rejectDifference(
         context,

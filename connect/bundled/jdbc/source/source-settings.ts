@@ -1,5 +1,7 @@
 import type { CheckResult } from '../../../../src/base/config-def.ts'
 import type { ValuesOf } from '../../../api/defined-config.ts'
+import { strictModeProblem } from '../../../api/differences.ts'
+import type { PluginMode } from '../../../api/plugin-types.ts'
 import { regexProblem } from '../../../api/regex-problem.ts'
 import { invalidValue, type ConfigValue } from '../../../../src/base/config-value.ts'
 import { ConnectorSettings, type SettingProblem } from '../../../api/connector-settings.ts'
@@ -10,6 +12,7 @@ import {
   CREDENTIALS_PROVIDER,
   ORIGINAL,
 } from '../connection-settings.ts'
+import { OriginalSettings } from '../original-settings.ts'
 
 const MODES = ['bulk', 'incrementing', 'timestamp', 'timestamp+incrementing']
 const NAME_FILTERS = ['table.whitelist', 'table.blacklist'] as const
@@ -202,6 +205,8 @@ const SETTINGS = {
 
 export type SourceValues = ValuesOf<typeof SETTINGS>
 
+const originalSettings = new OriginalSettings('source')
+
 export const sourceSettings = new ConnectorSettings({
   ...ORIGINAL,
   removed: { ...ORIGINAL.removed, 'hstore.handling.mode': null },
@@ -215,16 +220,22 @@ export const sourceSettings = new ConnectorSettings({
     },
   ],
   unsupported: [CREDENTIALS_PROVIDER],
-  check: (values, properties) => [
+  check: (values, properties, mode) => [
     ...connectionProblems(values, properties),
-    ...combinationProblems(values),
+    ...combinationProblems(values, mode),
+    ...originalSettings.problems(values, properties, mode),
   ],
-  rejectedByOriginal: (values) =>
-    queryOf(values) === '' ? tableSelectionProblems(values) : queryProblems(values),
-  warn: (values) =>
-    values['hstore.handling.mode'].toLowerCase() !== 'none' && !values['sql.complex.types.enable']
+  rejectedByOriginal: (values, properties) => [
+    ...(queryOf(values) === '' ? tableSelectionProblems(values) : queryProblems(values)),
+    ...originalSettings.rejected(values, properties),
+  ],
+  warn: (values, properties) => [
+    ...(values['hstore.handling.mode'].toLowerCase() !== 'none' &&
+    !values['sql.complex.types.enable']
       ? ['hstore.handling.mode has no effect without sql.complex.types.enable=true']
-      : complexTypeWarnings(values),
+      : complexTypeWarnings(values)),
+    ...originalSettings.warnings(values, properties),
+  ],
 })
 
 /** Empty if the connector copies tables. */
@@ -285,7 +296,7 @@ function tableSelectionProblems(values: SourceValues): readonly SettingProblem[]
   return values.mode.includes('incrementing') && !isSet(name) ? [{ name, message }] : []
 }
 
-function combinationProblems(values: SourceValues): SettingProblem[] {
+function combinationProblems(values: SourceValues, mode: PluginMode): SettingProblem[] {
   const problems: SettingProblem[] = []
   const isSet = (name: keyof SourceValues): boolean => String(values[name]) !== ''
   const add = (name: string, problem: string): void =>
@@ -310,7 +321,13 @@ function combinationProblems(values: SourceValues): SettingProblem[] {
     const isUsed = values.mode.includes(kind)
     // A table's incrementing column can be detected.
     const isRequired = isUsed && (hasQuery || (kind === 'timestamp' && !isSet(mapping)))
-    if (isRequired && !isSet(name)) add(name, `is required with mode=${values.mode}`)
+    if (isRequired && !isSet(name)) {
+      const message = `${name} is required with mode=${values.mode}.`
+      const isUnchecked = kind === 'timestamp' && (hasQuery || !values['validate.non.null'])
+      const difference = strictModeProblem(`${message} The original runs, but ignores timestamps.`)
+      problems.push({ name, message: isUnchecked && mode.strict === true ? difference : message })
+    }
+
     if (!isSet(mapping) || hasQuery) continue
     if (!isUsed) add(mapping, `cannot be combined with mode=${values.mode}`)
     else if (isSet(name)) add(mapping, `cannot be combined with ${name}`)

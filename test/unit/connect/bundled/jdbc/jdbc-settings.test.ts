@@ -113,3 +113,34 @@ describe('JDBC settings', () => {
     expect(sinkSettings.problems({ ...base, ...settings })).toMatchObject([{ name }])
   })
 })
+
+describe('JDBC settings that the original reads differently', () => {
+  const base = { 'connection.url': 'jdbc:mysql://h/d' }
+
+  it.each([
+    ['db.timezone', 'PST', 'must be a full ID'],
+    ['db.timezone', 'America/New_york', 'is case-sensitive'],
+    ['db.timezone', 'UTC+8', 'Write GMT+8'],
+    ['table.types', 'TABLE,View', 'all in lower case'],
+    ['connection.useSSL', '0', 'true, false, yes or no'],
+    ['connection.sslmode', 'REQUIRED', 'sslMode is written in another case'],
+    ['connection.characterEncoding', 'latin1', 'outside that encoding'],
+  ])('warns about %s=%s, and rejects it in strict mode', (name, value, message) => {
+    const properties = { ...base, [name]: value }
+    expect(sinkSettings.problems(properties)).toEqual([])
+    expect(sinkSettings.warnings(properties)).toEqual([expect.stringContaining(message)])
+    expect(() => sinkSettings.read(properties, { strict: true })).toThrow(message)
+  })
+
+  it.each([
+    ['db.timezone', 'CET'],
+    ['db.timezone', 'Asia/Kolkata'],
+    ['db.timezone', 'America/Port-au-Prince'],
+    ['db.timezone', '+02:00'],
+    ['table.types', 'TABLE,view'],
+    ['connection.serverTimezone', '${env:ZONE}'],
+    ['connection.characterSetResults', 'latin1'],
+  ])('accepts %s=%s in strict mode', (name, value) => {
+    expect(sinkSettings.problems({ ...base, [name]: value }, { strict: true })).toEqual([])
+  })
+})
