@@ -1,9 +1,30 @@
 import { expect, it } from 'vitest'
 import { isNotCreatedYet, openSink } from '../../../scenarios/chaos/external/sink.ts'
-import { assertScenario, connectorScenario } from '../../../scenarios/chaos/index.ts'
+import { assertScenario, connectorScenario, runScenario } from '../../../scenarios/chaos/index.ts'
 import { PASSWORD, USER } from '../../../fixture/launch/servers/external-server.ts'
 import { hookContext } from '../../system/scenarios/chaos/external/hook-context.ts'
 import type { TestDatabase } from './test-database.ts'
+
+const postgresSourceOf = (db: TestDatabase) => ({
+  name: 'source',
+  'connector.class': 'PostgresConnector',
+  'database.hostname': '127.0.0.1',
+  'database.port': db.server.port,
+  'database.user': USER,
+  'database.password': PASSWORD,
+  'database.dbname': db.name,
+  'topic.prefix': 'shop',
+  'table.include.list': 'public.orders',
+})
+
+const upsertSinkOf = (db: TestDatabase) => ({
+  'connector.class': 'JdbcSink',
+  'connection.url': `jdbc:${db.isPostgres ? 'postgresql' : 'mysql'}://127.0.0.1:${db.server.port}/${db.name}`,
+  'connection.user': USER,
+  'connection.password': PASSWORD,
+  'insert.mode': 'upsert',
+  'pk.mode': 'record_key',
+})
 
 /** The SQL sink of `kafkette chaos` shares the connectors' sessions. */
 export function chaosSinkCases(get: () => TestDatabase): void {
@@ -40,33 +61,61 @@ export function chaosSinkCases(get: () => TestDatabase): void {
     skip(!get().isPostgres)
     const db = await get().createDatabase('chaos_pipeline')
     await db.query(
-      'CREATE TABLE orders (id INT PRIMARY KEY, total NUMERIC(8, 2))',
+      'CREATE SEQUENCE calls',
+      "CREATE FUNCTION audit(INT) RETURNS BOOL LANGUAGE sql AS $$SELECT nextval('calls') > 0$$",
+      'CREATE DOMAIN audited AS INT CHECK (audit(VALUE))',
+      'CREATE DOMAIN quantity AS audited CHECK (VALUE > 500)',
+      'CREATE TABLE orders (id INT PRIMARY KEY, total NUMERIC(8, 2), items quantity)',
       "SELECT pg_create_logical_replication_slot('users_slot', 'pgoutput')",
       'INSERT INTO orders VALUES (1)',
     )
     const inventory = () =>
       db.query(`SELECT 'row ' || id FROM orders
         UNION SELECT tablename FROM pg_tables WHERE schemaname = 'public'
+        UNION SELECT 'calls ' || last_value FROM calls
         UNION SELECT pubname FROM pg_publication
         UNION SELECT slot_name || confirmed_flush_lsn FROM pg_replication_slots WHERE database = '${db.name}'
         ORDER BY 1`)
     const before = await inventory()
     const source = {
-      name: 'source',
-      'connector.class': 'PostgresConnector',
-      'database.hostname': '127.0.0.1',
-      'database.port': db.server.port,
-      'database.user': USER,
-      'database.password': PASSWORD,
-      'database.dbname': db.name,
-      'topic.prefix': 'shop',
+      ...postgresSourceOf(db),
       'slot.name': 'users_slot',
-      'table.include.list': 'public.orders',
+      'database.initial.statements': 'SET lock_timeout = 60000; DELETE FROM orders',
     }
     const target = 'source.database.hostname'
     const faults = [{ fault: 'dependency', target, effect: 'refuse', for: '300ms' }] as const
     await assertScenario(await connectorScenario({ connectors: [source], faults }))
     expect(await inventory()).toEqual(before)
+  })
+
+  it('does not pass a pipeline that lacks its publication and rejects tombstones', async ({
+    skip,
+  }) => {
+    skip(!get().isPostgres)
+    const db = await get().createDatabase('chaos_doubts')
+    await db.query(
+      'CREATE TABLE orders (id INT PRIMARY KEY, note TEXT)',
+      'CREATE PUBLICATION other FOR TABLE orders WHERE (id > 0)',
+    )
+    const connectors = [
+      {
+        ...postgresSourceOf(db),
+        'publication.autocreate.mode': 'disabled',
+        transforms: 'row',
+        'transforms.row.type': 'io.debezium.transforms.ExtractNewRecordState',
+      },
+      { ...upsertSinkOf(db), topics: 'shop.public.orders', 'table.name.format': 'orders' },
+    ]
+
+    const faults = [{ fault: 'restart-task', before: 'OffsetCommit' }] as const
+    const { verdict, runs } = await runScenario(
+      await connectorScenario({ connectors, cluster: { connect: { workers: 1 } }, faults }),
+    )
+    expect(verdict).toBe('inconclusive')
+    expect(runs[0]?.untested?.join()).toContain('the row filter or column list')
+    expect(JSON.stringify(runs[0])).toMatch(
+      /set delete.enabled=true.*dbz_publication does not exist/,
+    )
   })
 
   it("writes to copies of the user's tables, and advances none of their sequences", async () => {
@@ -77,13 +126,8 @@ export function chaosSinkCases(get: () => TestDatabase): void {
       PRIMARY KEY (customer, line), FOREIGN KEY (customer) REFERENCES customers (id))`,
     )
     const sink = {
-      'connector.class': 'JdbcSink',
-      'connection.url': `jdbc:${db.isPostgres ? 'postgresql' : 'mysql'}://127.0.0.1:${db.server.port}/${db.name}`,
-      'connection.user': USER,
-      'connection.password': PASSWORD,
+      ...upsertSinkOf(db),
       topics: 'orders,customers',
-      'insert.mode': 'upsert',
-      'pk.mode': 'record_key',
       'delete.enabled': true,
     }
 

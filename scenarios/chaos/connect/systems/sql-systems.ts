@@ -14,7 +14,7 @@ import {
   type Scratch,
   type SystemPlan,
 } from './external-system.ts'
-import { capped, isTrue, listOf, without, type Settings } from './settings.ts'
+import { capped, isTrue, listOf, without, type Changes, type Settings } from './settings.ts'
 import { ScratchDatabase } from './tables/scratch-database.ts'
 import { TableSink } from './tables/table-sink.ts'
 import { DebeziumSource, PollingSource, type TableSource } from './tables/table-sources.ts'
@@ -32,6 +32,7 @@ const QUERY_RETRIES: RetryTimer = {
   backoff: ['poll.interval.ms', 5000],
   retries: ['query.retry.attempts', -1],
 }
+const SESSION_SETTING = /^\s*SET\s(?!.*\b(?:GLOBAL|PERSIST|PASSWORD|STATEMENT\b))[^;(]*$/is
 const JDBC_SOURCE_SCOPE =
   /^(?:query(?:\.suffix|\.masked)?|table\.(?:whitelist|blacklist|(?:in|ex)clude\.list|types)|(?:schema|catalog)\.pattern|timestamp\.initial)$/
 
@@ -118,7 +119,7 @@ export function debeziumPostgres(plan: SystemPlan): ExternalSystem {
       ...tables,
       description: `${tables.description}, with a replication slot and a publication named ${scratch}`,
       changes: {
-        ...without(settings, DEBEZIUM_SCOPE),
+        ...confineDebezium(settings),
         'table.include.list': `.*\\.${scratch}_1`,
         // The user's slot would lose the changes that the runs consume.
         'slot.name': scratch,
@@ -153,7 +154,7 @@ export function debeziumMysql(plan: SystemPlan): ExternalSystem {
     return {
       ...scratchTables(url, scratch, (own) => new DebeziumSource(settings, own)),
       changes: {
-        ...without(settings, DEBEZIUM_SCOPE),
+        ...confineDebezium(settings),
         'table.include.list': `.*\\.${scratch}_1`,
         'include.schema.changes': 'false',
         // The original would add the scratch table to a history that is stored outside Kafka.
@@ -167,6 +168,18 @@ export function debeziumMysql(plan: SystemPlan): ExternalSystem {
       },
     }
   })
+}
+
+/** Keeps only the initial statements that configure the session, because any other could write. */
+function confineDebezium(settings: Settings): Changes {
+  const statements = settings['database.initial.statements']?.match(/(?:[^;]|;;)+/g) ?? []
+  const kept = statements.filter((sql) => SESSION_SETTING.test(sql))
+  return {
+    ...without(settings, DEBEZIUM_SCOPE),
+    ...(kept.length < statements.length && {
+      'database.initial.statements': kept.join(';') || null,
+    }),
+  }
 }
 
 function debeziumSource(settings: Settings, port: string, scratch: () => Scratch): ExternalSystem {

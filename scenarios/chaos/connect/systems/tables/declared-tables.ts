@@ -53,12 +53,14 @@ export async function readSqliteTable(
   const indexes = statements
     .filter((each) => each.startsWith('CREATE UNIQUE INDEX'))
     .map((each) => fromFirstGroup(tokenizeGroups(each)))
-  const indexed = findMentioned(indexes.map(([group]) => group).join(), shape.columns)
+  const indexed = indexes.map(([group = '']) =>
+    findMentioned(group, shape.columns).map(({ name }) => name),
+  )
 
   return {
     ...shape,
     indexes: indexes.map((tokens) => tokens.join('')),
-    uniqueColumns: [...shape.uniqueColumns, ...indexed.map(({ name }) => name)],
+    uniqueKeys: [...shape.uniqueKeys, ...indexed],
     hasTriggers: objects.some(({ type }) => type === 'trigger'),
   }
 }
@@ -114,7 +116,7 @@ function parseCreateTable(sql: string, id: TableId, kind: 'mysql' | 'sqlite'): T
     columns,
     constraints,
     key: key.map(stored),
-    uniqueColumns: findMentioned(unique.join(), columns).map(({ name }) => name),
+    uniqueKeys: unique.map((sql) => findMentioned(sql, columns).map(({ name }) => name)),
     checks: [...parts.join().matchAll(CHECK)].map(([, group]) => ({
       expression: show(group).slice(1, -1),
     })),

@@ -1,7 +1,8 @@
 // What the changes of a table have not tested. Each phrase completes "Not tested:".
 import { hasArrived, type Operation, type Row } from './change-log.ts'
 import { SAMPLES } from './check-solver.ts'
-import { findReceiver, type Field, type Flow } from './table-flow.ts'
+import { findReceiver, type Destination, type Field, type Flow } from './table-flow.ts'
+import type { Limits } from './table-sources.ts'
 
 /** Fewer changes may all have been in flight at the end of the run. */
 const MIN_CHANGES = 10
@@ -23,9 +24,38 @@ export function listPending({ limits }: Flow, rows: readonly Row[]): readonly Op
 }
 
 export function hasDeadLetterQueue({ destinations }: Flow): boolean {
-  return destinations.some(({ table }) =>
-    Boolean(table.sink.settings['errors.deadletterqueue.topic.name']),
-  )
+  return destinations.some(writesDeadLetters)
+}
+
+/** The changes that the source can deliver and a sink would fail on. The runner generates none of them. */
+export function listRejected(flow: Flow, ofSource: Limits): readonly string[] {
+  const { name, obstacle, origin, key, cursor, destinations } = flow
+  if (obstacle !== null) return []
+
+  const distinct = [
+    ...origin.shape.uniqueKeys,
+    key,
+    cursor.incrementing ? [cursor.incrementing] : [],
+  ]
+  const isDistinct = (fields: readonly string[]): boolean =>
+    distinct.some((own) => own.length > 0 && own.every((each) => fields.includes(each)))
+
+  return destinations
+    .filter((each) => !writesDeadLetters(each))
+    .flatMap((destination) => {
+      const { sink, name: table } = destination.table
+      const stricter = findOtherKeys(flow, destination).filter((fields) => !isDistinct(fields))
+
+      return [
+        ofSource.delete === undefined &&
+          getsUnwantedTombstones(destination) &&
+          `${sink.name} would fail on the tombstone of a delete from ${name}; set delete.enabled=true and pk.mode=record_key, or add d to the source's skipped.operations`,
+        ...stricter.map(
+          (fields) =>
+            `${table} has a unique key on (${fields.join(', ')}) that ${name} lacks, so ${sink.name} cannot store two rows that share those values; give both tables the same unique keys`,
+        ),
+      ].filter((phrase) => phrase !== false)
+    })
 }
 
 /** A dead letter counts as delivered, so a sink that rejects a whole table or operation loses nothing. */
@@ -38,6 +68,37 @@ export function listDeadLettered(flow: Flow, rows: readonly Row[]): readonly str
   return (hasDeadLetterQueue(flow) ? [...byOperation] : [])
     .filter(([, changes]) => changes.length >= MIN_CHANGES && !changes.some(hasArrived))
     .map(([operation]) => `every ${operation} of ${flow.name} went to the dead letter queue`)
+}
+
+function writesDeadLetters({ table }: Destination): boolean {
+  return Boolean(table.sink.settings['errors.deadletterqueue.topic.name'])
+}
+
+function getsUnwantedTombstones({ table: { sink }, trace }: Destination): boolean {
+  return !sink.isDebezium && sink.limits.delete !== undefined && trace.deletes.tombstones > 0
+}
+
+/** The fields of each unique key of a sink's table that includes neither the row's key nor the sink's. */
+function findOtherKeys(
+  { fields, identity }: Flow,
+  destination: Destination,
+): readonly (readonly string[])[] {
+  const {
+    table: { copy, sink },
+    trace,
+  } = destination
+  const named = fields.filter(({ name }) => sink.keyFields.includes(trace.fields.get(name) ?? ''))
+  const keyed = fields.filter(({ name }) => trace.keyed.includes(name))
+
+  return (copy?.shape.uniqueKeys ?? []).flatMap((columns) => {
+    const key = fields.filter(({ name }) =>
+      columns.includes(findReceiver(destination, name)?.name ?? ''),
+    )
+    const isKnown = [identity, named, keyed].some(
+      (own) => own.length > 0 && own.every((each) => key.includes(each)),
+    )
+    return isKnown || key.length < columns.length ? [] : [key.map(({ name }) => name)]
+  })
 }
 
 export function listUntested(flow: Flow): readonly string[] {
@@ -61,10 +122,7 @@ export function listUntested(flow: Flow): readonly string[] {
     (!column.isRequired &&
       !flow.key.includes(field) &&
       destinations.some((each) => findReceiver(each, field)?.isRequired))
-  const rejectsTombstones = destinations.some(
-    ({ table: { sink }, trace }) =>
-      !sink.isDebezium && sink.limits.delete !== undefined && trace.deletes.tombstones > 0,
-  )
+  const rejectsTombstones = destinations.some(getsUnwantedTombstones)
   const isReferencing = destinations.some(({ table }) => (table.copy?.parents.size ?? 0) > 0)
   const hasOwnChecks = destinations.some(
     ({ table }) => (table.copy?.checks.length ?? 0) > flow.origin.checks.length,
@@ -91,6 +149,12 @@ export function listUntested(flow: Flow): readonly string[] {
         isNarrowed,
         (names) => `values of ${names} that a narrower column of the pipeline would reject`,
       ),
+    ...destinations.flatMap((each) =>
+      findOtherKeys(flow, each).map(
+        (key) =>
+          `rows of ${name} that reuse the (${key.join(', ')}) of another row, which a unique key of ${each.table.name} can reject after a redelivery`,
+      ),
+    ),
     hasOwnChecks && `rows of ${name} that violate a CHECK of the sink's table`,
     isReferencing &&
       `a row of ${name} that reaches the sink before the row that it references, which the sink's foreign key would reject${links.length > 0 ? '; Kafka keeps no order between partitions' : ''}`,

@@ -85,7 +85,7 @@ export function linkFlow(flow: Flow, earlier: readonly Flow[], hasSource: boolea
       flow.obstacle === null &&
       !own.some(isTaken) &&
       (parent !== flow || own.every(({ column }) => !column.isRequired)) &&
-      parent.origin.shape.uniqueColumns.length > 0 &&
+      parent.origin.shape.uniqueKeys.length > 0 &&
       parent.origin.shape.key.every((name) => parent.trace.fields.has(name))
 
     if (isLinked) links.push({ key, parent })
@@ -150,7 +150,7 @@ function fieldOf(column: Column, route: Route, { shiftsTimes, routes }: FillOpti
       : isNamed(cursor.incrementing ?? '')
   const isUnique =
     isIncrementing ||
-    [key, origin.shape.uniqueColumns, ...traces.map(({ keyed }) => keyed)].flat().includes(name) ||
+    [key, ...origin.shape.uniqueKeys, ...traces.map(({ keyed }) => keyed)].flat().includes(name) ||
     destinations.some((each) => isKeyIn(each, name))
 
   const declared =
@@ -202,7 +202,7 @@ function isKeyIn(destination: Destination, name: string): boolean {
   const receiver = findReceiver(destination, name)?.name ?? ''
   return (
     sink.keyFields.includes(destination.trace.fields.get(name) ?? '') ||
-    copy?.shape.uniqueColumns.includes(receiver) === true
+    copy?.shape.uniqueKeys.flat().includes(receiver) === true
   )
 }
 

@@ -19,6 +19,8 @@ interface Attribute {
   readonly generated: string
   readonly expression: string | null
   readonly calls: boolean
+  /** Whether a CHECK of its domain calls a function of the user. The copy then has the base type. */
+  readonly guarded: boolean
   readonly members: readonly string[]
   readonly checks: readonly string[]
 }
@@ -36,6 +38,8 @@ interface Constraint {
 interface Relation {
   readonly kind: string
   readonly identity: string
+  /** Whether a publication has a row filter or a column list for it, which PostgreSQL 15 introduced. */
+  readonly filtered: boolean
   readonly policies: boolean
   readonly triggers: boolean
   readonly indexes: readonly string[]
@@ -54,18 +58,23 @@ const callsSql = (object: string): string =>
     WHERE objid = ${object} AND refclassid = 'pg_proc'::regclass
       AND p.provolatile <> 'i' AND l.lanname NOT IN ('c', 'internal'))`
 
+/** A column's type and, since a domain can be based on another, each type below it. */
+const TYPES = `WITH RECURSIVE types(id, modifier, depth) AS (SELECT a.atttypid, a.atttypmod, 0
+  UNION ALL SELECT typbasetype, typtypmod, depth + 1 FROM types
+    JOIN pg_type b ON b.oid = id AND typtype = 'd')`
 const ATTRIBUTES = `SELECT a.attname AS name, format_type(a.atttypid, a.atttypmod) AS type,
-    CASE t.typtype WHEN 'd' THEN format_type(t.typbasetype, t.typtypmod)
-      ELSE format_type(a.atttypid, a.atttypmod) END AS base,
+    (${TYPES} SELECT format_type(id, modifier) FROM types ORDER BY depth DESC LIMIT 1) AS base,
+    EXISTS (${TYPES} SELECT FROM types JOIN pg_constraint k ON contypid = id
+      WHERE ${callsSql('k.oid')}) AS guarded,
     (SELECT collnamespace::regnamespace || '.' || quote_ident(collname) FROM pg_collation
       WHERE oid = a.attcollation AND oid <> t.typcollation) AS collation,
     a.attnotnull OR t.typnotnull AS required, a.attidentity AS identity, a.attgenerated AS generated,
     coalesce(pg_get_expr(d.adbin, d.adrelid), pg_get_expr(t.typdefaultbin, 0)) AS expression,
     ${callsSql('coalesce(d.oid, t.oid)')} AS calls,
-    ARRAY(SELECT enumlabel FROM pg_enum WHERE enumtypid IN (t.oid, t.typbasetype)
+    ARRAY(${TYPES} SELECT enumlabel FROM types JOIN pg_enum ON enumtypid = id
       ORDER BY enumsortorder) AS members,
-    ARRAY(SELECT pg_get_expr(conbin, 0) FROM pg_constraint
-      WHERE contypid = t.oid AND contype = 'c') AS checks
+    ARRAY(${TYPES} SELECT pg_get_expr(conbin, 0) FROM types JOIN pg_constraint k ON contypid = id
+      WHERE contype = 'c' AND NOT ${callsSql('k.oid')}) AS checks
   FROM pg_attribute a JOIN pg_type t ON t.oid = a.atttypid
   LEFT JOIN pg_attrdef d ON d.adrelid = a.attrelid AND d.adnum = a.attnum
   WHERE a.attrelid = c.oid AND a.attnum > 0 AND NOT a.attisdropped ORDER BY a.attnum`
@@ -76,6 +85,8 @@ const CONSTRAINTS = `SELECT contype AS type, pg_get_constraintdef(k.oid) AS defi
       JOIN pg_namespace s ON s.oid = p.relnamespace WHERE p.oid = confrelid) AS parent
   FROM pg_constraint k WHERE conrelid = c.oid AND (contype <> 'f' OR conparentid = 0) ORDER BY conname`
 const RELATION = `SELECT relkind AS kind, relreplident AS identity, relrowsecurity AS policies,
+    EXISTS (SELECT FROM pg_publication_rel p WHERE prrelid = c.oid
+      AND coalesce(to_json(p) ->> 'prqual', to_json(p) ->> 'prattrs') IS NOT NULL) AS filtered,
     relhasrules OR EXISTS (SELECT FROM pg_trigger WHERE tgrelid = c.oid AND NOT tgisinternal) AS triggers,
     ARRAY(SELECT pg_get_indexdef(indexrelid) FROM pg_index WHERE indrelid = c.oid AND indisunique
       AND NOT EXISTS (SELECT FROM pg_constraint WHERE conindid = indexrelid AND contype <> 'f')) AS indexes,
@@ -111,7 +122,7 @@ export async function readPostgresTable(
     constraints,
     indexes,
     key: ofType('p')[0]?.columns ?? [],
-    uniqueColumns: findMentioned(groups.join(), columns).map(({ name }) => name),
+    uniqueKeys: groups.map((sql = '') => findMentioned(sql, columns).map(({ name }) => name)),
     checks: [
       ...table.attributes.flatMap((attribute) => domainChecksOf(attribute, database)),
       ...ofType('c')
@@ -130,6 +141,8 @@ export async function readPostgresTable(
     omitted: [
       table.kind === 'p' ? 'the partitions' : [],
       ofType('c').flatMap(({ calls, definition }) => (calls ? definition : [])),
+      table.attributes.flatMap(({ guarded, type }) => (guarded ? `the domain ${type}` : [])),
+      table.filtered ? 'the row filter or column list in a publication' : [],
       table.policies ? 'the row security policies' : [],
       table.identity === 'i' ? 'the replica identity' : [],
       table.attributes
@@ -142,7 +155,7 @@ export async function readPostgresTable(
 function columnOf(attribute: Attribute, database: ScratchDatabase): Column {
   const { name, type, base, collation, required, identity, generated, expression } = attribute
   const valueType = parseType(base, 'postgres', attribute.members)
-  const start = `${database.dialect.quote(name)} ${type}${collation === null ? '' : ` COLLATE ${collation}`}`
+  const start = `${database.dialect.quote(name)} ${attribute.guarded ? base : type}${collation === null ? '' : ` COLLATE ${collation}`}`
   const column = (filling: Column['filling'], clause: string, isRequired = required): Column => ({
     ...valueType,
     name,
@@ -173,9 +186,12 @@ function columnOf(attribute: Attribute, database: ScratchDatabase): Column {
     : column('default', 'DEFAULT NULL', false)
 }
 
-function domainChecksOf({ name, checks }: Attribute, database: ScratchDatabase): readonly Check[] {
+function domainChecksOf(
+  { name, checks, guarded }: Attribute,
+  database: ScratchDatabase,
+): readonly Check[] {
   return checks.map((sql) => ({
-    isOfType: true,
+    isOfType: !guarded,
     expression: tokenize(sql)
       .map((token) => (token === 'VALUE' ? database.dialect.quote(name) : token))
       .join(''),

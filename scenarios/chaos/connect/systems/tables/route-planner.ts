@@ -124,7 +124,7 @@ export class RoutePlanner {
     if (isCopied) return
 
     this.untested.push(`the columns and constraints of ${name}, because ${reason}`)
-    if (sink.insertMode === 'insert' && shape.uniqueColumns.length > 0) {
+    if (sink.insertMode === 'insert' && shape.uniqueKeys.length > 0) {
       this.doubts.push(
         `${name} has a unique key that the run could not copy, and with insert.mode=insert a redelivered record would violate it; test ${sink.name} on its own`,
       )

@@ -44,7 +44,7 @@ export function createStandIn(
     id,
     columns,
     key,
-    uniqueColumns: key,
+    uniqueKeys: [key],
     constraints: [`PRIMARY KEY (${database.listOf(key)})`],
     indexes: [],
     checks: [],

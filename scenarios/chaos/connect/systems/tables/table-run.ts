@@ -15,6 +15,7 @@ import {
   hasDeadLetterQueue,
   listDeadLettered,
   listPending,
+  listRejected,
   listUntested,
 } from './flow-coverage.ts'
 import { fillRoute, isRecognizable, linkFlow } from './flow-fields.ts'
@@ -222,12 +223,15 @@ export class TableRun {
       if (pending.length > 0) history.add({ kind: 'untested', message })
       this.#planner.doubts.push(...listDeadLettered(flow, this.#log.rowsOf(flow)))
     }
-    for (const doubt of this.#planner.doubts) {
+
+    // A verdict has one reason, so one check names every doubt.
+    const { doubts } = this.#planner
+    if (doubts.length > 0) {
       history.add({
         kind: 'check',
         name: 'real tables',
         result: 'undecided',
-        detail: `found that ${doubt}`,
+        detail: `found that ${doubts.join('. It also found that ')}`,
       })
     }
   }
@@ -290,6 +294,9 @@ export class TableRun {
     linkFlow(flow, this.#flows, hasSource)
     Object.assign(limits, limitsOf(flow, route.limits))
     this.#flows.push(flow)
+
+    const isStandIn = route.origin.shape.id === this.#source?.standIn.id
+    if (hasSource && !isStandIn) this.#planner.doubts.push(...listRejected(flow, route.limits))
   }
 
   async #connectSource(): Promise<void> {

@@ -58,8 +58,8 @@ export interface TableShape {
   readonly id: TableId
   readonly columns: readonly Column[]
   readonly key: readonly string[]
-  /** The columns of all unique and exclusion constraints, including the primary key. */
-  readonly uniqueColumns: readonly string[]
+  /** The columns of each unique or exclusion constraint, including the primary key. */
+  readonly uniqueKeys: readonly (readonly string[])[]
   /** The SQL of those constraints. */
   readonly constraints: readonly string[]
   /** For each unique index, the SQL after the table's name. */

@@ -225,13 +225,18 @@ export class DebeziumSource implements TableSource {
     return { changes, doubts: this.database.kind === 'postgres' ? await this.#publish(copies) : [] }
   }
 
-  /** Creates a publication like the user's, and describes the tables that the user's lacks. */
+  /** Creates a publication like the user's, and describes what the user's lacks. */
   async #publish(copies: readonly TableCopy[]): Promise<readonly string[]> {
     const { database, settings } = this
     const name = (settings['publication.name'] ?? 'dbz_publication').toLowerCase()
-    const [existing] = await database.selectJson<{ operations: string; lacking: string[] }>(
+    const [existing] = await database.selectJson<{
+      operations: string
+      inserts: boolean
+      lacking: string[]
+    }>(
       `SELECT json_build_object(
         'operations', concat_ws(',', 'insert', CASE WHEN pubupdate THEN 'update' END, CASE WHEN pubdelete THEN 'delete' END),
+        'inserts', pubinsert,
         'lacking', ARRAY(SELECT nspname || '.' || relname FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace
           WHERE relkind = 'r' AND NOT relispartition AND (nspname, relname) NOT IN
             (SELECT schemaname, tablename FROM pg_publication_tables t WHERE t.pubname = p.pubname)))
@@ -245,7 +250,20 @@ export class DebeziumSource implements TableSource {
     const options = existing === undefined ? '' : `WITH (publish = '${existing.operations}')`
     await database.execute(`CREATE PUBLICATION ${database.prefix} FOR TABLE ${list} ${options}`)
 
-    if (settings['publication.autocreate.mode'] === 'filtered') return []
+    const mode = settings['publication.autocreate.mode']?.toLowerCase()
+    const hasTables = copies.some(({ shape }) => shape.id !== this.standIn.id)
+    if (existing === undefined && mode === 'disabled' && hasTables) {
+      return [
+        `the publication ${name} does not exist; create it, or set publication.autocreate.mode=filtered`,
+      ]
+    }
+    if (existing?.inserts === false) {
+      return [
+        `the publication ${name} does not publish inserts; add insert to its parameter publish`,
+      ]
+    }
+
+    if (mode === 'filtered') return []
     return copies
       .map(({ shape }) => plainNameOf(shape.id))
       .filter((table) => existing?.lacking.includes(table))

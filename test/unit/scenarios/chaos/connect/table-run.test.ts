@@ -108,6 +108,7 @@ it.for<[string, string, object?, object?]>([
     'CREATE TABLE t (id INT); CREATE TRIGGER x AFTER INSERT ON t BEGIN SELECT 1; END',
   ],
   ['records that set id', 'CREATE TABLE t (id INTEGER PRIMARY KEY AUTOINCREMENT, a TEXT)'],
+  ['reuse the (a) of another row', 'CREATE TABLE t (id INT PRIMARY KEY, a TEXT UNIQUE)', UPSERT],
   ['there is no such table', ''],
   ['would write to t, which does not exist', 'CREATE TABLE other (id INT)'],
   ['whose schema or database does not exist', '', { topics: 'shop.public.t' }],
@@ -121,6 +122,24 @@ it.for<[string, string, object?, object?]>([
 ])('says "%s"', async ([text, schema, sink, source]) => {
   expect(await (await open(schema, sink, source)).report()).toContain(text)
 })
+
+it.for<[string, string, boolean]>([
+  ['id', 'a', true],
+  ['a, b', 'a', true],
+  ['a', 'a, b', false],
+  ['id', 'id, a', false],
+])(
+  'compares the unique keys (%s) of a source and (%s) of a sink',
+  async ([source, sink, isStricter]) => {
+    const { report } = await open(
+      `CREATE TABLE t (id INT PRIMARY KEY, a TEXT, b TEXT, UNIQUE (${source}));
+    CREATE TABLE w (id INT PRIMARY KEY, a TEXT, b TEXT); CREATE UNIQUE INDEX u ON w (${sink})`,
+      { ...UPSERT, 'table.name.format': 'w' },
+      { 'table.whitelist': 't' },
+    )
+    expect((await report()).includes('"undecided"')).toBe(isStricter)
+  },
+)
 
 it('generates values that a transform can parse, and keys that fit their references', async () => {
   const { write } = await open(
