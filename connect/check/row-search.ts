@@ -43,72 +43,90 @@ export async function searchRows(
   entry: Entry,
   earlier?: SearchResult,
 ): Promise<SearchResult> {
-  let attempts = 0
-  const run = (row: Row, limits: Partial<RunOptions> = {}): Promise<readonly Trace[]> => {
-    attempts += 1
-    // A sink's converter may be unable to write the row, as Protobuf is for some names.
-    return pipeline.run(entry, toSample(row), { ...limits, scope: scopeOf(row) }).catch(() => [])
-  }
-  const attempt = async (row: Row): Promise<Attempt> => ({
-    row,
-    isRetyped: false,
-    traces: await run(row),
-  })
+  const search = new RowSearch(pipeline, entry)
+  return (earlier && (await search.reuse(earlier))) ?? (await search.find())
+}
 
-  // If a row takes the same path as in another table, so do its updates and deletes.
-  if (earlier !== undefined && !earlier.best.traces.some(hasTopicSettings)) {
-    const traces = await run(earlier.best.row, { isMainOnly: true })
+class RowSearch {
+  readonly #pipeline: Pipeline
+  readonly #entry: Entry
+  #runs = 0
+
+  constructor(pipeline: Pipeline, entry: Entry) {
+    this.#pipeline = pipeline
+    this.#entry = entry
+  }
+
+  /** If a row takes the same path as in another table, so do its updates and deletes. */
+  async reuse(earlier: SearchResult): Promise<SearchResult | null> {
+    if (earlier.best.traces.some(hasTopicSettings)) return null
+
+    const traces = await this.#run(earlier.best.row, { isMainOnly: true })
     const known = earlier.best.traces.filter(({ isMain }) => isMain)
     const isSame =
       traces.length === known.length && traces.every((trace, at) => isSamePath(trace, known[at]))
-    if (isSame) return { ...earlier, best: { ...earlier.best, traces } }
+    return isSame ? { ...earlier, best: { ...earlier.best, traces } } : null
   }
 
-  let best = await attempt(firstRowOf(entry.connector))
-  const seen = new Set(best.row.fields.map(([name]) => name))
-  while (attempts < MAX_ATTEMPTS) {
-    // A row reaches further connectors as it improves, and needs their fields too.
-    const reached = new Set(best.traces.map(({ connector }) => connector))
-    const names = [...new Set([...reached].flatMap(fieldNamesOf))].filter((name) => !seen.has(name))
-    if (names.length > 0) {
-      for (const name of names) seen.add(name)
-      best = await attempt(withFields(best.row, names))
-      continue
-    }
+  async find(): Promise<SearchResult> {
+    let best = await this.#attempt(firstRowOf(this.#entry.connector))
+    const seen = new Set(best.row.fields.map(([name]) => name))
 
-    const start = best
+    while (this.#runs < MAX_ATTEMPTS) {
+      // A row reaches further connectors as it improves, and needs their fields too.
+      const reached = new Set(best.traces.map(({ connector }) => connector))
+      const names = [...new Set([...reached].flatMap(fieldNamesOf))].filter(
+        (name) => !seen.has(name),
+      )
+      if (names.length > 0) {
+        for (const name of names) seen.add(name)
+        best = await this.#attempt(withFields(best.row, names))
+        continue
+      }
+
+      const { better, others } = await this.#vary(best)
+      const hasAllFields = best.row.form === 'row' && best.row.fields.length === seen.size
+      if (better === null) return { best, others, hasAllFields }
+      best = better
+    }
+    return { best, others: null, hasAllFields: false }
+  }
+
+  /** Tries similar rows until one gets further. They run only where `start` has a problem. */
+  async #vary(start: Attempt): Promise<{ better: Attempt | null; others: readonly Attempt[] }> {
     const open = findOpenTraces(start.traces)
+    const isMainOnly = open.every(({ isMain }) => isMain)
     const selects: RunOptions['selects'] = (connector, kind) =>
       open.some(
         (trace) =>
           roleOf(trace) === roleOf(kind) &&
-          (connector === entry.connector || connector === trace.connector),
+          (connector === this.#entry.connector || connector === trace.connector),
       )
+    const progress = progressOf(start.traces.filter((each) => selects(each.connector, each)))
 
     const others: Attempt[] = []
-    for (const variant of variantsOf(start, open, entry)) {
-      const traces = await run(variant.row, {
-        selects,
-        isMainOnly: open.every(({ isMain }) => isMain),
-      })
+    for (const variant of variantsOf(start, open, this.#entry)) {
+      const traces = await this.#run(variant.row, { selects, isMainOnly })
       others.push({ ...variant, traces })
-      if (
-        progressOf(traces) <=
-        progressOf(start.traces.filter((each) => selects(each.connector, each)))
-      )
-        continue
+      if (progressOf(traces) <= progress) continue
 
-      const whole = await attempt(variant.row)
-      if (progressOf(whole.traces) <= progressOf(start.traces)) continue
-
-      best = whole
-      break
+      const whole = await this.#attempt(variant.row)
+      if (progressOf(whole.traces) > progressOf(start.traces)) return { better: whole, others }
     }
-
-    const hasAllFields = best.row.form === 'row' && best.row.fields.length === seen.size
-    if (best === start) return { best, others, hasAllFields }
+    return { better: null, others }
   }
-  return { best, others: null, hasAllFields: false }
+
+  async #attempt(row: Row): Promise<Attempt> {
+    return { row, isRetyped: false, traces: await this.#run(row) }
+  }
+
+  #run(row: Row, limits: Partial<RunOptions> = {}): Promise<readonly Trace[]> {
+    this.#runs += 1
+
+    const run = this.#pipeline.run(this.#entry, toSample(row), { ...limits, scope: scopeOf(row) })
+    // A sink's converter may be unable to write the row, as Protobuf is for some names.
+    return this.#entry.connector.plugin.kind === 'sink' ? run.catch(() => []) : run
+  }
 }
 
 /** Rows have different schemas, which a table would not accept one after another. */
