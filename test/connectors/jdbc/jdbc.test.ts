@@ -96,6 +96,11 @@ describe("the results of Confluent's connectors", () => {
   awkwardCases(get('postgresql'), get('mysql'))
 })
 
+// A run makes hundreds of round trips in sequence, and each would wait for those sources' polls.
+describe.concurrent.each(KINDS)('chaos on %s', (kind) => {
+  chaosSinkCases(get(kind))
+})
+
 describe('JDBC connectors', () => {
   describe.concurrent.each(KINDS)('on %s', (kind) => {
     describe('source', () => {
@@ -103,9 +108,6 @@ describe('JDBC connectors', () => {
     })
     describe('sink', () => {
       sinkCases(get(kind))
-    })
-    describe('chaos SQL sink', () => {
-      chaosSinkCases(get(kind))
     })
   })
   describe.concurrent.each(['postgresql', 'mysql'] as const)('connection to %s', (kind) => {
