@@ -18,11 +18,6 @@ import { sleep, yieldTurn } from '../waiting.ts'
  * responses while the rest is converted, so the worker and the broker work at the same time.
  */
 const RECORDS_PER_TURN = 128
-/**
- * A response takes two turns, and the producer has at most five batches in flight. If two turns
- * filled more batches than that, the task would outrun the producer and then stand idle.
- */
-const BYTES_PER_TURN = 24 * 1024
 
 export interface SourceTaskOptions extends TaskOptions {
   readonly task: SourceTask
@@ -132,11 +127,9 @@ export class RunningSourceTask implements RunningTask {
   async #send(records: readonly SourceRecord[]): Promise<boolean> {
     const { operator, output, delivery, topics, clock, lifecycle } = this.#options
     output.beginBatch()
-    let turnRecords = 0
-    let turnBytes = 0
+    let count = 0
     for (const record of records) {
-      if (++turnRecords === RECORDS_PER_TURN || turnBytes >= BYTES_PER_TURN) {
-        turnRecords = turnBytes = 0
+      if (++count % RECORDS_PER_TURN === 0) {
         await yieldTurn(clock)
         if (lifecycle.isCancelled) return false
       }
@@ -144,7 +137,6 @@ export class RunningSourceTask implements RunningTask {
       const outcome = operator.run(this.#stages, work, sourceDescriber)
       const isKept = typeof outcome === 'boolean' ? outcome : await outcome
       if (isKept === null) return false
-      turnBytes += work.value?.length ?? 0
       const topicReady = isKept ? (topics?.ensure(work.record.topic) ?? null) : null
       if (topicReady !== null && !(await topicReady)) return false
       if (isKept && output.isFull && !(await output.waitForRoom())) return false
