@@ -114,6 +114,7 @@ export const OPTIONAL_CODE: Readonly<Record<string, readonly string[]>> = {
   'java-patterns': ['src/base/patterns/*'],
 
   // The fixture, its client and the real ports.
+  advice: ['fixture/base/caller-names.ts'],
   tls: [
     'fixture/security/certificates.ts',
     'src/real/{key-stores,tls-client,tls-protocols,tls-server,tls-settings}.ts',
