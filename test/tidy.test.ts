@@ -84,6 +84,7 @@ const FIXTURE_LAYERS = [
   ['cluster'],
   ['control', 'mirror'],
   ['dashboard', 'metrics'],
+  ['trace'],
   ['start-cluster.ts', 'deprecated-types.ts'],
   ['runners', 'index.ts', 'internal.ts'],
 ].map((row) => row.map((name) => `fixture/${name}`))

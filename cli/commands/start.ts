@@ -84,6 +84,10 @@ export function startCommand(): Command {
       ),
     )
     .option('--dashboard', 'serve a web page that shows the cluster and injects faults')
+    .option(
+      '--trace [dir]',
+      'keep an HTML trace of a failed command or test (default: in kafkette-traces)',
+    )
     .option('-s, --set <name=value>', 'set a Kafka broker config; may be repeated', addSetting)
     .addOption(setFileOption())
   addServeOptions(command).addOption(logLevelOption('warn')).addOption(logFormatOption())

@@ -36,6 +36,7 @@ const TYPES: Readonly<Record<keyof StartClusterOptions, readonly string[]>> = {
   dashboard: ['Boolean', 'Object'],
   metrics: ['Boolean', 'Object'],
   requestLog: ['Boolean'],
+  trace: ['Boolean', 'String'],
   seed: ['Number'],
   leaks: ['String'],
   keepAlive: ['Boolean'],

@@ -51,6 +51,9 @@ export async function launch(
   const flags = { advertisedHost, containerHost, ...given, ...secrets }
   const options = await withImageRelease(startOptions(file, flags, hasCommand), flags.image)
   checkFlags(flags, options)
+  if (options.trace && !hasCommand && flags.controlPort === undefined) {
+    printWarning('Traces need a command or --control-port; without them, no failure is reported')
+  }
   const token = tokenOf(flags, options)
   const { tls, users, acls } = options.security ?? {}
   const security = {

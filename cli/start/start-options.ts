@@ -25,6 +25,7 @@ export interface StartFlags extends LogFlags, SettingFlags, TokenFlags, ClusterF
   readonly dashboard?: boolean
   readonly dashboardPort?: number
   readonly metricsPort?: number
+  readonly trace?: true | string
   readonly dataDir?: string
   readonly isolation?: Isolation
   readonly clock?: ClockKind
@@ -72,6 +73,7 @@ function optionsOf(flags: StartFlags): StartClusterOptions {
     isolation: flags.isolation,
     dashboard: serverOptions(flags, flags.dashboard, flags.dashboardPort),
     metrics: serverOptions(flags, false, metricsPort),
+    trace: flags.trace,
     clock: flags.clock,
     timing: flags.timing,
     dataDir: flags.dataDir,
