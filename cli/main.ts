@@ -18,5 +18,5 @@ setTimeout(flushCompileCache, FLUSH_DELAY_MS).unref()
 const { useCodeCacheProfile } = await import('../src/real/code-cache.ts')
 useCodeCacheProfile('commands')
 
-const { run } = await import('./program.ts')
-await run(process.argv)
+const { main } = await import('./program.ts')
+await main()

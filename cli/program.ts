@@ -1,5 +1,6 @@
 import { CommanderError, type Command } from 'commander'
 import { KafketteError, messageOf } from '../src/base/errors.ts'
+import { adaptToCaller } from './caller.ts'
 import { COMMANDS } from './commands.ts'
 import { VERSION } from './environment.ts'
 import { BriefHelpCommand } from './help/brief-help-command.ts'
@@ -12,6 +13,12 @@ const USAGE = 2
 
 const MANUAL = `
 Run "kafkette docs" for the manual, or "kafkette docs tutorial" to get started.`
+
+/** Runs this process's own command line. */
+export function main(): Promise<void> {
+  adaptToCaller()
+  return run(process.argv)
+}
 
 /** Runs a command line and sets `process.exitCode`. */
 export async function run(argv: readonly string[]): Promise<void> {

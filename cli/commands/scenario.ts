@@ -1,6 +1,7 @@
 import { Command, InvalidArgumentError, Option } from 'commander'
 import type { RunFlags as BuiltinFlags } from '../../scenarios/catalogue/lib/run-options.ts'
 import { ConfigError, messageOf } from '../../src/base/errors.ts'
+import { setCallerLanguage } from '../../fixture/base/caller-language.ts'
 import { ignoreWarnings, KAFKAJS_WARNING } from '../ignore-warnings.ts'
 import { parseSeed, runOptions, viewOptions, type RunFlags } from '../scenario/run-flags.ts'
 
@@ -57,6 +58,8 @@ async function run(name: string | undefined, flags: Flags): Promise<void> {
   if ((flags.mode ?? 'real') !== 'real') {
     throw new ConfigError(`a scenario file runs only in mode real, not ${flags.mode}`)
   }
+  // A scenario file calls the fixture's own methods.
+  setCallerLanguage('javascript')
   await (await import('../scenario/run-file.ts')).runFile(name, { ...flags, seed: seedOf(flags) })
 }
 

@@ -6,6 +6,8 @@ import { checkPolicy } from '../../fixture/internal.ts'
 import { ConfigError, messageOf } from '../../src/base/errors.ts'
 import { checkOptionNames } from '../../src/base/option-checks.ts'
 import { tagOf } from '../../src/base/tag-of.ts'
+import { optionName } from '../../fixture/base/caller-names.ts'
+import { callerLanguage } from '../../fixture/base/caller-language.ts'
 import { printWarning } from '../print-problem.ts'
 
 const MODULE = /\.[cm]?[jt]s$/
@@ -53,18 +55,21 @@ const TYPES: Readonly<Record<keyof StartClusterOptions, readonly string[]>> = {
  */
 export async function readConfigFile(path: string): Promise<StartClusterOptions> {
   const content = MODULE.test(path) ? await importDefault(path) : await readData(path)
+  // The user of a language package has never seen its temporary file.
+  const isUsersFile = ['shell', 'javascript'].includes(callerLanguage())
   const fail = (problem: string): never => {
-    throw new ConfigError(`--config ${path}: ${problem}`)
+    throw new ConfigError(isUsersFile ? `--config ${path}: ${problem}` : problem)
   }
   if (tagOf(content) !== 'Object') fail('expected an object of options, such as { "brokers": 3 }')
   const entries = Object.entries(content as object).filter(([, value]) => value !== undefined)
-  checkOptionNames(`in ${path}`, content as object, Object.keys(TYPES))
+  const where = isUsersFile ? `in ${path}` : 'of the cluster'
+  checkOptionNames(where, content as object, Object.keys(TYPES), (name) => optionName(name))
   for (const [name, value] of entries) {
     const types = TYPES[name as keyof StartClusterOptions]
     if (types.includes(tagOf(value))) continue
     const hint = typeof value === 'number' && types.includes('String') ? '; put it in quotes' : ''
     const [expected, found] = [types.join(' or '), tagOf(value)].map((text) => text.toLowerCase())
-    fail(`"${name}" must be of type ${expected}, not ${found}${hint}`)
+    fail(`"${optionName(name)}" must be of type ${expected}, not ${found}${hint}`)
   }
   const options: StartClusterOptions = Object.fromEntries(entries)
   for (const [name, value] of Object.entries(options.properties ?? {})) {

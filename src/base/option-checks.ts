@@ -2,13 +2,24 @@ import { ConfigError } from './errors.ts'
 import { didYouMean } from './nearest-name.ts'
 import { tagOf } from './tag-of.ts'
 
-/** Throws `ConfigError` for the first unknown option, suggesting the closest known name. */
-export function checkOptionNames(where: string, input: object, known: readonly string[]): void {
+/**
+ * Throws `ConfigError` for the first unknown option, suggesting the closest known name. `spell`
+ * returns a name as the user writes it.
+ */
+export function checkOptionNames(
+  where: string,
+  input: object,
+  known: readonly string[],
+  spell: (name: string) => string = String,
+): void {
   rejectHiddenEntries(`The options ${where}`, input)
   for (const name of Object.keys(input)) {
     if (known.includes(name)) continue
-    const near = didYouMean(name, known)
-    throw new ConfigError(`Unknown option "${name}" ${where}${near}; known: ${known.join(', ')}`)
+
+    const given = spell(name)
+    const names = known.map(spell)
+    const near = didYouMean(given, names)
+    throw new ConfigError(`Unknown option "${given}" ${where}${near}; known: ${names.join(', ')}`)
   }
 }
 
