@@ -15,6 +15,7 @@ const PROGRAMS = [
   'fixture/brokers/broker-process',
   'cli/compose/server-process',
   'fixture/compose/routes-preload',
+  'fixture/test-failures/vitest-setup-file',
   'connect/main/task-thread',
   'connect/main/connector-thread',
   'connect/bundled/snowflake/driver-thread',
