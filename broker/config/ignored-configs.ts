@@ -35,6 +35,11 @@ export class IgnoredConfigs {
     this.#reportUnenforcedAcls(image)
   }
 
+  /** Reports every config again when it is next set. */
+  clear(): void {
+    this.#reported.clear()
+  }
+
   /** A node that is restarted without its authorizer allows everything. */
   #reportUnenforcedAcls(image: MetadataImage): void {
     const name = 'authorizer.class.name'

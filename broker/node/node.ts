@@ -69,6 +69,7 @@ export class BrokerNode {
   readonly #ports: NodePorts
   readonly #plan: ListenerPlan
   readonly #directories: NodeDirectories
+  readonly #ignoredConfigs: IgnoredConfigs
   readonly #quorum: RaftManager
   /** Null on a controller-only node. */
   readonly #broker: BrokerServer | null
@@ -101,9 +102,9 @@ export class BrokerNode {
       isCleanStart: previousBrokerEpoch !== null,
       listener: this.#quorumListener(),
     })
-    const ignored = new IgnoredConfigs(ports.events, options.properties)
+    this.#ignoredConfigs = new IgnoredConfigs(ports.events, options.properties)
     this.#quorum.publisher.subscribe((delta, image) => {
-      ignored.report(delta, image)
+      this.#ignoredConfigs.report(delta, image)
       if (this.#configs.apply(delta, image)) this.#broker?.onConfigsChanged()
     })
     const { isBroker, isController } = this.#plan.roles
@@ -165,10 +166,11 @@ export class BrokerNode {
    * For the reset of a test cluster: marks the records below these offsets (by `topic-partition`)
    * as obsolete. DeleteRecords may then remove them even from a compacted topic, and consumers skip
    * the gap instead of getting OFFSET_OUT_OF_RANGE. Also frees the storage of all deleted records,
-   * and restarts the audit of needed ACLs.
+   * and restarts the reports of needed ACLs and ignored configs.
    */
   discardRecords(offsets: Readonly<Record<string, number>>): void {
     this.#authorizer?.audit.clear()
+    this.#ignoredConfigs.clear()
     const replicas = this.#broker?.replicas
     if (replicas === undefined) return
     for (const each of replicas.partitions()) each.discardedBefore = offsets[each.key] ?? 0

@@ -26,14 +26,17 @@ export function sharedClusterOptions(
     acls,
     registryVersion: version,
   } = flags
-  const users = Object.keys(user).length === 0 ? undefined : user
   const registry = serverOptions(flags, flags.registry, flags.registryPort)
   return {
     brokers,
     port,
     advertisedHost,
     registry: registry && { ...registry, ...(version !== undefined && { version }) },
-    security: { tls, users, acls: acls === undefined ? undefined : readAclFile(acls) },
+    security: {
+      tls,
+      ...(Object.keys(user).length > 0 && { users: user }),
+      ...(acls !== undefined && { acls: readAclFile(acls) }),
+    },
   }
 }
 

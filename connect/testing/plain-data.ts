@@ -54,3 +54,14 @@ export function toConnectValue(plain: Plain | Value): Value {
     Object.entries(plain as object).map(([key, item]) => [key, toConnectValue(item as Plain)]),
   )
 }
+
+/** Like `toConnectValue`, but later changes to the argument do not affect the result. */
+export function captureValue(plain: Plain | Value): Value {
+  const value = toConnectValue(plain)
+  if (Buffer.isBuffer(value)) return Buffer.from(value)
+  if (Array.isArray(value)) return value.map(captureValue)
+  if (!types.isMap(value)) return value
+
+  const entries = [...(value as ReadonlyMap<Value, Value>)]
+  return new Map(entries.map(([key, item]) => [key, captureValue(item)]))
+}

@@ -1,5 +1,5 @@
 import { decodeLeniently } from '../../src/base/data-loss.ts'
-import { warnIfLossy } from '../../src/real/loss-warning.ts'
+import { forgetLossWarnings, warnIfLossy } from '../../src/real/loss-warning.ts'
 import type { ConsumerRecord } from '../../src/client/index.ts'
 import { SimRandom } from '../../src/sim/sim-random.ts'
 import type { AnyPlugin, Properties, SourceMap } from '../api/plugin-types.ts'
@@ -21,13 +21,7 @@ import { createWorkerLogger, type WorkerEvent } from '../common/worker-event.ts'
 import { partitionKey } from './memory-consumer.ts'
 import { MemoryKafka } from './memory-kafka.ts'
 import { MemoryOffsets } from './memory-offsets.ts'
-import {
-  toPlain,
-  toProperties,
-  toConnectValue,
-  type Plain,
-  type TestSettings,
-} from './plain-data.ts'
+import { toPlain, toProperties, captureValue, type Plain, type TestSettings } from './plain-data.ts'
 import { andThen, isPromise } from '../api/maybe-promise.ts'
 import { PluginCalls } from './plugin-calls.ts'
 import { VirtualTime, type VirtualClock } from './virtual-time.ts'
@@ -138,6 +132,7 @@ export class TestConnector implements AsyncDisposable {
     const config = parseConnectorConfig(this.#properties, this.#plugins, quiet)
     this.#taskPlugins = createTaskPlugins(this.#worker, config, this.#plugins)
     this.#kafka = new MemoryKafka(this.#time.clock())
+    forgetLossWarnings()
   }
 
   /**
@@ -227,7 +222,11 @@ export class TestConnector implements AsyncDisposable {
    */
   send(...records: readonly SentRecord[]): void {
     for (const record of records) {
-      const { partition = 0, headers = {}, timestampMs } = record
+      const { partition = 0, timestampMs, keySchema, valueSchema } = record
+      // An asynchronous converter makes later records wait, and the caller may reuse their objects.
+      const headers = { ...record.headers }
+      const sentKey = captureValue(record.key ?? null)
+      const sentValue = captureValue(record.value)
       const topic = record.topic ?? (this.#properties.topics ?? '').split(',')[0]?.trim() ?? ''
       if (topic === '')
         throw new ConnectError('The record has no topic, and the connector does not set "topics"')
@@ -235,11 +234,11 @@ export class TestConnector implements AsyncDisposable {
       const bytesOf = (
         converter: typeof keyConverter,
         schema: Schema | undefined,
-        value: Plain | Value,
+        value: Value,
       ): Buffer | null | Promise<Buffer | null> =>
         Buffer.isBuffer(value)
           ? value
-          : converter.instance.fromConnectData(topic, schema ?? null, toConnectValue(value))
+          : converter.instance.fromConnectData(topic, schema ?? null, value)
       const append = (key: Buffer | null, value: Buffer | null): void => {
         const sent = this.#kafka.append(topic, null, {
           ...{ partition, key, value },
@@ -252,10 +251,8 @@ export class TestConnector implements AsyncDisposable {
         this.#sent.add(sent)
       }
       this.#inOrder(() =>
-        andThen(bytesOf(keyConverter, record.keySchema, record.key ?? null), (key) =>
-          andThen(bytesOf(valueConverter, record.valueSchema, record.value), (value) =>
-            append(key, value),
-          ),
+        andThen(bytesOf(keyConverter, keySchema, sentKey), (key) =>
+          andThen(bytesOf(valueConverter, valueSchema, sentValue), (value) => append(key, value)),
         ),
       )
     }

@@ -37,6 +37,7 @@ export const ERROR_CODES = {
     NO_SNAPSHOT: ['The cluster cannot be snapshotted or forked.', 'Use in-memory storage, keep a broker running, and take the snapshot before adding or removing brokers.'],
     NO_TOPIC: ['The topic does not exist.', 'Create it with the `topics` option or `k.topic()`, and check the spelling.'],
     REAL_CLOCK: ['The clock cannot be advanced, because it is the real clock.', "Use `startCluster({ clock: 'virtual' })`."],
+    THREAD_POOL: ["Brokers that run in this process cannot write to disk, because every thread of libuv's thread pool is blocked, for example by native Kafka consumers.", "Start Node with a larger `UV_THREADPOOL_SIZE`, or use `storage: 'memory'` or `isolation: 'process'`."],
     STOPPED: ['The cluster, link or scenario run has already stopped.', 'Await every operation before the test ends or `stop()` is called.'],
     TOPIC_ALREADY_EXISTS: ['A broker rejected a duplicate topic, or a client kept recreating a topic during `k.reset()`.', 'Use another name, or disconnect that client before the reset.'],
     UNSUPPORTED: ['A broker process or a Java worker cannot be paused on Windows, a Java worker has no `metrics()`, or a method of `kafkette/testcontainers` needs a real container.', "Use `isolation: 'inline'` to pause a broker, JMX for the metrics, and `startCluster` or a container for the method."],

@@ -11,6 +11,11 @@ export function warnOfLoss(message: string): void {
   process.emitWarning(message, { type: 'KafketteWarning', code: 'KAFKETTE_LOSSY_DATA' })
 }
 
+/** Call between tests, so that each gets its own warnings. */
+export function forgetLossWarnings(): void {
+  warned.clear()
+}
+
 /** Runs a conversion that may change data, and warns about each change. */
 export function warnIfLossy<T>(convert: () => T, describe: (loss: string) => string): T {
   const losses = new Set<string>()

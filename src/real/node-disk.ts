@@ -18,6 +18,7 @@ import { pathParts } from '../base/file-tree.ts'
 import type { Disk, DiskFile, DiskSpace } from '../ports/disk.ts'
 import { CaseSensitiveNames, originalName } from './case-sensitive-names.ts'
 import { diskErrorCodeOf, diskErrorOf, NODE_WRITE_CALLS, NodeFile } from './node-file.ts'
+import { notePoolProgress } from './thread-pool.ts'
 import type { WriteCalls } from './node-file.ts'
 import { OpenFiles } from './open-files.ts'
 
@@ -121,6 +122,7 @@ export class NodeDisk implements Disk {
         return
       }
       fsync(fd, (syncError) => {
+        notePoolProgress()
         close(fd, () => done(directorySyncError(syncError)))
       })
     })

@@ -11,6 +11,7 @@ import {
   writevSync,
 } from 'node:fs'
 import { assert } from '../base/assert.ts'
+import { notePoolProgress } from './thread-pool.ts'
 import { totalBytes } from '../base/chunked-bytes.ts'
 import { DiskError, type DiskErrorCode } from '../base/errors.ts'
 import { backgroundWriter } from './background-writer.ts'
@@ -213,6 +214,7 @@ export class NodeFile {
     this.#waiting = []
     this.#isSyncing = true
     fdatasync(this.#fd, (error) => {
+      notePoolProgress()
       const result = this.#suspendedSync ?? {
         error: error === null ? null : diskErrorCodeOf(error),
       }

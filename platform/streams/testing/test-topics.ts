@@ -78,13 +78,13 @@ export class TestInputTopic<K, V> {
     const timestampMs = record.timestampMs ?? this.#timeMs
     if (record.timestampMs === undefined) this.#timeMs += this.#autoAdvanceMs
     this.#pipe({
-      key: serializeOrNull(this.keySerde, record.key, this.topic),
-      value: serializeOrNull(this.valueSerde, record.value, this.topic),
+      key: copyBytes(serializeOrNull(this.keySerde, record.key, this.topic)),
+      value: copyBytes(serializeOrNull(this.valueSerde, record.value, this.topic)),
       timestampMs: checkIntegerOption('timestampMs', timestampMs, -1, Number.MAX_SAFE_INTEGER),
       headers:
         record.headers?.map(({ key, value }) => ({
           key,
-          value: typeof value === 'string' ? Buffer.from(value) : value,
+          value: copyBytes(value),
         })) ?? NO_HEADERS,
     })
   }
@@ -183,6 +183,11 @@ export class TestOutputTopic<K, V> {
       headers,
     }
   }
+}
+
+/** A serde may return the caller's own buffer, which the caller is free to reuse. */
+function copyBytes(bytes: Buffer | string | null): Buffer | null {
+  return typeof bytes === 'string' || Buffer.isBuffer(bytes) ? Buffer.from(bytes) : bytes
 }
 
 export function checkMs(name: string, value: number): number {

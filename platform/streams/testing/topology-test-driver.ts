@@ -3,6 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { didYouMean } from '../../../src/base/nearest-name.ts'
 import { checkIntegerOption, checkOptionNames } from '../../../src/base/option-checks.ts'
+import { forgetLossWarnings } from '../../../src/real/loss-warning.ts'
 import { nextTurn, wallClockMs } from '../../../src/real/system-timers.ts'
 import {
   StreamsError,
@@ -137,6 +138,7 @@ export class TopologyTestDriver implements Disposable {
       checkName('dead letter queue topic', deadLetterQueueTopic)
     if (applicationServer !== undefined) parseApplicationServer(applicationServer)
     this.#options = options
+    forgetLossWarnings()
     const plan = planTopology(graphOf(topology), applicationId)
     const environment: TaskEnvironment = {
       ...options,

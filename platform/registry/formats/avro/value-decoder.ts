@@ -6,14 +6,8 @@ import { branchName, decimalOf, type AvroType, type UnionType } from './avro-typ
 import type { BinaryReader } from './binary-reader.ts'
 import { decodeDecimal } from './decimals.ts'
 import { printDouble, quote } from './java-json.ts'
+import { sourceBranches } from './source-branch.ts'
 import { within } from './value-error.ts'
-
-const branchNames = new WeakMap<object, string>()
-
-/** The union branch that an object was read from. Its fields may fit another branch as well. */
-export function findSourceBranch(value: object): string | undefined {
-  return branchNames.get(value)
-}
 
 /** Reads a plain JavaScript value. Throws `InvalidDataError`. */
 export function readPlain(type: AvroType, reader: BinaryReader): unknown {
@@ -46,7 +40,7 @@ function readUnion({ branches }: UnionType, reader: BinaryReader): unknown {
   const value = readPlain(branch, reader)
   if (typeof value !== 'object' || value === null) return value
   if (branches.some((other) => other !== branch && other.type !== 'null')) {
-    branchNames.set(value, branchName(branch))
+    sourceBranches.set(value, branchName(branch))
   }
   return value
 }

@@ -18,7 +18,7 @@ import {
 import { BinaryWriter } from './binary-writer.ts'
 import { encodeDecimal, signExtend } from './decimals.ts'
 import { floatingValue } from './java-json.ts'
-import { findSourceBranch } from './value-decoder.ts'
+import { sourceBranches } from './source-branch.ts'
 import { mismatch, ValueError, within } from './value-error.ts'
 
 /**
@@ -183,7 +183,7 @@ class ValueEncoder {
       .map((branch) => ({ branch, loss: lossOf(branch, value, members) }))
       .sort((a, b) => a.loss - b.loss)
       .map(({ branch }) => [branch, value] as const)
-    const sourceName = findSourceBranch(value as object)
+    const sourceName = sourceBranches.get(value as object)
     const source =
       sourceName === undefined
         ? undefined
