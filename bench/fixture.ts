@@ -1,11 +1,12 @@
-// Measures the cost of a test cluster: startup, reset, fork and memory. Each figure comes from
+// Measures the cost of a test cluster: startup, a test, reset, fork and memory. Each figure comes from
 // new processes that load the built package.
 //
-//   npm run bench -- fixture [REPEATS] [BASELINE] [--startup]
+//   npm run bench -- fixture [REPEATS] [BASELINE] [--startup] [--tests] [--trace] [--package DIR]
 //
 // BASELINE is the directory of another built checkout. Its runs alternate with ours, and the ratio
 // is the median of the ratios of consecutive runs, which cancels changes in the machine's load.
-// --startup measures only the first two rows.
+// --startup measures only the first two rows, and --tests the first three. --trace turns traces
+// on, except in the baseline. --package measures an installed package instead of this checkout.
 import { execFileSync } from 'node:child_process'
 import { existsSync, rmSync } from 'node:fs'
 import { join, resolve } from 'node:path'
@@ -23,7 +24,12 @@ const ROUNDS = 4
 
 const { values, positionals } = parseArgs({
   args: process.argv.slice(3),
-  options: { startup: { type: 'boolean', default: false } },
+  options: {
+    startup: { type: 'boolean', default: false },
+    tests: { type: 'boolean', default: false },
+    trace: { type: 'boolean', default: false },
+    package: { type: 'string' },
+  },
   allowPositionals: true,
 })
 const [repeatsText = '20', baseline] = positionals
@@ -32,23 +38,31 @@ if (!Number.isInteger(repeats) || repeats < 1) {
   throw new Error(`REPEATS must be a positive integer, but is "${repeatsText}"`)
 }
 
-buildPackage()
-const packages = baseline === undefined ? [ROOT] : [ROOT, resolve(baseline)]
-for (const root of packages) {
+interface Subject {
+  readonly root: string
+  readonly hasTraces: boolean
+}
+
+if (values.package === undefined) buildPackage()
+const measured: Subject = { root: resolve(values.package ?? ROOT), hasTraces: values.trace }
+const packages =
+  baseline === undefined ? [measured] : [measured, { root: resolve(baseline), hasTraces: false }]
+for (const { root } of packages) {
   if (!existsSync(join(root, 'dist'))) throw new Error(`Run "npm run build" in ${root} first`)
 }
 
 // The `cold` task exits without stopping its cluster, so only `whole` writes the code cache.
-for (const root of packages) {
+for (const { root } of packages) {
   rmSync(join(root, 'node_modules/.cache/kafkette'), { recursive: true, force: true })
 }
 const firstStart = measure('cold', repeats)
-for (const root of packages) run('whole', root)
+for (const subject of packages) run('whole', subject)
 const startup = {
   'startup, first after installation': firstStart,
   'startup, warm code cache': measure('cold', repeats),
+  ...(!values.startup && { 'a passing test with kafkajs': measure('test', repeats) }),
 }
-if (values.startup) {
+if (values.startup || values.tests) {
   console.table(startup)
 } else {
   console.table({
@@ -76,10 +90,10 @@ function measureResources(): Readonly<Record<string, number | undefined>> {
 }
 
 function measure(task: string, processes: number): Readonly<Record<string, number | string>> {
-  const samples = packages.map((root) => ({ root, costs: [] as Cost[] }))
+  const samples = packages.map((subject) => ({ subject, costs: [] as Cost[] }))
   for (let round = 0; round < processes; round += 1) {
-    for (const { root, costs } of round % 2 === 0 ? samples : samples.toReversed()) {
-      costs.push(...run<readonly Cost[]>(task, root))
+    for (const { subject, costs } of round % 2 === 0 ? samples : samples.toReversed()) {
+      costs.push(...run<readonly Cost[]>(task, subject))
     }
   }
   const [ours = [], theirs] = samples.map(({ costs }) => costs)
@@ -102,10 +116,11 @@ function measure(task: string, processes: number): Readonly<Record<string, numbe
   }
 }
 
-function run<T>(task: string, root: string = ROOT): T {
+function run<T>(task: string, { root, hasTraces }: Subject = measured): T {
   const flags = MEMORY_TASKS.has(task) ? ['--expose-gc'] : []
   const args = [...flags, '--disable-warning=ExperimentalWarning', ONCE, task, repeatsText, root]
-  return JSON.parse(execFileSync(process.execPath, args, { encoding: 'utf8' })) as T
+  const env = { ...process.env, KAFKETTE_TRACE: String(hasTraces) }
+  return JSON.parse(execFileSync(process.execPath, args, { encoding: 'utf8', env })) as T
 }
 
 function medianOf(costs: readonly Cost[], field: keyof Cost): number {

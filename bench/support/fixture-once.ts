@@ -50,6 +50,38 @@ const TASKS: Readonly<Record<string, (repeats: number) => Promise<readonly Cost[
     return costs(repeats, () => startCluster({ brokers: 3 }), stopped)
   },
 
+  /** A passing test as a runner sees it: a reset, and a kafkajs group that handles ten records. */
+  test: async (repeats) => {
+    const { startCluster } = await load()
+    const { Kafka, logLevel } = await import('kafkajs')
+    const k = await startCluster({ brokers: 3, topics: { orders: { partitions: 3 } } })
+    const kafka = new Kafka({ ...k.clientConfig('kafkajs'), logLevel: logLevel.NOTHING })
+
+    const test = async (): Promise<void> => {
+      await k.reset()
+      const producer = kafka.producer()
+      await producer.connect()
+      for (let index = 0; index < 10; index += 1) {
+        await producer.send({ topic: 'orders', messages: [{ key: `${index}`, value: 'order' }] })
+      }
+
+      // Otherwise the wait for the last Fetch would hide every other cost.
+      const consumer = kafka.consumer({ groupId: 'billing', maxWaitTimeInMs: 10 })
+      const handled = Promise.withResolvers<void>()
+      let count = 0
+      await consumer.subscribe({ topic: 'orders', fromBeginning: true })
+      await consumer.run({
+        eachMessage: async () => {
+          count += 1
+          if (count === 10) handled.resolve()
+        },
+      })
+      await handled.promise
+      await Promise.all([producer.disconnect(), consumer.disconnect()])
+    }
+    return costs(repeats, test, () => Promise.resolve())
+  },
+
   reset: (repeats) => resets(repeats, (k) => k.topic()),
 
   renew: (repeats) => resets(repeats, () => Promise.resolve('orders')),

@@ -14,7 +14,7 @@ import type {
 
 /** How many of a replica's latest leader epochs a status lists. */
 const LISTED_EPOCHS = 8
-/** The limits of a detailed status. */
+/** The limits of a status. */
 const LISTED_TAILS = 64
 const LISTED_MEMBERS = 50
 
@@ -33,7 +33,6 @@ export interface NodeStatus {
   readonly groups: readonly GroupStatus[]
   /** The transactional IDs that this node coordinates. */
   readonly transactions: readonly TransactionView[]
-  /** Only in a detailed status. */
   readonly sharePartitions?: readonly SharePartitionView[]
 }
 
@@ -85,12 +84,12 @@ export interface GroupStatus {
   readonly members: number
   readonly awaited: readonly AwaitedMember[]
   readonly offsets: readonly (readonly [topicPartition: string, committed: number])[]
-  /** The first members. Only in a detailed status. */
+  /** The first members. */
   readonly assignments?: readonly MemberView[]
   readonly isConnect?: true
 }
 
-/** A detailed status also has records and assignments, which only the dashboard needs. */
+/** A detailed status also has records, which only the dashboard needs. */
 export function readNodeStatus(view: NodeView, isDetailed = false): NodeStatus {
   const { isVoter, role, epoch, logEndOffset } = view.quorum
   const tails = isDetailed ? readTails(view.partitions()) : null
@@ -99,15 +98,15 @@ export function readNodeStatus(view: NodeView, isDetailed = false): NodeStatus {
     quorum: { isVoter, role, epoch, logEndOffset },
     metadata: readMetadata(view.image),
     replicas: view.partitions().map((each) => readReplica(each, tails?.get(each))),
-    groups: readGroups(view, isDetailed),
-    sharePartitions: isDetailed ? view.sharePartitions() : undefined,
+    groups: readGroups(view, true),
+    sharePartitions: view.sharePartitions(),
     transactions: [...view.transactionShards()].flatMap((shard) =>
       shard.isActive ? [...shard.transactions()] : [],
     ),
   }
 }
 
-export function readGroups(view: NodeView, isDetailed = false): readonly GroupStatus[] {
+export function readGroups(view: NodeView, listsMembers = false): readonly GroupStatus[] {
   return [...view.groupShards()]
     .flatMap((shard) => (shard.isActive ? [...shard.groups()] : []))
     .map((group) => ({
@@ -118,7 +117,7 @@ export function readGroups(view: NodeView, isDetailed = false): readonly GroupSt
       members: group.members.length,
       awaited: group.awaitedMembers(),
       offsets: [...group.offsets],
-      assignments: isDetailed ? firstMembers(group) : undefined,
+      assignments: listsMembers ? firstMembers(group) : undefined,
       ...(group.isConnect === true && { isConnect: true }),
     }))
 }

@@ -16,10 +16,10 @@ const MAX_LINES = 200
 const MAX_CAUSES = 10
 
 /** Only the end of a name counts: `token.endpoint.url` and `password.file` are not secrets. */
-const NAME_END =
+export const SECRET_NAME_END =
   '(?:password|passwd|passphrase|secret|token|credentials?|authorization|jaas[._-]config|' +
   '(?:api|access|secret|private|keystore)[._-]?key|auth[._-]user[._-]info)'
-const SECRET_NAME = new RegExp(`${NAME_END}$`, 'i')
+const SECRET_NAME = new RegExp(`${SECRET_NAME_END}$`, 'i')
 
 /** Secrets that their syntax reveals. Each pattern has two groups: the prefix and the secret. */
 const PATTERNS = [
@@ -27,12 +27,12 @@ const PATTERNS = [
   /(:\/\/[^\s/:@]*:)([^\s/"]+)(?=@)/g,
   // A quoted JAAS option or JSON field.
   new RegExp(
-    String.raw`((?:${NAME_END}(?:\s?=|":)\s?|\buser_[^\s="']{1,255}=|"user_(?:[^"\\]|\\.){1,255}"=)")((?:[^"\\]+|\\.){1,10000})`,
+    String.raw`((?:${SECRET_NAME_END}(?:\s?=|":)\s?|\buser_[^\s="']{1,255}=|"user_(?:[^"\\]|\\.){1,255}"=)")((?:[^"\\]+|\\.){1,10000})`,
     'gi',
   ),
-  new RegExp(String.raw`(${NAME_END}\s?=\s?')([^']+)`, 'gi'),
+  new RegExp(String.raw`(${SECRET_NAME_END}\s?=\s?')([^']+)`, 'gi'),
   // A property, or a parameter of a URL or a connection string.
-  new RegExp(String.raw`(${NAME_END}=)([^\s"'&;,]+)`, 'gi'),
+  new RegExp(String.raw`(${SECRET_NAME_END}=)([^\s"'&;,]+)`, 'gi'),
   /(authorization:\s?(?:bearer|basic) )([\w.~+/=-]+)/gi,
   /(-----BEGIN [A-Z ]{0,20}PRIVATE KEY-----)((?!-----)[^]+?(?=-----|$))/g,
 ]
@@ -43,7 +43,7 @@ const REFERENCE = /\$\{[^${}]*\}/g
 const JSON_EXCERPT = /(Unexpected token '.'), [^]{1,64} is not valid JSON/g
 
 /** Whether the name of a setting, variable or flag suggests that its value is a secret. */
-function isSecretName(name: string): boolean {
+export function isSecretName(name: string): boolean {
   return SECRET_NAME.test(name)
 }
 

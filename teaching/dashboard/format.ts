@@ -22,6 +22,11 @@ export function formatElapsed(ms: number): string {
   return `${Math.floor(tenths / 600)}:${((tenths % 600) / 10).toFixed(1).padStart(4, '0')}`
 }
 
+/** The format for a trace, whose steps may be less than a millisecond apart. */
+export function formatElapsedMs(ms: number): string {
+  return ms < 0 ? 'before the test' : `${formatNumber(Math.round(ms))}\u00A0ms`
+}
+
 /** Formats local time as `YYYY-MM-DD hh:mm:ss.mmm`, or returns the number if it is no valid time. */
 export function formatTimestamp(ms: number): string {
   const local = new Date(ms - new Date(ms).getTimezoneOffset() * 60_000)

@@ -5,7 +5,7 @@ import { FaultPanel } from './panels/fault-panel.tsx'
 import { FeedPanel } from './panels/feed-panel.tsx'
 import { TrafficPanel } from './panels/traffic-panel.tsx'
 import { DashboardContext, type Dashboard } from './state/context.ts'
-import { linkTo, useLocation, type ViewName } from './state/location.ts'
+import { linkTo, openingView, useLocation, type ViewName } from './state/location.ts'
 import { ClusterView } from './views/cluster/cluster-view.tsx'
 import { ConnectView } from './views/connect/connect-view.tsx'
 import { FlowView } from './views/flow/flow-view.tsx'
@@ -56,6 +56,7 @@ export interface ShellProps extends Omit<Dashboard, 'reportError'> {
 export function Shell({ status, toolbar, guide, inspector, ...state }: ShellProps): JSX.Element {
   const [error, reportError] = useState<string | null>(null)
   const location = useLocation()
+  const { trace } = state
   const { features } = state.page
   const { exhibits, nodes } = state.frame
   // The recording of a lesson has nothing but its exhibits.
@@ -63,18 +64,18 @@ export function Shell({ status, toolbar, guide, inspector, ...state }: ShellProp
   const views = VIEWS.filter(({ name, needsServer, isExhibit }) =>
     isExhibit
       ? exhibits.some(({ view }) => view === name)
-      : hasCluster && (!needsServer || features !== null),
+      : hasCluster &&
+        (!needsServer || features !== null || (name === 'requests' && trace !== undefined)),
   )
-  const current = views.find(({ name }) => name === location.view) ?? views[0] ?? FLOW
+  const current =
+    views.find(({ name }) => name === (location.view || openingView(trace))) ?? views[0] ?? FLOW
   return (
     <DashboardContext.Provider value={{ ...state, reportError }}>
       <header class="top">
         <button class="skip" onClick={() => document.querySelector('main')?.focus()}>
           Skip to the content
         </button>
-        <h1>
-          Kafkette <span class="subtitle">{state.page.title}</span>
-        </h1>
+        <h1>Kafkette {trace === undefined && <span class="subtitle">{state.page.title}</span>}</h1>
         <nav aria-label="Views">
           {views.map(({ name, title }) => (
             <a key={name} href={linkTo(name)} aria-current={name === current.name && 'page'}>

@@ -146,7 +146,6 @@ export const OPTIONAL_CODE: Readonly<Record<string, readonly string[]>> = {
     'fixture/brokers/{maintenance,partition-probe,rebalances,replica-spread}.ts',
     'fixture/cluster/cluster-snapshot.ts',
   ],
-  traces: ['fixture/trace/trace-recorder.ts'],
   restrictions: ['broker/config/restriction-checks.ts', 'src/base/restrictions.ts'],
   'client-groups': [
     'src/base/java-hash-map.ts',

@@ -1,10 +1,10 @@
 import type { JSX } from 'preact'
 import { useMemo } from 'preact/hooks'
-import { formatElapsed } from '../format.ts'
-import { useDashboard } from '../state/context.ts'
+import { useDashboard, useTimeFormat } from '../state/context.ts'
 
 export function FeedPanel(): JSX.Element {
   const { feed } = useDashboard()
+  const formatTime = useTimeFormat()
   return useMemo(
     () => (
       <section class="feed" aria-labelledby="feed-title">
@@ -13,13 +13,13 @@ export function FeedPanel(): JSX.Element {
         <ol tabIndex={0} aria-label="Events, newest first">
           {feed.toReversed().map(({ id, atMs, level, text }) => (
             <li key={id} class={`level-${level}`}>
-              <span class="time">{formatElapsed(atMs)}</span>
+              <span class="time">{formatTime(atMs)}</span>
               <span>{text}</span>
             </li>
           ))}
         </ol>
       </section>
     ),
-    [feed],
+    [feed, formatTime],
   )
 }

@@ -5,6 +5,7 @@ import type { Recording } from '../../../fixture/observer/model/recording.ts'
 import { Badge } from '../components/badge.tsx'
 import { useInspector } from '../messages/use-inspector.tsx'
 import { Shell } from '../shell.tsx'
+import { FailurePanel } from './failure-panel.tsx'
 import { OutcomePanel } from './outcome-panel.tsx'
 import { usePlayer } from './player.ts'
 import { Replay } from './replay.ts'
@@ -19,6 +20,7 @@ interface ReplayAppProps {
 
 /** The page of a finished run. */
 export function ReplayApp({ page, recording, guide }: ReplayAppProps): JSX.Element {
+  const { trace } = recording
   const replay = useMemo(() => new Replay(recording), [recording])
   const player = usePlayer(replay, guide === undefined ? replay.openingStep : 0)
   const state = useMemo(() => replay.stateAt(player.step), [replay, player.step])
@@ -30,7 +32,14 @@ export function ReplayApp({ page, recording, guide }: ReplayAppProps): JSX.Eleme
   const playback = { isContinuous: false, speed: player.speed, isPaused: !player.isPlaying }
   const toolbar = (
     <>
-      {guide === undefined && (
+      {trace !== undefined && (
+        <FailurePanel
+          recording={recording}
+          trace={trace}
+          onFollow={() => player.seek(replay.lastStep)}
+        />
+      )}
+      {guide === undefined && trace === undefined && (
         <OutcomePanel recording={recording} onSelect={(atMs) => player.seek(replay.stepAt(atMs))} />
       )}
       {recording.steps.length > 0 && (
@@ -43,9 +52,10 @@ export function ReplayApp({ page, recording, guide }: ReplayAppProps): JSX.Eleme
       page={page}
       {...state}
       {...inspection}
+      trace={trace}
       playback={playback}
       showsRoutine={false}
-      status={<Badge>Replay</Badge>}
+      status={<Badge>{trace === undefined ? 'Replay' : 'Trace'}</Badge>}
       toolbar={toolbar}
       guide={guide}
     />

@@ -3,7 +3,8 @@ import { useEffect, useState } from 'preact/hooks'
 import { Problem } from '../components/problem.tsx'
 import { formatNumber } from '../format.ts'
 import { CopyLink } from '../playground/copy-link.tsx'
-import { parseFragment } from '../state/location.ts'
+import { useDashboard } from '../state/context.ts'
+import { openingView, parseFragment } from '../state/location.ts'
 import type { Player } from './player.ts'
 
 /** Browsers limit how often a page may replace its URL. */
@@ -17,12 +18,13 @@ interface StepLinkProps {
 /** Keeps the fragment's `step`, which counts from 1, and the player in agreement. */
 export function StepLink({ player, lastStep }: StepLinkProps): JSX.Element {
   const { step, isPlaying, seek } = player
+  const { trace } = useDashboard()
   const [problem, setProblem] = useState<string | null>(null)
   const [firstStep] = useState(step)
   const url = (): string => {
     const { view, query } = parseFragment(location.hash)
     query.set('step', String(step + 1))
-    return new URL(`#${view || 'flow'}?${query.toString()}`, location.href).href
+    return new URL(`#${view || openingView(trace)}?${query.toString()}`, location.href).href
   }
   useEffect(() => {
     const read = (): void => {

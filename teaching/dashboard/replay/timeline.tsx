@@ -1,6 +1,7 @@
 import type { JSX } from 'preact'
-import { formatElapsed, formatNumber } from '../format.ts'
+import { formatNumber } from '../format.ts'
 import { SpeedSelect } from '../playground/speed-select.tsx'
+import { useDashboard, useTimeFormat } from '../state/context.ts'
 import { REPLAY_SPEEDS, type Player } from './player.ts'
 import type { Replay } from './replay.ts'
 import { StepLink } from './step-link.tsx'
@@ -15,7 +16,9 @@ interface TimelineProps {
 export function Timeline({ replay, player, hasLink }: TimelineProps): JSX.Element {
   const { frames, marks, lastStep } = replay
   const { step, isPlaying, seek, skip, toggle } = player
-  const timeOf = (at: number): string => formatElapsed(frames[at]?.atMs ?? 0)
+  const { trace } = useDashboard()
+  const formatTime = useTimeFormat()
+  const timeOf = (at: number): string => formatTime(frames[at]?.atMs ?? 0)
   const position = `${timeOf(step)}, step ${formatNumber(step + 1)} of ${formatNumber(lastStep + 1)}`
   const [isFirst, isLast] = [step === 0, step === lastStep]
   return (
@@ -40,7 +43,13 @@ export function Timeline({ replay, player, hasLink }: TimelineProps): JSX.Elemen
         {hasLink && <StepLink player={player} lastStep={lastStep} />}
         <strong>{position}</strong>
         <span class="muted keys">
-          <span class="mark fault" /> fault · <span class="mark violation" /> violation
+          <span class="mark fault" /> fault
+          {trace === undefined && (
+            <>
+              {' '}
+              · <span class="mark violation" /> violation
+            </>
+          )}
         </span>
       </div>
       <div class="marks">

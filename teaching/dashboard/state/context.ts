@@ -3,6 +3,8 @@ import { useContext } from 'preact/hooks'
 import type { FeedItem } from '../../../fixture/observer/model/feed-item.ts'
 import type { Frame } from '../../../fixture/observer/model/frame.ts'
 import type { PageData } from '../../../fixture/observer/model/page-data.ts'
+import type { Trace } from '../../../fixture/observer/model/trace.ts'
+import { formatElapsed, formatElapsedMs } from '../format.ts'
 import type { LagHistory } from './lag-history.ts'
 
 export interface Dashboard {
@@ -11,6 +13,8 @@ export interface Dashboard {
   /** Oldest first. */
   readonly feed: readonly FeedItem[]
   readonly lagHistory: LagHistory
+  /** Set in the trace of a test. It covers all steps. */
+  readonly trace?: Trace
   /** Omitted on a live page. */
   readonly playback?: Playback
   /** The `id` of the message that the inspector shows. */
@@ -36,6 +40,11 @@ export interface Playback {
 }
 
 export const DashboardContext = createContext<Dashboard | null>(null)
+
+/** Returns the function that formats this page's times. */
+export function useTimeFormat(): (ms: number) => string {
+  return useDashboard().trace === undefined ? formatElapsed : formatElapsedMs
+}
 
 export function useDashboard(): Dashboard {
   const dashboard = useContext(DashboardContext)

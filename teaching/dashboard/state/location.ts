@@ -1,4 +1,5 @@
 import { useEffect, useMemo, useState } from 'preact/hooks'
+import type { Trace } from '../../../fixture/observer/model/trace.ts'
 
 export type ViewName =
   | 'flow'
@@ -21,6 +22,10 @@ export interface Location {
 interface Fragment {
   readonly view: string
   readonly query: URLSearchParams
+}
+
+export function openingView(trace: Trace | undefined): ViewName {
+  return trace === undefined ? 'flow' : 'topics'
 }
 
 export function linkTo(view: ViewName, id?: string): string {

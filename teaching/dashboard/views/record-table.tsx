@@ -1,12 +1,21 @@
 import type { JSX } from 'preact'
 import type { Payload, RecordRow } from '../../../fixture/observer/model/responses.ts'
+import type { TracedRecord } from '../../../fixture/observer/model/trace.ts'
 import { Badge } from '../components/badge.tsx'
 import { Table, type Column } from '../components/table.tsx'
-import { FORMAT_NAMES, formatBytes, formatCount, formatNumber, formatTimestamp } from '../format.ts'
+import {
+  FORMAT_NAMES,
+  formatBytes,
+  formatCount,
+  formatElapsedMs,
+  formatNumber,
+  formatTimestamp,
+} from '../format.ts'
 import { keyColour } from './flow/key-colour.ts'
 import { formatJson } from './format-json.ts'
 
-type Row = Omit<RecordRow, 'timestampMs'> & { readonly timestampMs?: number }
+type Row = Omit<RecordRow, 'timestampMs'> &
+  Partial<Pick<TracedRecord, 'timestampMs' | 'topic' | 'atMs'>>
 
 interface RecordTableProps {
   readonly records: readonly Row[]
@@ -17,6 +26,12 @@ const TONES = { open: 'warn', committed: 'good', aborted: 'bad' } as const
 
 export function RecordTable({ records, empty }: RecordTableProps): JSX.Element {
   const columns: readonly (Column<Row> | false)[] = [
+    records[0]?.atMs !== undefined && {
+      title: 'Appended',
+      kind: 'number',
+      cell: ({ atMs = 0 }) => formatElapsedMs(atMs),
+    },
+    records[0]?.topic !== undefined && { title: 'Topic', kind: 'text', cell: ({ topic }) => topic },
     { title: 'Partition', kind: 'number', cell: ({ partition }) => partition },
     { title: 'Offset', kind: 'number', cell: ({ offset }) => formatNumber(offset) },
     records[0]?.timestampMs !== undefined && {
@@ -35,7 +50,7 @@ export function RecordTable({ records, empty }: RecordTableProps): JSX.Element {
     <Table
       noun="records"
       rows={records}
-      keyOf={({ partition, offset }) => `${partition} ${offset}`}
+      keyOf={({ topic = '', partition, offset }) => `${topic} ${partition} ${offset}`}
       // A page of the record browser has up to 50 records, and their markers.
       pageSize={100}
       empty={empty}

@@ -1,18 +1,19 @@
 import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
+import { failuresOf, matchesQuery } from '../../../fixture/observer/model/request-filter.ts'
 import type { RequestPage, RequestRow } from '../../../fixture/observer/model/responses.ts'
 import { Badge } from '../components/badge.tsx'
 import { Checkbox, SelectField, TextField, type Choice } from '../components/fields.tsx'
 import { Problem } from '../components/problem.tsx'
 import { Table, type Column } from '../components/table.tsx'
-import { formatCount, formatTimestamp } from '../format.ts'
+import { formatCount, formatElapsedMs, formatTimestamp } from '../format.ts'
 import { useDashboard } from '../state/context.ts'
+import { linkTo, useLocation } from '../state/location.ts'
 import { usePolling, withQuery, type Query } from '../state/requests.ts'
 
 const ALL: Choice = ['', 'All']
 
 const COLUMNS: readonly Column<RequestRow>[] = [
-  { title: 'Time', cell: ({ atMs }) => formatTimestamp(atMs).slice(11) },
   { title: 'API', cell: ({ api, version }) => `${api} v${version}` },
   { title: 'Broker', kind: 'number', cell: ({ broker }) => broker },
   { title: 'Client ID', kind: 'text', cell: ({ clientId }) => clientId ?? '–' },
@@ -21,11 +22,23 @@ const COLUMNS: readonly Column<RequestRow>[] = [
 ]
 
 export function RequestsView(): JSX.Element {
-  const { frame, page } = useDashboard()
+  const { frame, page, trace } = useDashboard()
+  const chosenError = useLocation().id ?? ''
   const [filter, setFilter] = useState<Query>({ hidePolling: true })
   const [isFrozen, setFrozen] = useState(false)
-  const path = withQuery('api/requests', filter)
-  const { value, error } = usePolling<RequestPage>(path, isFrozen ? null : undefined)
+  const path = trace === undefined ? withQuery('api/requests', filter) : null
+  const { value: polled, error } = usePolling<RequestPage>(path, isFrozen ? null : undefined)
+  const value =
+    trace === undefined
+      ? polled
+      : selectRequests(trace.requests, frame.atMs, { ...filter, error: chosenError })
+
+  const time: Column<RequestRow> = {
+    title: 'Time',
+    cell: ({ atMs }) =>
+      trace === undefined ? formatTimestamp(atMs).slice(11) : formatElapsedMs(atMs),
+  }
+  const apis = page.features?.apis ?? distinct(trace?.requests.map(({ api }) => api) ?? [])
   const set = (name: string) => (to: string | boolean) =>
     setFilter((last) => ({ ...last, [name]: to }))
   const brokers = frame.nodes.map(({ id }): Choice => [id, `Broker ${id}`])
@@ -35,40 +48,56 @@ export function RequestsView(): JSX.Element {
         <h2 id="requests-title">Client requests</h2>
         {value !== null && (
           <span class="muted">
-            the newest {value.requests.length} of {formatCount(value.matching, 'matching request')}
+            {trace === undefined && `the newest ${value.requests.length} of `}
+            {formatCount(value.matching, 'matching request')}
+            {trace !== undefined && ' up to this step, newest first'}
           </span>
         )}
       </div>
       <div class="fields">
-        <SelectField
-          label="API"
-          choices={[ALL, ...(page.features?.apis ?? [])]}
-          onChange={set('api')}
-        />
+        <SelectField label="API" choices={[ALL, ...apis]} onChange={set('api')} />
         <SelectField label="Broker" choices={[ALL, ...brokers]} onChange={set('broker')} />
         <TextField label="Client ID" type="search" onChange={set('client')} />
         <TextField label="Topic" type="search" onChange={set('topic')} />
+        {trace !== undefined && (
+          <SelectField
+            label="Error"
+            choices={[ALL, ...distinct(trace.requests.flatMap(failuresOf))]}
+            initial={chosenError}
+            onChange={(name) => (location.hash = linkTo('requests', name || undefined))}
+          />
+        )}
       </div>
       <div class="fields">
         <Checkbox label="Only errors" onChange={set('errorsOnly')} />
         <Checkbox label="Hide fetches and heartbeats" initial onChange={set('hidePolling')} />
-        <Checkbox label="Freeze the list" onChange={setFrozen} />
+        {trace === undefined && <Checkbox label="Freeze the list" onChange={setFrozen} />}
       </div>
       <Problem error={error} />
       <Table
         noun="requests"
         rows={value?.requests ?? []}
         pageSize={100}
-        empty="No request matches. The requests of brokers and of this page are not listed."
-        columns={COLUMNS}
+        empty={`No request matches. The requests of brokers and of ${trace === undefined ? 'this page' : 'the fixture'} are not listed.`}
+        columns={[time, ...COLUMNS]}
       />
     </section>
   )
 }
 
-function Result({ request: { outcome, errors } }: { readonly request: RequestRow }): JSX.Element {
-  if (outcome === 'closed') return <Badge tone="bad">connection closed</Badge>
-  if (outcome === 'none') return <span class="muted">no response</span>
+function selectRequests(all: readonly RequestRow[], untilMs: number, filter: Query): RequestPage {
+  const query = Object.fromEntries(Object.entries(filter).filter(([, value]) => value !== ''))
+  const requests = all.filter((each) => each.atMs <= untilMs && matchesQuery(each, query)).reverse()
+  return { requests, matching: requests.length }
+}
+
+function distinct(names: readonly string[]): readonly string[] {
+  return [...new Set(names)].sort()
+}
+
+function Result({ request }: { readonly request: RequestRow }): JSX.Element {
+  const errors = failuresOf(request)
+  if (request.outcome === 'none') return <span class="muted">no response</span>
   if (errors.length === 0) return <>OK</>
   return (
     <>

@@ -1,4 +1,4 @@
-// Drives the pages of `--html` and `--dashboard` in Chromium.
+// Drives the pages of `--html`, `--dashboard` and traces in Chromium.
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import type { Page } from 'playwright-core'
@@ -57,6 +57,26 @@ export default {
   expect: { name: 'the run ends', check: () => true },
 }`
 
+/** A test whose second record is rejected. It does not stop its cluster, and must still exit. */
+const FAILING = `
+import { startCluster } from 'kafkette'
+import { Kafka, logLevel } from 'kafkajs'
+const markup = ${JSON.stringify(MARKUP)}
+const k = await startCluster({ topics: { orders: { configs: { 'max.message.bytes': '900' } } }, leaks: 'ignore' })
+const kafka = new Kafka({ ...k.clientConfig('kafkajs'), clientId: markup, logLevel: logLevel.NOTHING })
+const producer = kafka.producer()
+await producer.connect()
+await producer.send({ topic: 'orders', messages: [{ key: 'order-1', value: markup, headers: { source: 'web' } }] })
+await producer.send({ topic: 'orders', messages: [{ value: 'x'.repeat(1000) }] }).catch(() => {})
+const consumer = kafka.consumer({ groupId: 'billing', maxWaitTimeInMs: 10 })
+await consumer.subscribe({ topic: 'orders', fromBeginning: true })
+await consumer.run({ eachMessage: async () => {} })
+await k.until.lag('billing', 0)
+const { tracePath } = await k.diagnose({ test: 'bills ' + markup, failure: 'expected 2 ' + markup })
+console.log('trace: ' + tracePath)
+await Promise.all([producer.disconnect(), consumer.disconnect()])
+`
+
 const open = (project: UserProject, file: string) =>
   openPage(pathToFileURL(join(project.path, file)).href, { offline: true })
 const button = (page: Page, name: string | RegExp) => page.getByRole('button', { name })
@@ -71,6 +91,40 @@ async function waitForUrl(command: { readonly output: string }) {
   await expect.poll(() => command.output).toMatch(/dashboard at \S+\n/)
   return /dashboard at (\S+)/.exec(command.output)![1]!
 }
+
+describe('a trace', () => {
+  it('leads from the failure to the records, the failed request and the group', async () => {
+    const project = await UserProject.shared()
+    project.write('failing.mjs', FAILING)
+    const output = await project.run('KAFKETTE_TRACE=1 node failing.mjs')
+    const page = await open(project, /kafkette-traces.+\.html/.exec(output)![0])
+    const head = region(page, 'Failed test')
+    const rows = (name: string) =>
+      page.getByRole('table', { name, exact: true }).locator('tbody tr')
+
+    expect(await head.getByRole('heading').textContent()).toBe(`bills ${MARKUP}`)
+    expect(await head.getByLabel('Failure').textContent()).toBe(`expected 2 ${MARKUP}`)
+    expect(await head.getByLabel('Diagnosis').textContent()).toContain('MESSAGE_TOO_LARGE')
+    expect(await rows('records').textContent()).toContain(`order-1${MARKUP}1 headersource: web`)
+    await checkPage(page, 'trace')
+
+    await page.keyboard.press('Home')
+    await page.getByText('no matching record up to this step').waitFor()
+    await head.getByRole('link', { name: '1 × MESSAGE_TOO_LARGE' }).click()
+    expect(await rows('requests').textContent()).toMatch(/Produce.*orders \[0\]MESSAGE_TOO_LARGE/)
+
+    await page.getByRole('link', { name: 'Groups' }).click()
+    expect(await rows('members').textContent()).toContain(`${MARKUP}orders-0`)
+    expect(await rows('partitions').getByRole('cell').allTextContents()).toEqual([
+      'orders-0',
+      '1',
+      '0',
+    ])
+    await page.keyboard.press('Home')
+    await page.getByText('There are no groups').waitFor()
+    expect(await page.title()).toBe(`bills ${MARKUP} · Kafkette`)
+  })
+})
 
 describe('a replay', () => {
   it('shows the backup cluster of a failover, and the faults of the primary', async () => {

@@ -1,7 +1,6 @@
 import type { JSX } from 'preact'
 import type { MessageState } from '../../../../fixture/observer/model/traffic.ts'
-import { formatElapsed } from '../../format.ts'
-import { useDashboard } from '../../state/context.ts'
+import { useDashboard, useTimeFormat } from '../../state/context.ts'
 import { describeMessage } from './message-text.ts'
 
 /** An older event would seem to describe the picture, which has moved on. */
@@ -10,6 +9,7 @@ const RECENT_MS = 3000
 /** One line with the active faults, and with a message or else a recent notable event. */
 export function Caption({ message }: { readonly message: MessageState | undefined }): JSX.Element {
   const { frame, feed } = useDashboard()
+  const formatTime = useTimeFormat()
   const [fault] = frame.faults
   const more = frame.faults.length > 1 ? ` (+${frame.faults.length - 1})` : ''
   const events = feed
@@ -28,7 +28,7 @@ export function Caption({ message }: { readonly message: MessageState | undefine
         {text}
       </b>
       {message === undefined && event !== undefined && (
-        <span class="muted">{`${formatElapsed(event.atMs)} ${event.text}`}</span>
+        <span class="muted">{`${formatTime(event.atMs)} ${event.text}`}</span>
       )}
     </p>
   )

@@ -8,8 +8,8 @@ import type {
 import { Badge, StateBadge } from '../../components/badge.tsx'
 import { Problem } from '../../components/problem.tsx'
 import { Table, type Column } from '../../components/table.tsx'
-import { formatCount, formatElapsed, formatList, formatNumber } from '../../format.ts'
-import { useDashboard } from '../../state/context.ts'
+import { formatCount, formatList, formatNumber } from '../../format.ts'
+import { useDashboard, useTimeFormat } from '../../state/context.ts'
 import { usePolling } from '../../state/requests.ts'
 import { LagChart } from './lag-chart.tsx'
 
@@ -63,6 +63,7 @@ function offsetRows(group: GroupState, detail: GroupDetail | null): readonly Off
 
 export function GroupDetailSection({ group }: { readonly group: GroupState }): JSX.Element {
   const { page, frame, lagHistory } = useDashboard()
+  const formatTime = useTimeFormat()
   const query = new URLSearchParams({ id: group.id, isShare: String(group.type === 'share') })
   const path = page.features === null ? null : `api/group?${query.toString()}`
   const { value: detail, error } = usePolling<GroupDetail>(path)
@@ -114,7 +115,7 @@ export function GroupDetailSection({ group }: { readonly group: GroupState }): J
         rows={group.rebalances.toReversed()}
         empty="No rebalance has been observed."
         columns={[
-          { title: 'Time', kind: 'number', cell: ({ atMs }) => formatElapsed(atMs) },
+          { title: 'Time', kind: 'number', cell: ({ atMs }) => formatTime(atMs) },
           { title: 'Step', kind: 'text', cell: ({ text }) => text },
         ]}
       />

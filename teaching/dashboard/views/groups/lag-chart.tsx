@@ -1,19 +1,21 @@
 import type { JSX } from 'preact'
 import { useLayoutEffect, useRef } from 'preact/hooks'
 import UPlot from 'uplot'
-import { formatElapsed, formatNumber } from '../../format.ts'
+import { formatElapsed, formatElapsedMs, formatNumber } from '../../format.ts'
+import { useDashboard } from '../../state/context.ts'
 import type { LagPoint } from '../../state/lag-history.ts'
 
 const HEIGHT = 240
 const FONT = '15px system-ui, sans-serif'
 
 export function LagChart({ points }: { readonly points: readonly LagPoint[] }): JSX.Element {
+  const isTrace = useDashboard().trace !== undefined
   const container = useRef<HTMLDivElement>(null)
   const chart = useRef<UPlot | null>(null)
   useLayoutEffect(() => {
     const element = container.current
     if (element === null) return undefined
-    const plot = new UPlot(chartOptions(element), [[], []], element)
+    const plot = new UPlot(chartOptions(element, isTrace), [[], []], element)
     const resize = new ResizeObserver(() =>
       plot.setSize({ width: element.clientWidth, height: HEIGHT }),
     )
@@ -44,7 +46,7 @@ export function LagChart({ points }: { readonly points: readonly LagPoint[] }): 
   )
 }
 
-function chartOptions(element: HTMLElement): UPlot.Options {
+function chartOptions(element: HTMLElement, isTrace: boolean): UPlot.Options {
   // A canvas cannot use CSS variables, so each redraw looks up the theme's colours.
   const colour = (name: string) => (): string => getComputedStyle(element).getPropertyValue(name)
   const line = { stroke: colour('--line'), width: 1 }
@@ -55,15 +57,18 @@ function chartOptions(element: HTMLElement): UPlot.Options {
     legend: { show: false },
     cursor: { show: false },
     scales: {
-      x: { time: false, range: (_, min, max) => [min, Math.max(max, min + 10)] },
+      x: { time: false, range: (_, min, max) => [min, Math.max(max, min + (isTrace ? 0.01 : 10))] },
       y: { range: (_, __, max) => [0, Math.max(10, max * 1.1)] },
     },
     axes: [
       {
         ...axis,
         space: 70,
-        incrs: [1, 2, 5, 10, 15, 30, 60, 120, 300, 600, 1800, 3600, 86_400],
-        values: (_, ticks) => ticks.map((seconds) => formatElapsed(seconds * 1000).slice(0, -2)),
+        incrs: isTrace ? undefined : [1, 2, 5, 10, 15, 30, 60, 120, 300, 600, 1800, 3600, 86_400],
+        values: (_, ticks) =>
+          ticks.map((seconds) =>
+            isTrace ? formatElapsedMs(seconds * 1000) : formatElapsed(seconds * 1000).slice(0, -2),
+          ),
       },
       { ...axis, size: 80, values: (_, ticks) => ticks.map(formatNumber) },
     ],

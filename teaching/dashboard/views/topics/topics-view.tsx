@@ -13,6 +13,7 @@ import { RecordBrowser } from './record-browser.tsx'
 import { TailRecords } from './tail-records.tsx'
 import { TopicConfigs } from './topic-configs.tsx'
 import { RegistryUrl, TopicSchemas, useSubjects } from './topic-schemas.tsx'
+import { TracedRecords } from './traced-records.tsx'
 
 export function TopicsView(): JSX.Element {
   const { id } = useLocation()
@@ -20,7 +21,7 @@ export function TopicsView(): JSX.Element {
 }
 
 function TopicList(): JSX.Element {
-  const { frame, page } = useDashboard()
+  const { frame, page, trace } = useDashboard()
   const [search, setSearch] = useState('')
   const [showsInternal, setShowsInternal] = useState(false)
   const isUserTopic = isUserTopicOf(frame)
@@ -40,6 +41,7 @@ function TopicList(): JSX.Element {
         </div>
         <TopicTable topics={topics} view="topics" pageSize={25} />
       </section>
+      {trace !== undefined && <TracedRecords />}
       {page.features !== null && (
         <section aria-labelledby="create-title">
           <h2 id="create-title">Create a topic</h2>
@@ -68,7 +70,7 @@ async function createTopic(values: FormValues): Promise<void> {
 }
 
 function TopicDetail({ topic }: { readonly topic: string }): JSX.Element {
-  const { frame, page } = useDashboard()
+  const { frame, page, trace } = useDashboard()
   const partitions = frame.partitions.filter((each) => each.topic === topic)
   const state = frame.topics.find(({ id }) => id === topic)
   const totals = totalsOf(partitions)
@@ -88,7 +90,9 @@ function TopicDetail({ topic }: { readonly topic: string }): JSX.Element {
         <a href={linkTo('topics')}>All topics</a>
       </div>
       {state === undefined && <p class="empty">This topic does not exist.</p>}
+      {state !== undefined && trace !== undefined && <TracedRecords topic={topic} />}
       {state !== undefined &&
+        trace === undefined &&
         (page.features === null ? (
           <TailRecords partitions={partitions} />
         ) : (
