@@ -115,6 +115,11 @@ export const OPTIONAL_CODE: Readonly<Record<string, readonly string[]>> = {
 
   // The fixture, its client and the real ports.
   advice: ['fixture/base/caller-names.ts'],
+  records: [
+    'fixture/client/{record-capture,record-text}.ts',
+    'fixture/registry/produce-options.ts',
+    'src/base/copy-input.ts',
+  ],
   tls: [
     'fixture/security/certificates.ts',
     'src/real/{key-stores,tls-client,tls-protocols,tls-server,tls-settings}.ts',
@@ -129,7 +134,7 @@ export const OPTIONAL_CODE: Readonly<Record<string, readonly string[]>> = {
   ],
   'data-directories': [
     'fixture/node/cluster-file.ts',
-    'src/real/{data-directory,file-lock,lmdb-file-check,lmdb-files}.ts',
+    'src/real/{data-directory,file-lock,lmdb-file-check,lmdb-files,thread-pool}.ts',
   ],
   faults: [
     'fixture/faults/{cut,fault,fault-options,faulty-exchange,hit-count,idle-connections,request-observer,virtual-clock}.ts',
