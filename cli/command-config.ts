@@ -1,4 +1,3 @@
-import { readFileSync } from 'node:fs'
 import { isProviderSetting } from '../src/base/config-references.ts'
 import { ConfigError, messageOf } from '../src/base/errors.ts'
 import {
@@ -9,9 +8,9 @@ import {
 import type { Properties } from '../src/client/index.ts'
 import { resolveSettings } from '../src/real/config-providers.ts'
 import { option, type OptionSpec, type ParsedOptions } from './options/option-parser.ts'
-import { printWarning } from './print-problem.ts'
 import type { Connection } from './tool-admin.ts'
 import { ToolError } from './tool-errors.ts'
+import { toolHost } from './tool-host.ts'
 import {
   CLIENT_RESTRICTIONS,
   findUnusedClientSecurity,
@@ -35,10 +34,10 @@ export function readProperties(path: string): Properties {
 }
 
 function parseClientFile(text: string): Properties {
-  const literal = mergeSettings(parsePropertyEntries(text), CLIENT_RESTRICTIONS, printWarning)
-  const { properties, warnings } = resolveSettings(literal)
-  for (const warning of warnings.concat(findUnusedClientSecurity(properties) ?? []))
-    printWarning(warning)
+  const { warn, providerSources } = toolHost()
+  const literal = mergeSettings(parsePropertyEntries(text), CLIENT_RESTRICTIONS, warn)
+  const { properties, warnings } = resolveSettings(literal, providerSources)
+  for (const warning of warnings.concat(findUnusedClientSecurity(properties) ?? [])) warn(warning)
   return Object.fromEntries(Object.entries(properties).filter(([name]) => !isProviderSetting(name)))
 }
 
@@ -49,7 +48,7 @@ export function readLiteralProperties(path: string): Properties {
 
 function readToolFile(path: string): string {
   try {
-    return decodeConfigText(readFileSync(path))
+    return decodeConfigText(toolHost().readFile(path))
   } catch (error) {
     const code = (error as NodeJS.ErrnoException).code
     if (code === 'ENOENT') throw new ToolError(path, 'java.nio.file.NoSuchFileException')
@@ -92,7 +91,7 @@ export function readCommandConfig(path: string | undefined): Properties {
 /** Strips any byte order mark. Throws `ToolError` with Kafka's message. */
 export function readTextFile(path: string): string {
   try {
-    return decodeConfigText(readFileSync(path))
+    return decodeConfigText(toolHost().readFile(path))
   } catch (error) {
     throw new ToolError(`Unable to read file ${path}`, 'java.io.IOException', { cause: error })
   }

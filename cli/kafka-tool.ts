@@ -11,6 +11,8 @@ import { executionMessage, OptionError, UsageError } from './tool-errors.ts'
 export interface ToolIo {
   readonly out: (line: string) => void
   readonly err: (line: string) => void
+  /** Sees the failed sends, which do not change the console producer's exit code. */
+  readonly onSendError?: (error: unknown) => void
 }
 
 interface ToolDefinition {
@@ -59,6 +61,8 @@ const FAILED = 1
 /** Adapts a tool to Commander. `toolOptions` lists its flags for shell completion. */
 export class ToolCommand extends Command {
   readonly toolOptions: readonly string[]
+  /** Returns the exit code. */
+  readonly run: (args: readonly string[], io: ToolIo) => Promise<number>
   /** The help of the subcommands that the tool parses itself, for the CLI reference. */
   readonly subcommandHelp: Map<string, () => string> = new Map()
   readonly #help: (() => string) | null
@@ -72,6 +76,7 @@ export class ToolCommand extends Command {
   ) {
     super(name)
     this.toolOptions = toolOptions
+    this.run = run
     this.#help = help
     // Kafka's tools have their own option syntax and exit codes, so pass all arguments through.
     this.description(summary)

@@ -1,5 +1,6 @@
 import { ConfigError } from '../src/base/errors.ts'
 import type { Admin, Properties } from '../src/client/index.ts'
+import { toolHost } from './tool-host.ts'
 import { toolPorts } from './tool-ports.ts'
 import { withCallName, ToolError } from './tool-errors.ts'
 
@@ -22,7 +23,10 @@ export async function openAdmin(
   const client = await import('../src/client/index.ts')
   const ports = toolPorts(warn)
   try {
-    return new client.Admin({ ...properties, 'bootstrap.servers': servers }, ports)
+    return new client.Admin(
+      { ...toolHost().clientProperties(properties), 'bootstrap.servers': servers },
+      ports,
+    )
   } catch (error) {
     if (!(error instanceof ConfigError)) throw error
     throw new ToolError(

@@ -3,6 +3,7 @@ import { NodeClock } from '../src/real/node-clock.ts'
 import { NodeNetwork } from '../src/real/node-network.ts'
 import { NodeRandom } from '../src/real/node-random.ts'
 import { connectionWarnings } from './connection-warnings.ts'
+import { toolHost } from './tool-host.ts'
 
 /** The ports of a tool's clients. `warn` receives the reason when a client keeps retrying. */
 export function toolPorts(warn: (line: string) => void): ClientPorts {
@@ -11,5 +12,6 @@ export function toolPorts(warn: (line: string) => void): ClientPorts {
     network: new NodeNetwork(),
     random: new NodeRandom(),
     events: connectionWarnings(warn),
+    ...toolHost().ports,
   }
 }

@@ -20,6 +20,7 @@ import { brokersOf } from '../command-config.ts'
 import type { KafkaTool, ToolIo } from '../kafka-tool.ts'
 import type { ParsedOptions } from '../options/option-parser.ts'
 import { executionMessage, ToolError, UsageError, withCallName } from '../tool-errors.ts'
+import { toolHost } from '../tool-host.ts'
 import { createInterface, type Interface } from 'node:readline'
 
 /** Reads answers line by line. The input is not touched until the first question. */
@@ -46,7 +47,9 @@ class LinePrompt {
 }
 
 /** `openInput` supplies the answers to the prompts of `--remove`. */
-export function aclsTool(openInput: () => NodeJS.ReadableStream = () => process.stdin): KafkaTool {
+export function aclsTool(
+  openInput: () => NodeJS.ReadableStream = () => toolHost().stdin,
+): KafkaTool {
   return {
     name: 'acls',
     summary: 'Add, remove and list ACLs (kafka-acls.sh).',

@@ -1,4 +1,3 @@
-import { existsSync } from 'node:fs'
 import type { Admin, Properties } from '../../src/client/index.ts'
 import { argumentToolCommand, connectionOf, runArgumentTool, textOf } from '../argument-tool.ts'
 import { readProperties } from '../command-config.ts'
@@ -8,6 +7,7 @@ import type { ArgumentSpec, ArgumentTool, ParsedArguments } from '../options/arg
 import { controllerOf } from '../quorum/controller-file.ts'
 import { endpointText, quorumReplication, quorumStatus } from '../quorum/quorum-text.ts'
 import { withCallName, ToolError } from '../tool-errors.ts'
+import { toolHost } from '../tool-host.ts'
 import { withAdmin } from '../tool-admin.ts'
 
 const DRY_RUN: ArgumentSpec = {
@@ -89,7 +89,7 @@ export function runMetadataQuorum(args: readonly string[], io: ToolIo): Promise<
 
 async function run(parsed: ParsedArguments, io: ToolIo): Promise<void> {
   const file = textOf(parsed.values, 'command-config')
-  if (file !== null && !existsSync(file)) {
+  if (file !== null && !toolHost().exists(file)) {
     throw new ToolError(`Properties file ${file} does not exists!`)
   }
   const properties = file === null ? null : readProperties(file)

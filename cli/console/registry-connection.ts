@@ -6,6 +6,7 @@ import {
 import { RegistryClient } from '../../platform/registry/client/registry-client.ts'
 import { didYouMean } from '../../src/base/nearest-name.ts'
 import type { Properties } from '../../src/client/index.ts'
+import { toolHost } from '../tool-host.ts'
 
 const URL_PROPERTY = 'schema.registry.url'
 
@@ -21,14 +22,15 @@ export function openRegistry(
   known: readonly string[],
   { warn, signal }: RegistryContext,
 ): RegistryClient {
-  const properties = { [URL_PROPERTY]: process.env['SCHEMA_REGISTRY_URL'] ?? '', ...configured }
+  const { env, readFile, createConnection } = toolHost()
+  const properties = { [URL_PROPERTY]: env['SCHEMA_REGISTRY_URL'] ?? '', ...configured }
   rejectUnsupported(properties)
-  const options = registryClientOptions(properties)
+  const options = registryClientOptions(properties, readFile)
   for (const entry of Object.keys(properties)) {
     if (known.includes(entry) || isClientSetting(entry, properties)) continue
     // An entry without "=" is all name, so the rest of it may be a password.
     const name = entry.replace(/[^\w.-].*/s, '')
     warn(`property ${name} has no effect${didYouMean(name, [...known, URL_PROPERTY])}`)
   }
-  return new RegistryClient({ ...options, signal })
+  return new RegistryClient({ ...options, createConnection, signal })
 }

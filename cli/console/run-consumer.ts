@@ -6,9 +6,10 @@ import {
   type Consumer,
   type ConsumerRecord,
 } from '../../src/client/index.ts'
+import { toolHost } from '../tool-host.ts'
 import { toolPorts } from '../tool-ports.ts'
 import type { ToolIo } from '../kafka-tool.ts'
-import { INTERRUPTED_CLOSE_MS, listenForShutdown } from '../shutdown.ts'
+import { INTERRUPTED_CLOSE_MS } from '../shutdown.ts'
 import { warnUnknownSettings } from './client-settings.ts'
 import type { ConsumerPlan } from './consumer-options.ts'
 import { FormatterUnavailableError, type AsyncFormatter } from './message-formatter.ts'
@@ -21,14 +22,15 @@ const FAILED = 1
 export async function runConsumer(plan: ConsumerPlan, io: ToolIo): Promise<number> {
   const requests = new AbortController()
   const formatter = await openFormatter(plan, io, requests.signal)
+  const host = toolHost()
   const client = createClient({
     bootstrapServers: plan.bootstrapServers,
     ports: toolPorts(io.err),
   })
-  const consumer = client.consumer(plan.properties)
+  const consumer = client.consumer(host.clientProperties(plan.properties))
   warnUnknownSettings(consumer.unknownProperties, io)
   const reader = new RecordReader(consumer, plan, io)
-  const stop = listenForShutdown({ stopsOnStdinEnd: false })
+  const stop = host.listenForShutdown()
   void stop.requested.then(() => {
     reader.stop()
     requests.abort()
@@ -66,6 +68,7 @@ class RecordReader {
   readonly #consumer: Consumer
   readonly #plan: ConsumerPlan
   readonly #io: ToolIo
+  readonly #stdout = toolHost().stdout
   #waiting: ConsumerRecord[] = []
   #isStopped = false
 
@@ -73,7 +76,7 @@ class RecordReader {
     this.#consumer = consumer
     this.#plan = plan
     this.#io = io
-    process.stdout.on('error', () => {
+    this.#stdout.on('error', () => {
       if (!this.#isStopped) io.err('Unable to write to standard out, closing consumer.')
       this.stop()
     })
@@ -144,7 +147,7 @@ class RecordReader {
         this.#io.err(`Error processing message, skipping this message: ${messageOf(error)}`)
         continue
       }
-      if (bytes.length > 0 && !process.stdout.write(bytes)) await drained()
+      if (bytes.length > 0 && !this.#stdout.write(bytes)) await drained(this.#stdout)
     }
   }
 
@@ -185,9 +188,9 @@ class RecordReader {
 }
 
 /** Also resolves if the pipe is closed. */
-function drained(): Promise<void> {
+function drained(stdout: NodeJS.WritableStream): Promise<void> {
   return new Promise((resolve) => {
-    process.stdout.once('drain', resolve)
-    process.stdout.once('error', () => resolve())
+    stdout.once('drain', resolve)
+    stdout.once('error', () => resolve())
   })
 }

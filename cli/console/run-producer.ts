@@ -1,9 +1,10 @@
 import { oncePerLoss, tolerateLoss } from '../../src/base/data-loss.ts'
 import { messageOf } from '../../src/base/errors.ts'
 import { createClient, type Producer, type ProducerRecord } from '../../src/client/index.ts'
+import { toolHost } from '../tool-host.ts'
 import { toolPorts } from '../tool-ports.ts'
 import type { ToolIo } from '../kafka-tool.ts'
-import { INTERRUPTED_CLOSE_MS, listenForShutdown } from '../shutdown.ts'
+import { INTERRUPTED_CLOSE_MS } from '../shutdown.ts'
 import { warnUnknownSettings } from './client-settings.ts'
 import { linesOf, recordOfLine, type ReadLine } from './line-reader.ts'
 import type { ProducerPlan } from './producer-options.ts'
@@ -15,13 +16,14 @@ const INTERRUPTED = 130
 
 /** Sends each input line and returns the exit code. On a signal, lines already read are sent. */
 export async function runProducer(plan: ProducerPlan, io: ToolIo): Promise<number> {
+  const host = toolHost()
   const client = createClient({
     bootstrapServers: plan.bootstrapServers,
     ports: toolPorts(io.err),
   })
-  const stop = listenForShutdown({ stopsOnStdinEnd: false })
+  const stop = host.listenForShutdown()
   try {
-    const producer = client.producer(plan.properties)
+    const producer = client.producer(host.clientProperties(plan.properties))
     warnUnknownSettings(producer.unknownProperties, io)
     const isInterrupted = await Promise.race([
       stop.requested.then(() => true),
@@ -30,11 +32,11 @@ export async function runProducer(plan: ProducerPlan, io: ToolIo): Promise<numbe
         .then(() => false),
     ])
     if (!isInterrupted) return 0
-    process.stdin.destroy()
+    host.stdin.destroy()
     await producer.close({ timeoutMs: INTERRUPTED_CLOSE_MS })
     return INTERRUPTED
   } finally {
-    process.stdin.destroy()
+    host.stdin.destroy()
     await client.close()
     stop.release()
   }
@@ -53,12 +55,13 @@ async function sendLines(
   plan: ProducerPlan,
   io: ToolIo,
 ): Promise<void> {
-  const prompt = process.stdin.isTTY && process.stdout.isTTY ? '>' : ''
+  const { stdin, stdout } = toolHost()
+  const prompt = stdin.isTTY && stdout.isTTY ? '>' : ''
   const inFlight = { sends: new Set<Promise<void>>(), characters: 0 }
   let lineNumber = 1
   const warn = oncePerLoss((loss) => io.err(`warning: on line ${lineNumber}, ${loss}`))
-  process.stdout.write(prompt)
-  for await (const line of linesOf(process.stdin as AsyncIterable<Buffer>, warn)) {
+  stdout.write(prompt)
+  for await (const line of linesOf(stdin as AsyncIterable<Buffer>, warn)) {
     const record = tolerateLoss(() => read(line, lineNumber), warn)
     lineNumber += 1
     if (record !== null && plan.isSync) await producer.send(record)
@@ -77,7 +80,7 @@ async function sendLines(
         await Promise.race([producer.flush(), ...inFlight.sends])
       }
     }
-    process.stdout.write(prompt)
+    stdout.write(prompt)
   }
   await Promise.all([producer.flush(), ...inFlight.sends])
 }
@@ -87,6 +90,7 @@ async function sendOrReport(producer: Producer, record: ProducerRecord, io: Tool
   try {
     await producer.send(record)
   } catch (error) {
+    io.onSendError?.(error)
     const sizeOf = (bytes: ProducerRecord['key']): string =>
       bytes === null || bytes === undefined ? 'null' : `${Buffer.byteLength(bytes)} bytes`
     io.err(

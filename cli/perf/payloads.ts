@@ -1,10 +1,10 @@
-import { existsSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { present } from '../../src/base/assert.ts'
 import { readTextFile } from '../command-config.ts'
 import { compilePatternOption } from '../console/pattern-option.ts'
 import type { ToolIo } from '../kafka-tool.ts'
 import { ToolError } from '../tool-errors.ts'
+import { toolHost } from '../tool-host.ts'
 
 /** Returns the value of the record with the given index. The buffer must not be modified. */
 export type Payloads = (index: number) => Buffer
@@ -39,7 +39,7 @@ export function monotonicPayloads(index: number): Buffer {
 /** Picks a random payload of the file for each record. Throws `ToolError` if it has none. */
 export function filePayloads(path: string, delimiter: string | null, io: ToolIo): Payloads {
   io.out(`Reading payloads from: ${resolve(path)}`)
-  const text = existsSync(path) ? readTextFile(path) : ''
+  const text = toolHost().exists(path) ? readTextFile(path) : ''
   if (text === '') throw new ToolError('File does not exist or empty file provided.')
   const payloads = splitPayloads(text, delimiter).map((payload) => Buffer.from(payload))
   io.out(`Number of records read: ${payloads.length}`)

@@ -1,4 +1,4 @@
-import { listenForShutdown } from '../shutdown.ts'
+import { toolHost } from '../tool-host.ts'
 
 /** The "MB" in the output of Kafka's tools. */
 export const MIB = 1024 * 1024
@@ -17,7 +17,7 @@ export interface PerfTest {
 
 /** Runs a test and returns the exit code. After Ctrl-C, the partial results are printed. */
 export async function runPerfTest(test: PerfTest): Promise<number> {
-  const { signal, requested, release } = listenForShutdown({ stopsOnStdinEnd: false })
+  const { signal, requested, release } = toolHost().listenForShutdown()
   try {
     await Promise.race([test.run(signal), requested])
     const code = test.report(signal.aborted)

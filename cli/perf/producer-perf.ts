@@ -3,6 +3,7 @@ import { monotonicMs, nextTurn, sleep, wallClockMs } from '../../src/real/system
 import { warnUnknownSettings } from '../console/client-settings.ts'
 import type { ToolIo } from '../kafka-tool.ts'
 import { executionMessage } from '../tool-errors.ts'
+import { toolHost } from '../tool-host.ts'
 import { toolPorts } from '../tool-ports.ts'
 import { averageAndMax, printMetrics, rateAndTotal } from './metric-table.ts'
 import type { PerfTest } from './perf-test.ts'
@@ -36,7 +37,7 @@ export class ProducerPerfTest implements PerfTest {
   constructor(plan: ProducerPerfPlan, io: ToolIo) {
     this.#plan = plan
     this.#io = io
-    this.#producer = new Producer(plan.properties, toolPorts(io.err))
+    this.#producer = new Producer(toolHost().clientProperties(plan.properties), toolPorts(io.err))
     warnUnknownSettings(this.#producer.unknownProperties, io)
   }
 

@@ -1,10 +1,10 @@
-import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Uuid } from '../../src/base/uuid.ts'
 import type { Properties, QuorumEndpoint } from '../../src/client/index.ts'
 import { readLiteralProperties } from '../command-config.ts'
 import { requireInt, parseUuid } from '../java-values.ts'
 import { ToolError } from '../tool-errors.ts'
+import { toolHost } from '../tool-host.ts'
 
 const IS_VALID = 'Is this a valid controller configuration file?'
 
@@ -39,7 +39,7 @@ function metadataDirectoryOf(properties: Properties): string {
 
 function directoryIdOf(directory: string): Uuid {
   const file = join(directory, 'meta.properties')
-  if (!existsSync(file)) {
+  if (!toolHost().exists(file)) {
     throw new ToolError(`Unable to read meta.properties from ${directory}`)
   }
   const text = readLiteralProperties(file)['directory.id']

@@ -9,6 +9,8 @@ export interface Address {
 export interface ConnectAddress extends Address {
   /** Kafka's `ssl.*` properties, which enable TLS. In-process networks ignore them. */
   readonly tls?: Readonly<Record<string, string>>
+  /** For a TLS client in a container: its name for the server, and the source of its stores. */
+  readonly container?: { readonly serverName: string; readonly readFile: (path: string) => Buffer }
 }
 
 export interface ListenAddress extends ConnectAddress {

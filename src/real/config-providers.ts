@@ -17,13 +17,21 @@ type Properties = Readonly<Record<string, string>>
 /** Returns the values at `path`. It may omit those that are not in `keys`, unless that is null. */
 type ReadValues = (path: string, keys: readonly string[] | null) => Properties
 
+/** The files and variables that the providers read. */
+export interface ProviderSources {
+  readonly env: Readonly<Record<string, string | undefined>>
+  readonly exists: (path: string) => boolean
+  readonly readProperties: ReadValues
+  readonly readDirectory: ReadValues
+}
+
 /** One of Kafka's built-in config providers. */
 export interface BuiltinProvider {
   readonly className: string
   /** The name of its only parameter. */
   readonly parameter: 'allowed.paths' | 'allowlist.pattern'
   /** Throws `ConfigError` for an invalid parameter value. */
-  readonly create: (parameter: string | undefined) => ReadValues
+  readonly create: (parameter: string | undefined, sources?: ProviderSources) => ReadValues
 }
 
 export interface ResolvedSettings {
@@ -33,18 +41,27 @@ export interface ResolvedSettings {
 
 const PACKAGE = 'org.apache.kafka.common.config.provider'
 
+const LOCAL: ProviderSources = {
+  get env() {
+    return process.env
+  },
+  exists: existsSync,
+  readProperties: readPropertiesFile,
+  readDirectory: readFiles,
+}
+
 export const BUILTIN_PROVIDERS: readonly BuiltinProvider[] = [
   // `${file:/run/secrets.properties:password}`
   {
     className: `${PACKAGE}.FileConfigProvider`,
     parameter: 'allowed.paths',
-    create: (allowed) => restrictPaths(allowed, readPropertiesFile),
+    create: (allowed, sources = LOCAL) => restrictPaths(allowed, sources, sources.readProperties),
   },
   // `${directory:/run/secrets:password}`
   {
     className: `${PACKAGE}.DirectoryConfigProvider`,
     parameter: 'allowed.paths',
-    create: (allowed) => restrictPaths(allowed, readFiles),
+    create: (allowed, sources = LOCAL) => restrictPaths(allowed, sources, sources.readDirectory),
   },
   // `${env:PASSWORD}`
   {
@@ -58,10 +75,13 @@ export const BUILTIN_PROVIDERS: readonly BuiltinProvider[] = [
  * Resolves references with the built-in providers that `config.providers` lists (KIP-421). Throws
  * `ConfigError` if a provider fails, or if a security setting keeps a reference.
  */
-export function resolveSettings(properties: Properties): ResolvedSettings {
+export function resolveSettings(
+  properties: Properties,
+  sources: ProviderSources = LOCAL,
+): ResolvedSettings {
   const warnings: string[] = []
   const readers = new Map(
-    declaredProviders(properties).map((each) => [each.name, createReader(each, warnings)]),
+    declaredProviders(properties).map((each) => [each.name, createReader(each, sources, warnings)]),
   )
   const result = substitute(properties, ({ provider, path, key }, setting) =>
     withSettingName(setting, () => readers.get(provider)?.(path, [key])),
@@ -69,7 +89,11 @@ export function resolveSettings(properties: Properties): ResolvedSettings {
   return { properties: result.properties, warnings: [...warnings, ...checkUnresolved(result)] }
 }
 
-function createReader(declared: DeclaredProvider, warnings: string[]): ReadValues | null {
+function createReader(
+  declared: DeclaredProvider,
+  sources: ProviderSources,
+  warnings: string[],
+): ReadValues | null {
   const { name, classSetting, className, parameters } = declared
   const provider = BUILTIN_PROVIDERS.find((each) => `.${each.className}`.endsWith(`.${className}`))
   if (provider === undefined) {
@@ -83,7 +107,7 @@ function createReader(declared: DeclaredProvider, warnings: string[]): ReadValue
     warnings.push(`unknown setting "${prefix}${unknown}" (did you mean "${provider.parameter}"?)`)
   }
   return withSettingName(`${prefix}${provider.parameter}`, () =>
-    provider.create(parameters[provider.parameter]),
+    provider.create(parameters[provider.parameter], sources),
   )
 }
 
@@ -96,12 +120,16 @@ function withSettingName<T>(setting: string, action: () => T): T {
 }
 
 /** Without `allowed.paths`, every path is allowed. */
-function restrictPaths(allowedPaths: string | undefined, read: ReadValues): ReadValues {
+function restrictPaths(
+  allowedPaths: string | undefined,
+  { exists }: ProviderSources,
+  read: ReadValues,
+): ReadValues {
   const entries = (allowedPaths ?? '').split(',').map((path) => path.trim())
   const roots = entries.filter((path) => path !== '')
   for (const root of roots) {
     if (!isAbsolute(root)) throw new ConfigError(`Path ${root} is not absolute`)
-    if (!existsSync(root)) throw new ConfigError(`Path ${root} does not exist`)
+    if (!exists(root)) throw new ConfigError(`Path ${root} does not exist`)
   }
   return (path, keys) => {
     const isInside = (root: string): boolean =>
@@ -117,7 +145,7 @@ function readFiles(directory: string, keys: readonly string[] | null): Propertie
   return Object.fromEntries(files.map((name) => [name, readConfigText(join(directory, name))]))
 }
 
-function variableReader(allowlist: string | undefined): ReadValues {
+function variableReader(allowlist: string | undefined, sources = LOCAL): ReadValues {
   const source = allowlist?.trim() ?? '.*'
   const pattern = catchPatternError(() => new JavaPattern(source))
   if (pattern instanceof PatternError) {
@@ -131,7 +159,7 @@ function variableReader(allowlist: string | undefined): ReadValues {
         `Path is not supported for EnvVarConfigProvider, invalid value '${path}'`,
       )
     }
-    const allowed = Object.entries(process.env).filter(([name]) => pattern.test(name))
+    const allowed = Object.entries(sources.env).filter(([name]) => pattern.test(name))
     return Object.fromEntries(allowed.map(([name, text]) => [name, text ?? '']))
   }
 }

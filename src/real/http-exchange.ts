@@ -26,6 +26,7 @@ export interface ExchangeOptions {
   readonly mediaType: string
   readonly timeoutMs: number
   readonly tls?: RequestOptions
+  readonly createConnection?: RequestOptions['createConnection']
   readonly signal?: AbortSignal
 }
 
@@ -33,7 +34,7 @@ export interface ExchangeOptions {
 export async function exchange(
   base: URL,
   { method, path, headers, body }: HttpRequest,
-  { server, mediaType, timeoutMs, tls, signal }: ExchangeOptions,
+  { server, mediaType, timeoutMs, tls, createConnection, signal }: ExchangeOptions,
 ): Promise<HttpResponse & { readonly headers: IncomingHttpHeaders }> {
   // Importing node:http would evaluate its lazy getters, which load undici.
   const { request } =
@@ -50,6 +51,7 @@ export async function exchange(
   }
   const options: RequestOptions = {
     ...tls,
+    createConnection,
     method,
     // Passed as text, because a URL would resolve a segment named "..".
     path: base.pathname.replace(/\/$/, '') + path,

@@ -119,8 +119,8 @@ export class ScopedNetwork implements Network {
   }
 }
 
-/** An inert connection for a killed node. */
-function deadConnection(remote: Address): Connection {
+/** A connection that never opens, as for a killed node. */
+export function deadConnection(remote: Address): Connection {
   return {
     local: { host: '', port: 0 },
     remote,

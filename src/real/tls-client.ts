@@ -1,7 +1,7 @@
 import { isIP, Socket } from 'node:net'
 import type { ConnectionOptions, TLSSocket } from 'node:tls'
 import { ConfigError, messageOf, TlsError } from '../base/errors.ts'
-import type { Address, ConnectAddress } from '../ports/network.ts'
+import type { ConnectAddress } from '../ports/network.ts'
 import { clientTls } from './tls-settings.ts'
 
 type Properties = NonNullable<ConnectAddress['tls']>
@@ -10,17 +10,21 @@ type Properties = NonNullable<ConnectAddress['tls']>
 const cache = new WeakMap<Properties, ConnectionOptions>()
 
 /** Starts a TLS connection. Invalid properties destroy the socket with a `ConfigError`. */
-export function connectTls({ host, port }: Address, properties: Properties): Socket {
+export function connectTls(
+  { host, port, container }: ConnectAddress,
+  properties: Properties,
+): Socket {
   const { connect, createSecureContext } = process.getBuiltinModule('node:tls')
   try {
     let options = cache.get(properties)
     if (options === undefined) {
-      const settings = clientTls(properties, '')
+      const settings = clientTls(properties, '', container?.readFile)
       options = { ...settings, secureContext: createSecureContext(settings) }
       cache.set(properties, options)
     }
+    const servername = container?.serverName ?? host
     // SNI does not allow IP addresses (RFC 6066, section 3).
-    return connect({ ...options, host, port, ...(isIP(host) === 0 && { servername: host }) })
+    return connect({ ...options, host, port, ...(isIP(servername) === 0 && { servername }) })
   } catch (error) {
     return new Socket().destroy(new ConfigError(messageOf(error)))
   }

@@ -8,6 +8,7 @@ import { keyPairOf, parsePem, parseStore, storeFormat, type StoreContents } from
 import { protocolOptions } from './tls-protocols.ts'
 
 type Properties = Readonly<Record<string, string>>
+type ReadFile = (path: string) => Buffer
 
 /** The setting that provides a store. `detail` follows its name in a message. */
 interface StoreSource {
@@ -67,13 +68,14 @@ export function clientCertificateProblem(socket: Socket): string | null {
 export function clientTls(
   properties: Properties,
   prefix = 'listeners.https.',
+  readFile?: ReadFile,
 ): SecureContextOptions & Pick<ConnectionOptions, 'checkServerIdentity' | 'rejectUnauthorized'> {
   const settings = settingsOf(properties, prefix)
   const isNameChecked = settings[IDENTIFICATION] !== ''
   if (isNameChecked) choiceOf(settings, IDENTIFICATION, ['https', 'ldaps'])
   return {
-    ...keyOptions(settings),
-    ...trustOptions(settings),
+    ...keyOptions(settings, readFile),
+    ...trustOptions(settings, readFile),
     ...protocolOptions(settings, 'client'),
     // Java trusts every certificate in the trust store, not only the root CAs.
     allowPartialTrustChain: true,
@@ -120,7 +122,7 @@ function choiceOf(settings: Properties, name: string, choices: readonly string[]
   })
 }
 
-function keyOptions(settings: Properties): SecureContextOptions | null {
+function keyOptions(settings: Properties, readFile?: ReadFile): SecureContextOptions | null {
   const store = settings['ssl.keystore.password'] ?? settings['ssl.key.password']
   const key = settings['ssl.key.password'] ?? store ?? ''
   const inlineKey = settings['ssl.keystore.key']
@@ -137,7 +139,7 @@ function keyOptions(settings: Properties): SecureContextOptions | null {
       { setting: 'ssl.keystore.key' },
     )
   }
-  const bytes = read('ssl.keystore.location', path)
+  const bytes = read('ssl.keystore.location', path, readFile)
   try {
     const source = { setting: 'ssl.keystore.location', detail: path }
     return keyPair(source, () => parseStore(bytes, { store, key }), key)
@@ -160,13 +162,13 @@ function keyPair(
   throw storeError(source, 'does not contain a private key with a matching certificate')
 }
 
-function trustOptions(settings: Properties): SecureContextOptions {
+function trustOptions(settings: Properties, readFile?: ReadFile): SecureContextOptions {
   const inline = settings['ssl.truststore.certificates']
   if (inline !== undefined)
     return trusted({ setting: 'ssl.truststore.certificates' }, () => parsePem(inline))
   const path = settings['ssl.truststore.location']
   if (path === undefined) return {}
-  const bytes = read('ssl.truststore.location', path)
+  const bytes = read('ssl.truststore.location', path, readFile)
   const store = settings['ssl.truststore.password']
   const source = { setting: 'ssl.truststore.location', detail: path }
   return trusted(source, () => parseStore(bytes, { store }))
@@ -207,9 +209,9 @@ function isUsable(options: SecureContextOptions): boolean {
   }
 }
 
-function read(name: string, path: string): Buffer {
+function read(name: string, path: string, readFile: ReadFile = readFileSync): Buffer {
   try {
-    return readFileSync(path)
+    return readFile(path)
   } catch (error) {
     const kind = (error as NodeJS.ErrnoException).code === 'ENOENT' ? 'missing-file' : undefined
     throw new ConfigError(`${name}: ${messageOf(error)}`, { kind, setting: name })

@@ -6,6 +6,7 @@ import type { RegistryClientOptions } from './registry-client.ts'
 import { MOCK_PREFIX } from './registry-types.ts'
 
 type Properties = Readonly<Record<string, string>>
+type ReadFile = (path: string) => Buffer
 
 const URLS = 'schema.registry.url'
 const BASIC_SOURCE = 'basic.auth.credentials.source'
@@ -29,7 +30,10 @@ const TLS_SETTING =
 const MAX_TIMEOUT_MS = 2 ** 31 - 1
 
 /** Throws a `ConfigError` that has a `setting`. */
-export function registryClientOptions(properties: Properties): RegistryClientOptions {
+export function registryClientOptions(
+  properties: Properties,
+  readFile?: ReadFile,
+): RegistryClientOptions {
   const texts = textOf(properties, URLS)
     .split(',')
     .map((text) => text.trim())
@@ -52,7 +56,9 @@ export function registryClientOptions(properties: Properties): RegistryClientOpt
     urls: urls.map(({ origin, pathname }) => origin + pathname),
     headers: { ...headersOf(properties), ...(authorization !== null && { authorization }) },
     timeoutMs: timeoutOf(properties),
-    tls: urls.some(({ protocol }) => protocol === 'https:') ? tlsOf(properties) : undefined,
+    tls: urls.some(({ protocol }) => protocol === 'https:')
+      ? tlsOf(properties, readFile)
+      : undefined,
   }
 }
 
@@ -163,9 +169,9 @@ function timeoutOf(properties: Properties): number | undefined {
       )
 }
 
-function tlsOf(properties: Properties): RegistryClientOptions['tls'] {
+function tlsOf(properties: Properties, readFile?: ReadFile): RegistryClientOptions['tls'] {
   try {
-    return clientTls(withPrefix(properties, 'schema.registry.'), '')
+    return clientTls(withPrefix(properties, 'schema.registry.'), '', readFile)
   } catch (error) {
     if (!(error instanceof ConfigError)) throw error
 

@@ -19,7 +19,7 @@ const DEFAULT_TIMEOUT_MS = 60_000
 const SHOWN_CHARACTERS = 200
 
 export interface RegistryClientOptions extends Partial<
-  Pick<ExchangeOptions, 'timeoutMs' | 'tls' | 'signal'>
+  Pick<ExchangeOptions, 'timeoutMs' | 'tls' | 'createConnection' | 'signal'>
 > {
   /** The base URLs of the instances. A request goes to the next one if an instance is down. */
   readonly urls: readonly string[]
