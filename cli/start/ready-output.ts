@@ -18,6 +18,7 @@ export function serviceOf(started: Started): Service {
     },
     secretEnv: token === undefined ? {} : { [TOKEN_VARIABLE]: token },
     failure: cluster.allDied.then(() => new KafketteError('ALL_DIED', 'every broker has exited')),
+    diagnose: (options) => cluster.diagnose(options),
     stop: () => cluster.stop(),
   }
 }

@@ -1,10 +1,12 @@
 // The life cycle that `start` and `compose` share: in the foreground, around a command, or detached.
+import { basename } from 'node:path'
 import { Option, type Command } from 'commander'
-import { ConfigError } from '../../src/base/errors.ts'
+import { ConfigError, messageOf } from '../../src/base/errors.ts'
 import { colors } from '../../src/real/colors.ts'
 import type { Announcement, DetachedCluster } from '../../src/real/detached-cluster.ts'
-import { listenForShutdown, REPEAT_GRACE_MS, type StopRequest } from '../shutdown.ts'
+import { INTERRUPTED, listenForShutdown, REPEAT_GRACE_MS, type StopRequest } from '../shutdown.ts'
 import { DEFAULT_NAME, nameOption } from './detach-flags.ts'
+import { serveDiagnosisRequests, type Diagnosable } from './diagnosis-requests.ts'
 
 export interface ServeFlags {
   readonly json?: boolean
@@ -15,6 +17,8 @@ export interface ServeFlags {
   readonly upgradeCheck?: boolean
   /** Marks the process that `--detach` starts. */
   readonly detachedProcess?: boolean
+  /** Marks the process of a KafkaContainer that runs in a test. */
+  readonly diagnosisRequests?: boolean
 }
 
 export interface CommandResult {
@@ -23,14 +27,13 @@ export interface CommandResult {
 }
 
 /** Servers that are ready for clients. */
-export interface Service extends Announcement {
+export interface Service extends Announcement, Diagnosable {
   /** Variables that a command gets, but that are never written to a file or printed. */
   readonly secretEnv?: Readonly<Record<string, string>>
   /** Resolves if the servers end by themselves. */
   readonly failure: Promise<Error>
   /** Runs between the command's exit and `stop`, and returns the exit code. */
   readonly afterCommand?: (result: CommandResult) => Promise<number>
-  readonly stop: () => Promise<void>
 }
 
 /** Must leave nothing running if it rejects, which it does when the signal aborts. */
@@ -46,6 +49,7 @@ export function addServeOptions(command: Command): Command {
     .option('--detach', 'return when ready, and keep running until "kafkette stop"')
     .addOption(nameOption())
     .addOption(new Option('--detached-process').hideHelp())
+    .addOption(new Option('--diagnosis-requests').hideHelp())
 }
 
 /** Runs a service until it is told to stop or, if there is a command, until that exits. */
@@ -75,6 +79,7 @@ export async function serve(
     if (service === null) return
     try {
       readyFile?.write(service.ready)
+      if (flags.diagnosisRequests === true) serveDiagnosisRequests(service)
       if (command.length > 0) await runCommand(command, service, stop, json)
       else await runUntilShutdown(service, stop, json, detached)
     } finally {
@@ -127,7 +132,7 @@ async function runUntilShutdown(
 /** The command owns standard output and the exit code, unless a report follows it. */
 async function runCommand(
   command: readonly string[],
-  { env, secretEnv, afterCommand }: Service,
+  { env, secretEnv, diagnose, afterCommand }: Service,
   stop: StopRequest,
   isJson: boolean,
 ): Promise<void> {
@@ -137,5 +142,24 @@ async function runCommand(
   const exitCode = await startApplication(command, variables, stop, undefined, output)
 
   const isInterrupted = stop.signal.aborted
+  // A command that reads the terminal in raw mode is the only process that sees Ctrl-C.
+  if (exitCode !== 0 && exitCode !== INTERRUPTED && !isInterrupted) {
+    await printDiagnosis(diagnose, command)
+  }
+
   process.exitCode = (await afterCommand?.({ exitCode, isInterrupted })) ?? exitCode
+}
+
+async function printDiagnosis(
+  diagnose: Service['diagnose'],
+  [program = '']: readonly string[],
+): Promise<void> {
+  // The name goes into the trace, and the arguments may contain credentials.
+  const text = await diagnose?.({ test: basename(program) }).then(
+    (diagnosis) => diagnosis.text,
+    (error: unknown) => `Kafkette diagnosis: unavailable (${messageOf(error)})`,
+  )
+  if (text !== undefined)
+    process.stderr.write(`${text}
+`)
 }

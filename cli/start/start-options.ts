@@ -43,7 +43,8 @@ export function startOptions(
   const defaults: StartClusterOptions = {
     port: hasCommand ? 0 : PORT,
     storage: 'disk',
-    requestLog: flags.controlPort !== undefined,
+    // The diagnosis of a failed command needs the requests.
+    requestLog: hasCommand || flags.controlPort !== undefined,
     // External clients may still be connected when the cluster stops.
     leaks: 'ignore',
     ...(file.security === undefined && { security: { tls: false } }),

@@ -45,6 +45,7 @@ export const ERROR_CODES = {
   'Faults and checks': {
     CHECK_FAILED: ['A `k.check` method found a violation, or had nothing to check.', 'Read the message, which describes the problem and how to rerun the test.'],
     CHECK_INCONCLUSIVE: ['A `k.check` method could neither show nor rule out a violation.', 'Pass the option that the message names, usually `by`, or complete the history.'],
+    DIAGNOSIS: ['The deprecated `tests.explainFailure()` describes a failed test.', 'Use `k.diagnose()`.'],
     DENIED: ['A test failed, and the authorizer had denied operations during it.', 'Grant the ACLs that the message lists, unless the denials are intended.'],
     FAULT_HOOK: ['A function that you supplied for a fault threw an error.', 'Fix the function; its error is in `cause`.'],
     FAULT_NOT_FIRED: ['A fault did not fire, or not the expected number of times, so the test did not exercise it.', 'Compare its filter with the requests in the message, or mark the fault `optional`.'],

@@ -9,6 +9,13 @@ import { assertSupportedNode } from './node-version.ts'
  */
 export function requireNatively(absolutePath: string): unknown {
   assertSupportedNode()
+
+  // fixture/test-failures/jest-hooks.ts finds the test file's state through this reference.
+  const mainGlobal = runInThisContext('globalThis') as typeof globalThis
+  if (mainGlobal !== globalThis) {
+    Reflect.set(mainGlobal, Symbol.for('kafkette.sandbox'), new mainGlobal.WeakRef(globalThis))
+  }
+
   const mainProcess = runInThisContext('process') as NodeJS.Process
   return mainProcess.getBuiltinModule('node:module').createRequire(absolutePath)(absolutePath)
 }

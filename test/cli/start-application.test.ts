@@ -19,7 +19,24 @@ describe('kafkette start -- command', () => {
         process.exitCode = 7
       })`
     await using cli = kafkette('start', '--control-port', '0', '--', process.execPath, '-e', code)
-    expect(await cli.end()).toMatchObject({ code: 7, stdout: 'true\n', stderr: '' })
+    expect(await cli.end()).toMatchObject({
+      code: 7,
+      stdout: 'true\n',
+      stderr: expect.stringMatching(/^Kafkette diagnosis: /),
+    })
+  })
+
+  it('diagnoses a failed command on standard error', async () => {
+    const cases = join(import.meta.dirname, '../runners/diagnosis/cases.cjs')
+    const code = `
+      const cluster = { bootstrapServers: process.env.KAFKA_BOOTSTRAP_SERVERS }
+      require(process.argv[1]).fail(cluster, 'command').catch(() => process.exit(3))`
+    await using cli = kafkette('start', '--', process.execPath, '-e', code, cases)
+    expect(await cli.end()).toMatchObject({
+      code: 3,
+      stdout: '',
+      stderr: expect.stringMatching(/^Kafkette diagnosis: likely cause: .*topic-command/m),
+    })
   })
 
   it('stops the command on a shutdown signal', async () => {
@@ -27,7 +44,7 @@ describe('kafkette start -- command', () => {
     await using cli = kafkette('start', '--', process.execPath, '-e', code)
     const [, pid] = await cli.text(/^(\d+)\n/)
     cli.kill('SIGTERM')
-    expect(await cli.end()).toMatchObject({ code: 143 })
+    expect(await cli.end()).toMatchObject({ code: 143, stderr: '' })
     expect(isAlive(Number(pid))).toBe(false)
   })
 

@@ -1,13 +1,14 @@
 // Runs the projects in test/runners, and the runner examples, with each supported runner version.
 import { beforeAll, describe, expect, it } from 'vitest'
 import { PATIENCE_MS } from '../support/eventually.ts'
+import { expectDiagnoses } from './support/diagnosed-tests.ts'
 import { UserProject } from './support/user-project.ts'
 import { pinned } from './support/workspace.ts'
 
 const TIMEOUT = `--testTimeout=${PATIENCE_MS}`
 const COMMON = [...pinned('kafkajs'), 'typescript@5.9.3', '@types/node@22.20.8']
 
-const PENDING_WAIT = 'Still waiting for group "nobody"'
+const PENDING_WAIT = 'still waiting for: group "nobody"'
 
 function withTests(project: UserProject) {
   project.copy('test/runners', 'runners')
@@ -22,6 +23,20 @@ describe('node:test', () => {
       'node --test-reporter=tap runners/node-test/isolation.test.mjs',
     )
     expect(output).toMatch(/^# pass 12$/m)
+  })
+
+  it.each([22, 24, 26] as const)('diagnoses failed tests on Node %i', async (node) => {
+    const project = withTests(await UserProject.shared(node))
+    await expectDiagnoses(project, 'node')
+  })
+
+  it('diagnoses failed tests of a KafkaContainer', async () => {
+    await expectDiagnoses(withTests(await UserProject.shared()), 'container')
+  })
+
+  it('is not started for a program that imports only its mocks', async () => {
+    const project = withTests(await UserProject.shared())
+    expect(await project.run('node runners/diagnosis/only-mocks.mjs')).toBe('')
   })
 
   it('reports the pending wait of a test that times out', async () => {
@@ -88,6 +103,14 @@ describe.each(['3.0.9', '3.2.7', '4.1.12', '5.1.0'])('vitest %s', (version) => {
     expect(output).toMatch(/Tests +1 failed \| 2 passed/)
   })
 
+  it('diagnoses failed tests', async () => {
+    await expectDiagnoses(project, 'vitest')
+  })
+
+  it("diagnoses failed tests on the global setup's cluster", async () => {
+    await expectDiagnoses(project, 'shared')
+  })
+
   it('types the fixture and the matchers', async () => {
     const flags = '--noEmit --strict --skipLibCheck --module nodenext --types node'
     const files = 'examples/vitest-kafkajs/orders.test.mts runners/vitest/isolation.test.ts'
@@ -142,6 +165,10 @@ describe.each([
     )
     expect(output).toMatch(/^Tests: +2 passed, 2 total$/m)
     expect(output).toContain('Voters after teardown: 1')
+  })
+
+  it('diagnoses failed tests', async () => {
+    await expectDiagnoses(project, 'jest')
   })
 
   it('supports ts-jest with CommonJS output', async () => {
