@@ -29,11 +29,17 @@ interface Response {
   readonly error?: object
 }
 
+interface Notice {
+  readonly notice: never
+}
+
 export interface ChildOptions {
   readonly execArgv?: readonly string[]
   readonly env?: NodeJS.ProcessEnv
   /** Receives both output streams. By default, the child shares this process's standard error. */
   readonly onLine?: (line: string) => void
+  /** Receives the values that the child passes to `notifyParent`. */
+  readonly onNotice?: (notice: never) => void
 }
 
 /** Calls the methods that a child process passes to `serveCalls`. */
@@ -65,7 +71,10 @@ export class ChildCalls<Served extends Methods> {
       for (const { reject } of this.#pending.values()) reject(this.#failure)
     }
     this.#child.on('error', fail).on('exit', (code, name) => fail(name ?? `exit code ${code}`))
-    this.#child.on('message', ({ id, result, error }: Response) => {
+    this.#child.on('message', (message: Response | Notice) => {
+      if ('notice' in message) return options.onNotice?.(message.notice)
+
+      const { id, result, error } = message
       if (error === undefined) this.#pending.get(id)?.resolve(result)
       else this.#pending.get(id)?.reject(Object.assign(new Error('The call failed'), error))
     })
@@ -80,6 +89,10 @@ export class ChildCalls<Served extends Methods> {
 
   get pid(): number | undefined {
     return this.#child.pid
+  }
+
+  kill(signal?: NodeJS.Signals | number): boolean {
+    return this.#child.kill(signal)
   }
 
   /**
@@ -119,4 +132,9 @@ export function serveCalls(methods: Methods): void {
     // The callback drops the error of a response to a parent that has exited.
     void respond(request).then((response) => process.send?.(response, () => undefined))
   })
+}
+
+/** Does nothing if the parent has exited. */
+export function notifyParent(notice: object): void {
+  process.send?.({ notice }, () => undefined)
 }

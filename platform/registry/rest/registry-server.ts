@@ -56,7 +56,7 @@ export class RegistryServer {
         ...listener,
         tls: listener.scheme === 'https' ? tls : null,
         unref: this.#options.unref === true,
-        createApp: () => this.#createApp(listener),
+        createApp: () => this.#createApp(listener.host, this.#options.auth),
       })
       this.#listeners.push(open)
       if (this.#closing.signal.aborted) return this.closeListeners()
@@ -72,6 +72,12 @@ export class RegistryServer {
     })
   }
 
+  /** Adds an HTTP listener that has its own users and is not advertised. */
+  async listenPrivately(host: string, port: number, auth: BasicAuth): Promise<void> {
+    const createApp = (): Promise<FastifyInstance> => this.#createApp(host, auth)
+    this.#listeners.push(await openListener({ host, port, tls: null, unref: true, createApp }))
+  }
+
   /** Closes the listeners and their connections, without leaving the group. */
   async closeListeners(): Promise<void> {
     this.#closing.abort()
@@ -83,8 +89,8 @@ export class RegistryServer {
     await this.node.stop()
   }
 
-  #createApp({ host }: Listener): Promise<FastifyInstance> {
-    const { config, auth, allowedHosts, intercept } = this.#options
+  #createApp(host: string, auth: BasicAuth | null): Promise<FastifyInstance> {
+    const { config, allowedHosts, intercept } = this.#options
     const { properties, allowedOrigins, hostName } = config
     let tls: ReturnType<typeof clientTls> | undefined
     return createRestApp({

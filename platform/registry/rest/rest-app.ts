@@ -23,7 +23,7 @@ const ROUTES = [...SERVER_ROUTES, ...SUBJECT_ROUTES, ...SCHEMA_ROUTES, ...SETTIN
 
 /** Decides the response to a request; `serve` produces the normal one. Null closes the connection. */
 export type Intercept = (
-  request: FastifyRequest,
+  request: Pick<FastifyRequest, 'method' | 'originalUrl' | 'headers'>,
   serve: () => Promise<HttpResponse>,
 ) => Promise<HttpResponse | null>
 
