@@ -12,7 +12,9 @@ export function createNode(options: NodeOptions, ports: NodePorts): BrokerNode {
   return new BrokerNode(options, ports)
 }
 export type { AwaitedMember } from './group/awaited-members.ts'
-export { readAssignment } from './group/embedded-protocol.ts'
+export { readAssignment, readSubscription } from './group/embedded-protocol.ts'
+export { errorName } from '../src/wire/error-codes.ts'
+export { isRejection } from './server/request-events.ts'
 export type { CompactionSummary } from './replica/log-manager/log-cleaner.ts'
 export { dumpOfGroupLog, dumpOfShareLog, dumpOfTransactionLog } from './inspect/live-node-view.ts'
 export { liveStateOf, rebuiltStateOf } from './log/log-state.ts'

@@ -51,7 +51,8 @@ export class Acceptor {
   listen(done: (error: Error | null, address: Address | null) => void): void {
     const { network, address, events, name } = this.#options
     const onHandshakeFailure = ({ host, port }: Address, reason: string): void => {
-      events.emit('connection.refused', { client: `${host}:${port}`, listener: name, reason })
+      const client = `${host}:${port}`
+      events.emit('connection.refused', { client, listener: name, reason, isSecurity: true })
     }
     network.listen(
       address.tls === undefined ? address : { ...address, onHandshakeFailure },

@@ -1,6 +1,6 @@
 import { present } from '../../src/base/assert.ts'
 import { requestPool, type BufferPool } from '../../src/base/buffer-pool.ts'
-import { WireError, messageOf } from '../../src/base/errors.ts'
+import { SecurityProtocolError, WireError, messageOf } from '../../src/base/errors.ts'
 import { ANONYMOUS } from '../../src/base/principal.ts'
 import type { Clock, Timer } from '../../src/ports/clock.ts'
 import type { EventSink } from '../../src/ports/events.ts'
@@ -193,6 +193,7 @@ export class ServerConnection implements ConnectionHandler, BudgetUser {
       client: `${connection.remote.host}:${connection.remote.port}`,
       listener: listenerName,
       reason: messageOf(error),
+      ...(error instanceof SecurityProtocolError && { isSecurity: true }),
       ...(error instanceof RequestVersionError && error.request),
     })
     // A normal close would wait forever for a client that has stopped reading.

@@ -71,7 +71,8 @@ export function emitRequestOutcome(
   }
 }
 
-function isRejection(api: string, error: ErrorName): boolean {
+/** Whether a healthy client neither expects this error nor recovers from it by itself. */
+export function isRejection(api: string, error: ErrorName): boolean {
   // Admin clients try this API first, and fall back to DescribeGroups if KIP-848 is off.
   if (api === 'ConsumerGroupDescribe' && error === 'UNSUPPORTED_VERSION') return false
   if (PERSISTENT_ERRORS.has(error)) return true

@@ -1,4 +1,4 @@
-import { WireError } from '../../src/base/errors.ts'
+import { SecurityProtocolError, WireError } from '../../src/base/errors.ts'
 import type { Clock } from '../../src/ports/clock.ts'
 import type { EventSink } from '../../src/ports/events.ts'
 import { errorResponse } from '../../src/wire/error-response.ts'
@@ -92,7 +92,9 @@ export class SaslAuthenticator implements FrameRoute {
         done(outcome)
       })
     }
-    throw new WireError(`Expected SaslHandshake on a SASL listener, but received ${nameOf(header)}`)
+    throw new SecurityProtocolError(
+      `Expected SaslHandshake on a SASL listener, but received ${nameOf(header)}`,
+    )
   }
 
   #openSession(origin: RequestOrigin): SaslSession {

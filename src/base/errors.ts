@@ -25,6 +25,9 @@ export class WireError extends KafketteError {
   }
 }
 
+/** The peer uses another security protocol than this end of the connection. */
+export class SecurityProtocolError extends WireError {}
+
 export type DiskErrorCode = 'EIO' | 'ENOSPC' | 'ENOENT' | 'EACCES' | 'EBADF'
 
 /** A failed disk operation. The code is a POSIX error name such as `ENOSPC`. */

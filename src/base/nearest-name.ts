@@ -1,11 +1,14 @@
 import { distance } from 'fastest-levenshtein'
 
 /**
- * The most similar known name, or null if none is within an edit distance of 2 or a third of the
- * length of `name`, whichever is larger. The first name wins a tie.
+ * The most similar known name, or null if none is within `limit` edits: by default 2 or a third of
+ * the length of `name`, whichever is larger. The first name wins a tie.
  */
-export function nearestName(name: string, known: Iterable<string>): string | null {
-  const limit = Math.max(2, Math.floor(name.length / 3))
+export function nearestName(
+  name: string,
+  known: Iterable<string>,
+  limit: number = Math.max(2, Math.floor(name.length / 3)),
+): string | null {
   let best: string | null = null
   let bestDistance = limit + 1
   for (const candidate of known) {

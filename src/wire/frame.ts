@@ -1,5 +1,5 @@
 import { copyInto, type BufferPool } from '../base/buffer-pool.ts'
-import { WireError } from '../base/errors.ts'
+import { SecurityProtocolError, WireError } from '../base/errors.ts'
 
 const SIZE_BYTES = 4
 const NOTHING = Buffer.alloc(0)
@@ -150,6 +150,11 @@ export class FrameDecoder {
 
   private checkSize(size: number): number {
     if (size < 0 || size > this.maxFrameBytes) {
+      if (size >>> 16 === TLS_HANDSHAKE) {
+        throw new SecurityProtocolError(
+          "received a TLS handshake on a plaintext listener; check the client's security.protocol",
+        )
+      }
       throw new WireError(
         describeOtherProtocol(size) ??
           `invalid frame size ${size}; the limit is ${this.maxFrameBytes} bytes`,
@@ -161,9 +166,6 @@ export class FrameDecoder {
 
 /** Recognizes an invalid frame size as the first four bytes of TLS or HTTP. */
 function describeOtherProtocol(size: number): string | null {
-  if (size >>> 16 === TLS_HANDSHAKE) {
-    return "received a TLS handshake on a plaintext listener; check the client's security.protocol"
-  }
   if (size >>> 16 === TLS_ALERT) return 'received a TLS alert; the listener requires TLS'
   const bytes = Buffer.alloc(SIZE_BYTES)
   bytes.writeInt32BE(size)

@@ -1,9 +1,7 @@
 // What the requests show about the application's client libraries.
 import type { ClientSoftware } from '../report.ts'
 import type { Evidence, ProduceEntry, UnsupportedEntry } from './evidence.ts'
-
-/** The request versions of kafkajs 2.2.4, which does not send its name. kafka-python 2.1 has the first too. */
-const KAFKAJS = Object.entries({ ApiVersions: 2, Metadata: 6 })
+import { identifyLibrary } from '../../../fixture/observer/evidence/client-libraries.ts'
 
 export function listClients(events: readonly Evidence[]): readonly ClientSoftware[] {
   return distinctClients(
@@ -19,15 +17,17 @@ export function describeClient({ name, version }: ClientSoftware): string {
   return `${name} ${version}`
 }
 
-/** The name of a client's library, or else its client ID, whose default usually has that name. */
 export function libraryOf(events: readonly Evidence[], clientId: string | null): string {
   const entries = events
     .filter((entry) => entry.kind === 'client')
     .filter((entry) => entry.clientId === clientId)
-  const isKafkajs = KAFKAJS.every(([api, version]) =>
-    entries.some((each) => each.api === api && each.requestVersion === version),
-  )
-  return listClients(entries)[0]?.name ?? (isKafkajs ? 'kafkajs' : (clientId ?? ''))
+
+  return identifyLibrary({
+    clientId,
+    software: listClients(entries)[0]?.name ?? null,
+    hasSent: (api, version) =>
+      entries.some((each) => each.api === api && each.requestVersion === version),
+  })
 }
 
 export function isFromKafkajs(events: readonly Evidence[], send: ProduceEntry): boolean {

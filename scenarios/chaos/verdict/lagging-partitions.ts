@@ -9,15 +9,8 @@ import {
 import { eventsOf } from '../history/history.ts'
 import { groupsOf, hasCommitted, type GroupReading } from '../history/reading.ts'
 import type { LaggingPartition, LastRequest, RecordPosition, StallPattern } from '../report.ts'
+import { findLagPattern, LOOP } from '../../../fixture/observer/evidence/lag-pattern.ts'
 
-/** This many equal responses in a row are a loop. */
-const LOOP = 3
-const REBALANCING = new Set([
-  'PreparingRebalance',
-  'CompletingRebalance',
-  'Assigning',
-  'Reconciling',
-])
 const LOOKUPS = new Set(['OffsetFetch', 'ListOffsets', 'OffsetForLeaderEpoch'])
 const WRITES = new Set(['Produce', 'AddPartitionsToTxn'])
 
@@ -104,19 +97,21 @@ function examine(
     if (isCommitted) return 'committed-without-output'
     if (stall.crashes.length > 1 || stall.isCrashLoop)
       return crashesAtOneOffset(stall, fetches) ? 'crashing-at-offset' : 'crashing'
-    if (loop !== undefined) return 'request-loop'
-    if (REBALANCING.has(group?.state ?? '')) return 'rebalancing'
-    if (owner === undefined && ['consumer', 'share'].includes(group?.protocolType ?? ''))
-      return 'not-assigned'
-    if (isAbandoned) return 'not-retried'
 
     const fetched = fetchedOffset ?? 0
-    if (fetching !== undefined && fetching.count >= LOOP && (fetching.offset ?? Infinity) < fetched)
-      return 'refetching'
-    if (missing.some(({ offset }) => offset >= (committedOffset ?? 0) && offset < fetched))
-      return 'fetched-not-processed'
-    if (fetched >= end.offset) return 'fetched-not-committed'
-    return fetching === undefined ? 'not-fetched' : 'empty-fetches'
+    return findLagPattern({
+      groupState: group?.state,
+      isUnassigned:
+        owner === undefined && ['consumer', 'share'].includes(group?.protocolType ?? ''),
+      hasRequestLoop: loop !== undefined,
+      isAbandoned,
+      isFetching: fetching !== undefined,
+      deliveries: (fetching?.offset ?? Infinity) < fetched ? (fetching?.count ?? 0) : 0,
+      lacksOutput: missing.some(
+        ({ offset }) => offset >= (committedOffset ?? 0) && offset < fetched,
+      ),
+      hasFetchedAll: fetched >= end.offset,
+    })
   }
 
   return {

@@ -20,21 +20,14 @@ import { quote } from '../record-id.ts'
 import type { Rules } from './rules.ts'
 import { ErrorCode, isRetriable } from '../../../src/wire/error-codes.ts'
 import { KAFKAJS_HANG, showsKafkajsHang } from './kafkajs-defect.ts'
+import { LAG_PATTERNS } from '../../../fixture/observer/evidence/lag-pattern.ts'
 
 const MAX_PARTITIONS = 12
 
 const PATTERNS: Readonly<Record<StallPattern, string>> = {
-  'not-assigned': 'not assigned to any member',
-  rebalancing: 'its group is still rebalancing',
-  'not-fetched': 'assigned but not fetched',
-  'request-loop': 'one request fails in a loop',
-  'not-retried': 'a request failed, and the client did not retry it',
-  refetching: 'the same records are fetched again and again',
-  'empty-fetches': 'its fetches return no records',
+  ...LAG_PATTERNS,
   'crashing-at-offset': 'the application crashes at one offset',
   crashing: 'the application keeps crashing',
-  'fetched-not-processed': 'fetched but not processed',
-  'fetched-not-committed': 'fetched but not committed',
   'committed-without-output': 'committed without output',
 }
 

@@ -1,9 +1,11 @@
 // Records which clients the application uses, their latest requests, and their offset resets.
 import type { ObservedRequest, ObservedResponse } from '../../../fixture/index.ts'
 import { topicPartitionKey } from '../../../src/base/topic-partition.ts'
-import { ErrorCode, errorName } from '../../../src/wire/error-codes.ts'
+import { errorName } from '../../../src/wire/error-codes.ts'
 import type { Evidence, LastRequestEntry } from '../history/evidence.ts'
 import { topicName } from './request-evidence.ts'
+import { resultsOf } from '../../../fixture/observer/evidence/response-results.ts'
+import { lookupsOf, StartPositions } from '../../../fixture/observer/evidence/start-positions.ts'
 
 /** The requests that a stalled client may be repeating, apart from those that carry records. */
 export const CLIENT_APIS = [
@@ -21,32 +23,15 @@ export const CLIENT_APIS = [
   'AddOffsetsToTxn',
 ] as const
 
-const LATEST_TIMESTAMP = -1
 /** Limits the memory for an application that uses a new client ID for each record. */
 const MAX_ENTRIES = 5000
-
-/** The fields of a response that matter here. The APIs have different names for them. */
-interface ResponsePart {
-  readonly name?: string
-  readonly topic?: string
-  readonly topicId?: string
-  readonly index?: number
-  readonly partition?: number
-  readonly partitionIndex?: number
-  readonly errorCode?: number
-  readonly partitionErrorCode?: number
-  readonly oldStyleOffsets?: readonly number[]
-  readonly committedOffset?: number | bigint
-  readonly offset?: number
-}
 
 export class ClientEvidence {
   readonly #events: Evidence[]
   readonly #clients = new Set<string>()
   readonly #latest = new Map<string, LastRequestEntry>()
   readonly #pending = new WeakMap<ObservedRequest, readonly LastRequestEntry[]>()
-  /** The partitions without a valid position, and their end offset once a client has asked for it. */
-  readonly #resetting = new Map<string, number | null>()
+  readonly #starts = new StartPositions()
   #scanned = 0
   #isOver = false
 
@@ -71,13 +56,19 @@ export class ClientEvidence {
   onResponse({ request, body }: ObservedResponse): void {
     if (request.api === 'ApiVersions' || request.api === 'Metadata') return
 
-    const { errorCode, partitions } = resultsOf(request, body)
-    for (const [key, result] of partitions) this.#notePosition(request, key, result)
+    const results = resultsOf(body, (id) => topicName(request, '', id))
+    for (const lookup of lookupsOf(request.api, request.body, results)) {
+      this.#starts.addLookup(topicPartitionKey(lookup.topic, lookup.partition), lookup)
+    }
     if (this.#hasGivenUp()) return
 
+    const failed = results.filter(({ errorCode }) => errorCode !== 0)
+    const general = failed.find(({ partition }) => partition === null)
     for (const entry of this.#pending.get(request) ?? []) {
-      const own = partitions.get(topicPartitionKey(entry.topic ?? '', entry.partition))
-      const result = errorName(errorCode || (own?.errorCode ?? own?.partitionErrorCode ?? 0))
+      const own = failed.find(
+        ({ topic, partition }) => topic === entry.topic && partition === entry.partition,
+      )
+      const result = errorName((general ?? own)?.errorCode ?? 0)
       entry.count = result === entry.result ? entry.count + 1 : 1
       entry.result = result
       entry.isPending = false
@@ -140,33 +131,12 @@ export class ClientEvidence {
     return entry
   }
 
-  #notePosition(request: ObservedRequest, key: string, result: ResponsePart): void {
-    if (result.errorCode === ErrorCode.OFFSET_OUT_OF_RANGE) this.#resetting.set(key, null)
-    if (result.errorCode !== ErrorCode.NONE) return
-
-    if (request.api === 'OffsetFetch') {
-      if (Number(result.committedOffset) < 0) this.#resetting.set(key, null)
-      else this.#resetting.delete(key)
-    } else if (request.api === 'ListOffsets' && this.#resetting.has(key)) {
-      const isLatest = request.body.topics.some(({ name, partitions }) =>
-        partitions.some(
-          ({ partitionIndex, timestamp }) =>
-            topicPartitionKey(name, partitionIndex) === key &&
-            Number(timestamp) === LATEST_TIMESTAMP,
-        ),
-      )
-      if (isLatest) this.#resetting.set(key, result.oldStyleOffsets?.[0] ?? result.offset ?? null)
-    }
-  }
-
-  /** A client may ask for both ends of the log, so only its next Fetch shows which one it chose. */
   #noteReset({ topic, partition, offset }: Place, atMs: number): void {
     if (topic === null || offset === null) return
 
-    const key = topicPartitionKey(topic, partition)
-    if (this.#resetting.get(key) === offset)
+    const start = this.#starts.take(topicPartitionKey(topic, partition), offset)
+    if (start?.isReset === true && start.origin === 'latest')
       this.#events.push({ kind: 'reset', atMs, topic, partition, offset })
-    this.#resetting.delete(key)
   }
 
   /** The entries must keep showing the stall when the runner restarts or stops the application. */
@@ -200,29 +170,4 @@ function placesOf(request: ObservedRequest): readonly Place[] {
   return isIncremental || places.length === 0
     ? [{ topic: null, partition: -1, offset: null }]
     : places
-}
-
-/** The results by `topicPartitionKey`, and the first error that belongs to no partition. */
-function resultsOf(
-  request: ObservedRequest,
-  body: object,
-): { readonly errorCode: number; readonly partitions: ReadonlyMap<string, ResponsePart> } {
-  const partitions = new Map<string, ResponsePart>()
-  let errorCode = 0
-
-  const visit = (part: ResponsePart, topic: string): void => {
-    const partition = part.partitionIndex ?? part.partition ?? part.index
-    if (partition !== undefined)
-      return void partitions.set(topicPartitionKey(topic, partition), part)
-
-    errorCode ||= part.errorCode ?? 0
-    const name = topicName(request, part.name ?? part.topic ?? '', part.topicId ?? '')
-    for (const list of Object.values(part)) {
-      if (Array.isArray(list) && typeof list[0] === 'object')
-        for (const child of list) visit(child as ResponsePart, name)
-    }
-  }
-
-  visit(body, '')
-  return { errorCode, partitions }
 }

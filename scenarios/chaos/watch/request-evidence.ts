@@ -12,9 +12,9 @@ import type { EndTxnRequest, EndTxnResponse } from '../../../src/wire/messages/2
 import type { TxnOffsetCommitRequest } from '../../../src/wire/messages/28-txn-offset-commit.ts'
 import type { ShareFetchResponse } from '../../../src/wire/messages/78-share-fetch.ts'
 import type { ShareAcknowledgeRequest } from '../../../src/wire/messages/79-share-acknowledge.ts'
-import { batchBaseOffset, batchLastOffset, isMessageSet } from '../../../src/wire/batch-header.ts'
+import { isMessageSet } from '../../../src/wire/batch-header.ts'
 import { upConvert } from '../../../src/wire/message-conversion.ts'
-import { splitEntries } from '../../../src/wire/message-set.ts'
+import { offsetRangeOf } from '../../../fixture/observer/evidence/response-results.ts'
 import { readBatchHeader, readRecords } from '../../../src/wire/record-batch.ts'
 import type {
   CommitEntry,
@@ -123,7 +123,7 @@ export function fetchEntries(
     const asked = request.topics.find((each) => topicName(info, each.topic, each.topicId) === topic)
     return partitions.flatMap(({ partitionIndex: partition, records }) => {
       const from = asked?.partitions.find((each) => each.partition === partition)?.fetchOffset
-      const to = records === null ? -1 : lastOffsetOf(records)
+      const to = (records && offsetRangeOf(records))?.last ?? -1
       if (from === undefined || to < from) return []
       return {
         kind: 'fetch',
@@ -137,15 +137,6 @@ export function fetchEntries(
       }
     })
   })
-}
-
-/** The last offset of the complete batches or messages, or -1 if there are none. */
-function lastOffsetOf(records: Buffer): number {
-  const last = [...splitEntries(records)].at(-1)
-  if (last === undefined) return -1
-
-  // Where a batch has its base offset, a message has its last offset.
-  return isMessageSet(last) ? batchBaseOffset(last, 0) : batchLastOffset(last, 0)
 }
 
 /** An incremental ShareFetch names no topics, so `names` has those of the earlier requests, by ID. */

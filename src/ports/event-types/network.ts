@@ -13,11 +13,13 @@ type Request = {
 export interface NetworkEvents {
   /**
    * The broker closed a connection from `client` (host:port) because of a failed TLS handshake, a
-   * certificate that no mapping rule matches, or an invalid request. The optional fields identify
+   * certificate that no mapping rule matches, or an invalid request. `isSecurity` marks a failed
+   * TLS handshake or the wrong security protocol. The other optional fields identify
    * a request whose API or version is not supported, and `hint` names a release that serves it.
    */
   'connection.refused': Connection & {
     reason: string
+    isSecurity?: boolean
     api?: string
     version?: number
     clientId?: string | null
@@ -53,7 +55,7 @@ export interface NetworkEvents {
   /** A response could not be encoded, so the connection was closed. */
   'response.failed': { api: string; version: number; reason: string }
   /** A client requested metadata for an unknown topic from a broker of a fixture. */
-  'client.absent-topic': { clientId: string; topic: string }
+  'client.absent-topic': { clientId: string; topic: string; allowsCreation: boolean }
   /** The automatic creation of a topic failed. */
   'topic.creation-refused': { topic: string; reason: string; liveBrokers: number }
   /** The client with the ID `client` pushed metrics (KIP-714). */
