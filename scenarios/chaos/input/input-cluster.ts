@@ -1,5 +1,5 @@
 import type { Cluster, ProduceOptions } from '../../../fixture/index.ts'
-import { encodingOf, OWN_CLIENT_ID, withOwnApis } from '../../../fixture/internal.ts'
+import { captureProduce, OWN_CLIENT_ID, withOwnApis } from '../../../fixture/internal.ts'
 import { realPorts } from '../../../fixture/launch/real-ports.ts'
 import { Producer, type Admin, type Properties } from '../../../src/client/index.ts'
 import type { Item } from '../record-id.ts'
@@ -28,8 +28,7 @@ export function inputClusterOf(cluster: Cluster, signal: AbortSignal): InputClus
         { ...cluster.ownConnection, 'client.id': OWN_CLIENT_ID, ...properties },
         withOwnApis(realPorts()),
       ),
-    encode: async (topic, records, schemas) =>
-      (await encodingOf(cluster, topic, records, schemas)?.()) ?? records,
+    encode: async (topic, records, schemas) => captureProduce(cluster, topic, records, schemas)(),
     produce: (topic, records) => cluster.produce(topic, records),
     read: (topic, timeoutMs, isolation) =>
       new HeldRecords(signal).read(cluster, topic, timeoutMs, isolation),

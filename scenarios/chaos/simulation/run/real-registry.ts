@@ -1,5 +1,5 @@
 import { startCluster, type Cluster, type ProduceOptions } from '../../../../fixture/index.ts'
-import { encodingOf, ReadRecord } from '../../../../fixture/internal.ts'
+import { captureProduce, ReadRecord } from '../../../../fixture/internal.ts'
 import type { ConsumerRecord } from '../../../../src/client/index.ts'
 import type { InputRecord } from '../../input/input-records.ts'
 import { decodeItem, type Item } from '../../record-id.ts'
@@ -43,7 +43,7 @@ export class RealRegistry {
     records: readonly InputRecord[],
     schemas: ProduceOptions,
   ): Promise<readonly InputRecord[]> {
-    return (await encodingOf(this.#cluster, topic, records, schemas)?.()) ?? records
+    return captureProduce(this.#cluster, topic, records, schemas)()
   }
 
   async decode(topic: string, items: readonly Item[]): Promise<readonly Item[]> {
