@@ -19,6 +19,7 @@ const SCRIPTS = {
   tests: 'Time of whole tests with kafkajs, Platformatic and librdkafka, including failures',
   bindings: 'Time until a Python, Java or Go test has its cluster',
   partitions: 'Creating, listing and restarting many partitions on one broker',
+  topics: 'CPU time of one k.produce to each of 100 and 1,000 replicated topics',
   recovery: 'Recovery of a large log after SIGKILL',
   groups: 'Time until a large consumer group is stable',
   connect: 'Startup, memory and throughput of Connect workers, against Apache Kafka',
@@ -37,7 +38,7 @@ const SCRIPTS = {
 }
 /** These do not parse `--help`, and would run the benchmark instead. */
 const WITHOUT_COMMANDER = new Set(
-  'dashboard fixture groups log registry security sim wire'.split(' '),
+  'dashboard fixture groups log registry security sim topics wire'.split(' '),
 )
 const ALL = { ...COMMANDS, ...SCRIPTS }
 const LIST = Object.entries(ALL)

@@ -22,9 +22,11 @@ import {
   responseBytesOf,
   type FetchEntry,
   type FetchPartitionResult,
+  type SkippedEntries,
 } from '../replica/fetch/fetch-result.ts'
 import type { PartitionRef, SessionPartition } from '../replica/fetch/fetch-session.ts'
 import type { FetchContext, FetchSessionResponse } from '../replica/fetch/fetch-sessions.ts'
+import type { ActivePartitions } from '../replica/fetch/idle-partitions.ts'
 import { authorize, DENIED } from './authorization/access.ts'
 import { depending, IN_HANDLER, onCluster } from './authorization/rules.ts'
 import { convertFetched } from './legacy/fetch-conversion.ts'
@@ -66,16 +68,23 @@ export const fetchHandler: HandlerOf<typeof fetchApi> = {
       return
     }
     if (!ISOLATION_LEVELS.has(request.isolationLevel)) {
-      respond(invalidIsolationResponse(context, fetch.partitions))
+      respond(invalidIsolationResponse(context, fetch.partitions()))
       return
     }
-    const { valid, invalid, failures } = resolvePartitions(
-      context,
-      fetch.partitions,
-      replicaId >= 0,
-    )
-    const requested = invalid.length === 0 ? valid : [...valid, ...invalid]
+
+    const selection = selectActive(context, request, replicaId, fetch)
+    const resolve = (): Resolved =>
+      resolvePartitions(context, selection?.active ?? fetch.partitions(), replicaId >= 0)
+    let resolved = resolve()
+    const skipped: SkippedEntries | undefined = selection && {
+      wakeKey: selection.wakeKey,
+      hasChanged: () => selection.active.size > resolved.valid.length + resolved.invalid.length,
+      reselect: () => (resolved = resolve()).valid.map(({ entry }) => entry),
+    }
+
     const finish = (stored: readonly FetchPartitionResult[]): void => {
+      const { valid, invalid, failures } = resolved
+      const requested = invalid.length === 0 ? valid : [...valid, ...invalid]
       const results = needsConversion(context) ? convertResults(context, valid, stored) : stored
       if (context.quota?.admitFetch(responseBytesOf(results)) === false) {
         return respond(responseOf(context, fetch.buildThrottledResponse(), false))
@@ -86,7 +95,8 @@ export const fetchHandler: HandlerOf<typeof fetchApi> = {
       const all = failures.length === 0 ? results : [...results, ...failures]
       respond(responseOf(context, fetch.buildResponse(requested, all), replicaId >= 0))
     }
-    if (valid.length === 0) return finish([])
+
+    if (resolved.valid.length === 0) return finish([])
     context.services.replicas.fetch(
       {
         replicaId,
@@ -101,11 +111,27 @@ export const fetchHandler: HandlerOf<typeof fetchApi> = {
         listenerName: context.listenerName,
         zeroCopy: needsConversion(context) ? undefined : context.zeroCopy,
         allowsSlices: true,
-        entries: valid.map(({ entry }) => entry),
+        entries: resolved.valid.map(({ entry }) => entry),
+        skipped,
       },
       finish,
     )
   },
+}
+
+/** Only the incremental request of a registered broker skips idle partitions. */
+function selectActive(
+  { services }: RequestContext,
+  { minBytes, maxWaitMs }: FetchRequest,
+  replicaId: number,
+  { changes }: FetchContext,
+): ActivePartitions | undefined {
+  if (changes === undefined || !services.image().brokers.has(replicaId)) return undefined
+
+  return (
+    services.replicas.idlePartitions.select({ replicaId, minBytes, maxWaitMs }, changes) ??
+    undefined
+  )
 }
 
 function needsConversion({ apiVersion, services }: RequestContext): boolean {
@@ -182,7 +208,7 @@ interface Resolved {
 /** Runs on every request, because a session's topics and their ACLs can change at any time. */
 function resolvePartitions(
   context: RequestContext,
-  partitions: readonly SessionPartition[],
+  partitions: Iterable<SessionPartition>,
   isFollower: boolean,
 ): Resolved {
   let isAllowed = isFollower && authorize(context, 'CLUSTER_ACTION', 'CLUSTER', CLUSTER_RESOURCE)

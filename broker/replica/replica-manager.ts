@@ -8,6 +8,7 @@ import { DeleteRecordsService, type DeleteRecordsInput } from './delete-records-
 import { lookUpEpochs, type EpochEntry, type EpochResult } from './epoch-lookup.ts'
 import type { FetchInput } from './fetch/fetch-result.ts'
 import { FetchService, type FetchRespond } from './fetch/fetch-service.ts'
+import { IdlePartitions } from './fetch/idle-partitions.ts'
 import { replicaSelectorOf } from './fetch/replica-selector.ts'
 import { fetcherSettingsOf, FollowerFetchers } from './follower/follower-fetchers.ts'
 import type { HostedPartitions } from './hosted-partitions.ts'
@@ -37,6 +38,7 @@ import { isStorageFailure, readVerified, type StorageFailure } from './storage-f
  */
 export class ReplicaManager {
   readonly stats = new ReplicaStats()
+  readonly idlePartitions: IdlePartitions
   readonly #options: ReplicaManagerOptions
   readonly #steps: StepRunner
   readonly #slicer: RequestSlicer
@@ -102,6 +104,7 @@ export class ReplicaManager {
     this.#lifecycle = lifecycle
     this.#produces = produces
     this.#transactions = new TransactionalAppends({ ...options, clock, steps, hosted, produces })
+    this.idlePartitions = new IdlePartitions({ clock, steps, hosted })
     this.#fetches = new FetchService({
       ...services,
       purgatory: steps.fetchPurgatory,

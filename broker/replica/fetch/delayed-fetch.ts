@@ -15,6 +15,8 @@ export interface DelayedFetchOptions {
   readonly find: (entry: FetchEntry) => Partition | null
   /** Whether a replication throttle has ended since the first read. */
   readonly isReleased?: () => boolean
+  /** Whether a partition that the first read skipped has changed. */
+  readonly hasSkippedChange?: () => boolean
   /** Reads again and sends the response. */
   readonly finish: () => void
 }
@@ -61,6 +63,7 @@ export class DelayedFetch implements DelayedOperation {
   }
 
   isReady(key: string | null): boolean {
+    if (this.#options.hasSkippedChange?.() === true) return true
     if (key === null) return this.#hasEnough()
     if (this.#options.isReleased?.() === true) return true
     const waiting = this.#waiting.get(key)

@@ -24,8 +24,19 @@ export interface FetchInput {
   /** Whether even a fetch that does not wait may respond in a later turn of the event loop. */
   readonly allowsSlices?: boolean
   readonly entries: readonly FetchEntry[]
+  /** Set if `entries` leaves out idle partitions. */
+  readonly skipped?: SkippedEntries
   /** If set, the records of a result may be a placeholder. */
   readonly zeroCopy?: ZeroCopy
+}
+
+/** Adds a partition that is no longer idle to a fetch that is waiting. See `IdlePartitions`. */
+export interface SkippedEntries {
+  /** The purgatory key that announces such a partition. */
+  readonly wakeKey: string
+  readonly hasChanged: () => boolean
+  /** Replaces `entries`. The results are in the order of the new list. */
+  readonly reselect: () => readonly FetchEntry[]
 }
 
 /** Lets a response refer to records in a log file, which the connection then sends from there. */

@@ -97,6 +97,7 @@ export class FetchService {
     const { input, reader, minBytes, respond } = request
     if (canRespondNow(firstResults, minBytes, input.maxWaitMs)) return respond(firstResults)
     const keys = input.entries.map(keyOf)
+    if (input.skipped !== undefined) keys.push(input.skipped.wakeKey)
     const { quota } = this.#options
     const { releases } = quota
     const operation = new DelayedFetch({
@@ -107,7 +108,8 @@ export class FetchService {
       firstResults,
       find: (entry) => this.#find(entry).partition,
       isReleased: this.#isMetered(input) ? () => quota.releases !== releases : undefined,
-      finish: () => this.#read(request, false, (results) => respond(results)),
+      hasSkippedChange: input.skipped?.hasChanged,
+      finish: () => this.#read(withChangedEntries(request), false, (results) => respond(results)),
     })
     this.#options.purgatory.watch(operation, keys, input.maxWaitMs)
   }
@@ -197,6 +199,13 @@ export class FetchService {
       return fetchFailure(read.entry, ErrorCode.KAFKA_STORAGE_ERROR)
     }
   }
+}
+
+function withChangedEntries(request: FetchRequest): FetchRequest {
+  const { input } = request
+  if (input.skipped?.hasChanged() !== true) return request
+
+  return { ...request, input: { ...input, entries: input.skipped.reselect() } }
 }
 
 function newRead(request: FetchRequest, isFirstRead: boolean): Read {

@@ -59,15 +59,20 @@ export class FetchSession {
     return [...this.#partitions.values()]
   }
 
-  /** A partition in both lists is removed, as in Kafka. */
-  update(wanted: readonly FetchEntry[], forgotten: readonly PartitionRef[]): void {
-    for (const entry of wanted) {
-      const key = sessionKey(entry)
-      const known = this.#partitions.get(key)
-      if (known === undefined) this.#partitions.set(key, newSessionPartition(entry))
-      else known.entry = entry
-    }
+  /** Returns the partitions of `wanted`. A partition in both lists is removed, as in Kafka. */
+  update(
+    wanted: readonly FetchEntry[],
+    forgotten: readonly PartitionRef[],
+  ): readonly SessionPartition[] {
+    const updated = wanted.map((entry) => {
+      const partition = this.#partitions.get(sessionKey(entry)) ?? newSessionPartition(entry)
+      partition.entry = entry
+      this.#partitions.set(partition.key, partition)
+      return partition
+    })
+
     for (const each of forgotten) this.#partitions.delete(sessionKey(each))
+    return updated
   }
 
   /**

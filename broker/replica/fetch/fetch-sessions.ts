@@ -34,9 +34,19 @@ export interface FetchSessionResponse {
   readonly results: readonly FetchPartitionResult[]
 }
 
+/** How an incremental request has changed its session. */
+export interface SessionChanges {
+  readonly session: FetchSession
+  readonly updated: readonly SessionPartition[]
+  readonly hasRemovals: boolean
+}
+
 /** The partitions to read for one request, and the way to build its response. */
 export interface FetchContext {
-  readonly partitions: readonly SessionPartition[]
+  /** Lists the whole session, in read order. */
+  partitions(): readonly SessionPartition[]
+  /** Only for an incremental request. */
+  readonly changes?: SessionChanges
   /** Call once. `results` is parallel to the first argument: `partitions` in any order. */
   buildResponse(
     requested: readonly SessionPartition[],
@@ -88,7 +98,7 @@ export class FetchSessions {
     if (session === undefined) return ErrorCode.FETCH_SESSION_ID_NOT_FOUND
     if (session.epoch !== request.sessionEpoch) return ErrorCode.INVALID_FETCH_SESSION_EPOCH
     if (session.usesTopicIds !== request.usesTopicIds) return ErrorCode.FETCH_SESSION_TOPIC_ID_ERROR
-    session.update(request.wanted, request.forgotten)
+    const updated = session.update(request.wanted, request.forgotten)
     this.#sessions.delete(session.id)
     if (session.size === 0) return sessionlessContext(request.wanted)
     this.#sessions.set(session.id, session)
@@ -96,7 +106,8 @@ export class FetchSessions {
     const epoch = nextSessionEpoch(session.epoch)
     session.epoch = epoch
     return {
-      partitions: session.partitions,
+      partitions: () => session.partitions,
+      changes: { session, updated, hasRemovals: request.forgotten.length > 0 },
       buildResponse: (requested, results) =>
         // If a newer request has arrived, this response must not change the cached offsets.
         session.epoch === epoch
@@ -120,7 +131,7 @@ export class FetchSessions {
 
   #fullContext({ wanted, isFollower, usesTopicIds }: FetchSessionRequest): FetchContext {
     return {
-      partitions: partitionsOf(wanted),
+      partitions: () => partitionsOf(wanted),
       buildResponse: (requested, results) => {
         const sessionId = this.#create(requested, isFollower, usesTopicIds)
         if (sessionId !== NO_SESSION) {
@@ -188,7 +199,7 @@ function compareEvictionKeys(a: EvictionKey, b: EvictionKey): number {
 
 function sessionlessContext(wanted: readonly FetchEntry[]): FetchContext {
   return {
-    partitions: partitionsOf(wanted),
+    partitions: () => partitionsOf(wanted),
     buildResponse: (_, results) => ({ error: ErrorCode.NONE, sessionId: NO_SESSION, results }),
     buildThrottledResponse: emptyResponse,
   }

@@ -1,6 +1,9 @@
-import type { BrokerId, LeaderEpoch, Offset } from '../../../src/base/ids.ts'
-import type { Uuid } from '../../../src/base/uuid.ts'
-import { FetchSessionClient, isSessionError } from '../../../src/client/consumer/fetch-session.ts'
+import type { BrokerId, Offset } from '../../../src/base/ids.ts'
+import {
+  FetchSessionClient,
+  isSessionError,
+  type SessionFields,
+} from '../../../src/client/consumer/fetch-session.ts'
 import { ClientConnection } from '../../../src/client/network/connection.ts'
 import type { Clock, Timer } from '../../../src/ports/clock.ts'
 import type { Address, Network } from '../../../src/ports/network.ts'
@@ -13,6 +16,7 @@ import {
 import type { Input } from '../../../src/wire/schema.ts'
 import { LOG_COST_BYTES, type Sliced, type WorkBudget } from '../../log/work-budget.ts'
 import { completeBatches } from '../batches.ts'
+import { maySkipIdle } from '../fetch/idle-partitions.ts'
 import type { Partition } from '../partition.ts'
 import type { ReplicationQuota } from '../replication-quota.ts'
 import type { RequestSlicer } from '../request-slicer.ts'
@@ -21,6 +25,7 @@ import { isStorageFailure, type StorageFailure } from '../storage-failure.ts'
 import { appendAsFollower } from './follower-append.ts'
 import { resetFromLeader } from './follower-reset.ts'
 import { truncationFor, truncateReplica } from './follower-truncation.ts'
+import { RequestedPartitions, type PartitionFetchState } from './requested-partitions.ts'
 
 /** Has topic IDs, the replica epoch and diverging epochs. Kafka supports it since 3.9. */
 const FETCH_VERSION = 17
@@ -58,29 +63,10 @@ export interface FetcherSettings {
   readonly requestTimeoutMs: number
 }
 
-/** Fetch state of a partition. It is replaced for each leader epoch. */
-interface PartitionFetchState {
-  readonly partition: Partition
-  readonly leaderEpoch: LeaderEpoch
-  /** Monotonic time before which the partition is not fetched. */
-  retryAtMs: number
-  /** Fetching is paused during an offset reset and after a truncation. */
-  isResetting: boolean
-  /** Whether the replication throttle kept the partition out of the last request. */
-  isThrottled: boolean
-  /** The last offsets received (initially -1). They still apply if a response omits them. */
-  leaderHighWatermark: Offset
-  leaderLogStartOffset: Offset
-}
-
 type PartitionResponse = Pick<
   FetchResponse['responses'][number]['partitions'][number],
   'errorCode' | 'divergingEpoch' | 'records' | 'highWatermark' | 'logStartOffset'
 >
-
-type FetchStatesByTopic = ReadonlyMap<Uuid, ReadonlyMap<number, PartitionFetchState>>
-
-const NO_FETCH_STATES: FetchStatesByTopic = new Map()
 
 const UNCHANGED = {
   errorCode: ErrorCode.NONE,
@@ -100,7 +86,9 @@ export class FollowerFetcher {
   readonly #session = new FetchSessionClient()
   #connection: ClientConnection | null = null
   /** The partitions and fetch offsets of the request in flight. */
-  #inFlight: ReadonlyMap<PartitionFetchState, Offset> | null = null
+  #inFlight: RequestedPartitions | null = null
+  /** Whether a partition has been added, removed or paused since a request listed all of them. */
+  #isListStale = false
   #sentAtMs = 0
   #retryAtMs = 0
   #timer: Timer | null = null
@@ -119,6 +107,7 @@ export class FollowerFetcher {
     const before = this.#partitions.get(partition.key)
     const known = before?.partition === partition ? before : null
     if (known?.leaderEpoch === partition.leaderEpoch) return
+    this.#isListStale = true
     this.#partitions.set(partition.key, {
       partition,
       leaderEpoch: partition.leaderEpoch,
@@ -131,6 +120,7 @@ export class FollowerFetcher {
   }
 
   remove(key: string): void {
+    this.#isListStale = true
     this.#partitions.delete(key)
   }
 
@@ -190,16 +180,44 @@ export class FollowerFetcher {
       this.#retryAtMs = nowMs + this.#options.settings.backoffMs
       return this.#pumpAt(this.#retryAtMs, nowMs)
     }
+
+    const requested = new RequestedPartitions(nowMs)
+    const targets = requested.update(due, this.#options.settings.partitionMaxBytes)
+    this.#isListStale = due.length < this.#partitions.size
+    this.#fetch(connection, requested, this.#session.next(targets))
+  }
+
+  /** Follows an incremental response. If it can, it visits only the partitions that were returned. */
+  #sendNext(
+    requested: RequestedPartitions,
+    returned: ReadonlyMap<PartitionFetchState, PartitionResponse>,
+  ): void {
+    const { clock, quota, settings } = this.#options
+    const connection = this.#connection
+    const listAgeMs = clock.monoMs() - requested.listedAtMs
+    const keepsList =
+      maySkipIdle(this.#partitions.size, listAgeMs, settings.waitMaxMs) &&
+      !(this.#isListStale || this.#session.isFull || quota.isEnabled) &&
+      this.#inFlight === null
+    if (!keepsList || connection === null || connection.state === 'closed') return this.pump()
+
+    const targets = requested.update([...returned.keys()], settings.partitionMaxBytes)
+    this.#fetch(connection, requested, this.#session.nextChanged(targets))
+  }
+
+  #fetch(
+    connection: ClientConnection,
+    requested: RequestedPartitions,
+    session: SessionFields,
+  ): void {
     this.#cancelTimer()
-    const requested = new Map<PartitionFetchState, Offset>()
-    for (const fetched of due) requested.set(fetched, fetched.partition.log.logEndOffset)
     this.#inFlight = requested
-    this.#sentAtMs = nowMs
+    this.#sentAtMs = this.#options.clock.monoMs()
     const { requestTimeoutMs } = this.#options.settings
     connection.request(
       fetchApi,
       FETCH_VERSION,
-      this.#request(requested),
+      this.#request(session),
       requestTimeoutMs,
       (error, response) => {
         if (this.#inFlight !== requested || this.#isClosed) return
@@ -210,7 +228,7 @@ export class FollowerFetcher {
   }
 
   #onResponse(
-    requested: ReadonlyMap<PartitionFetchState, Offset>,
+    requested: RequestedPartitions,
     error: Error | null,
     response: FetchResponse | null,
   ): void {
@@ -224,18 +242,15 @@ export class FollowerFetcher {
   }
 
   *#apply(
-    requested: ReadonlyMap<PartitionFetchState, Offset>,
+    requested: RequestedPartitions,
     { responses }: FetchResponse,
     isIncremental: boolean,
     budget: WorkBudget,
   ): Sliced<void> {
-    // Skip building the index for the empty responses of an idle leader.
-    const fetchedByTopic = responses.length === 0 ? NO_FETCH_STATES : byTopic(requested.keys())
     const returned = new Map<PartitionFetchState, PartitionResponse>()
     for (const topic of responses) {
-      const fetchedByIndex = fetchedByTopic.get(topic.topicId)
       for (const data of topic.partitions) {
-        const fetched = fetchedByIndex?.get(data.partitionIndex)
+        const fetched = requested.find(topic.topicId, data.partitionIndex)
         if (fetched !== undefined) returned.set(fetched, data)
       }
     }
@@ -252,10 +267,12 @@ export class FollowerFetcher {
       }
       const data = returned.get(fetched) as PartitionResponse
       budget.spend(costOf(fetched.partition, data))
-      this.#processPartition(fetched, requested.get(fetched) ?? -1, data)
+      this.#processPartition(fetched, requested.offsets.get(fetched) ?? -1, data)
     }
-    if (isIncremental) this.#processOmitted(requested, returned)
-    this.pump()
+    if (!isIncremental) return this.pump()
+
+    this.#processOmitted(requested, returned)
+    this.#sendNext(requested, returned)
   }
 
   #onLost(): void {
@@ -270,11 +287,12 @@ export class FollowerFetcher {
    * ignored, for example after an epoch change, the session restarts to get the offsets again.
    */
   #processOmitted(
-    requested: ReadonlyMap<PartitionFetchState, Offset>,
+    requested: RequestedPartitions,
     returned: ReadonlyMap<PartitionFetchState, PartitionResponse>,
   ): void {
-    for (const [fetched, offset] of requested) {
+    for (const fetched of requested.updated) {
       if (returned.has(fetched)) continue
+      const offset = requested.offsets.get(fetched) ?? UNKNOWN_OFFSET
       const { leaderHighWatermark: highWatermark, leaderLogStartOffset: logStartOffset } = fetched
       if (highWatermark === UNKNOWN_OFFSET) this.#session.restart()
       else this.#processPartition(fetched, offset, { ...UNCHANGED, highWatermark, logStartOffset })
@@ -292,6 +310,8 @@ export class FollowerFetcher {
       if (!isStorageFailure(error)) throw error
       this.#options.onStorageFailure(fetched.partition, error)
     }
+    // Every outcome other than an append leaves the high watermark unknown.
+    if (fetched.leaderHighWatermark === UNKNOWN_OFFSET) this.#isListStale = true
   }
 
   #onData(fetched: PartitionFetchState, fetchOffset: Offset, data: PartitionResponse): void {
@@ -378,7 +398,7 @@ export class FollowerFetcher {
     let dueMs = Infinity
     // This loop runs very often and usually finds nothing, so it builds no array.
     for (const fetched of this.#partitions.values()) {
-      const isExcluded = requested?.has(fetched) !== true && !fetched.isResetting
+      const isExcluded = requested?.offsets.has(fetched) !== true && !fetched.isResetting
       if (isExcluded && !fetched.isThrottled) dueMs = Math.min(dueMs, fetched.retryAtMs)
     }
     this.#cancelTimer()
@@ -440,18 +460,8 @@ export class FollowerFetcher {
     connection?.close()
   }
 
-  #request(requested: ReadonlyMap<PartitionFetchState, Offset>): Input<FetchRequest> {
+  #request(session: SessionFields): Input<FetchRequest> {
     const { settings } = this.#options
-    const targets = [...requested].map(([{ partition, leaderEpoch }, fetchOffset]) => ({
-      topic: partition.topic,
-      topicId: partition.topicId,
-      partition: partition.partition,
-      currentLeaderEpoch: leaderEpoch,
-      fetchOffset,
-      lastFetchedEpoch: partition.log.latestEpoch,
-      logStartOffset: partition.log.logStartOffset,
-      partitionMaxBytes: settings.partitionMaxBytes,
-    }))
     return {
       replicaState: {
         replicaId: this.#options.brokerId,
@@ -461,7 +471,7 @@ export class FollowerFetcher {
       minBytes: settings.minBytes,
       maxBytes: settings.responseMaxBytes,
       isolationLevel: 0,
-      ...this.#session.next(targets),
+      ...session,
       rackId: '',
     }
   }
@@ -478,16 +488,4 @@ function copyRecords(returned: Map<PartitionFetchState, PartitionResponse>): voi
     if (data.records !== null)
       returned.set(fetched, { ...data, records: Buffer.from(data.records) })
   }
-}
-
-/** Indexes partitions by topic ID and partition index, as a response identifies them. */
-function byTopic(requested: Iterable<PartitionFetchState>): FetchStatesByTopic {
-  const topics = new Map<Uuid, Map<number, PartitionFetchState>>()
-  for (const fetched of requested) {
-    const { topicId, partition } = fetched.partition
-    const byIndex = topics.get(topicId)
-    if (byIndex === undefined) topics.set(topicId, new Map([[partition, fetched]]))
-    else byIndex.set(partition, fetched)
-  }
-  return topics
 }

@@ -46,9 +46,9 @@ export const FOLLOWER_MUTANTS: readonly Mutant[] = mutantsOf('data', [
       'partitions-recover',
       'CRASH',
     ],
-    file: 'broker/replica/follower/follower-fetcher.ts',
-    find: 'const fetched = fetchedByIndex?.get(data.partitionIndex)',
-    replace: 'const fetched = [...(fetchedByIndex?.values() ?? [])].at(-1)',
+    file: 'broker/replica/follower/requested-partitions.ts',
+    find: 'return this.#byTopic.get(topicId)?.get(partition)',
+    replace: 'return [...(this.#byTopic.get(topicId)?.values() ?? [])].at(-1)',
   },
   {
     name: 'follower-trusts-its-own-end',

@@ -37,6 +37,8 @@ export class FetchSessionClient {
   #usesTopicIds = false
   /** The partitions in the broker's session, in the order of the last request. */
   #sessionPartitions: readonly FetchTarget[] = []
+  /** The targets of `nextChanged` since the last `next`, which replace those in the list. */
+  readonly #updates = new Map<string, FetchTarget>()
 
   /** Whether the next request is a full fetch. */
   get isFull(): boolean {
@@ -49,11 +51,30 @@ export class FetchSessionClient {
     if (usesTopicIds !== this.#usesTopicIds) this.restart()
     this.#usesTopicIds = usesTopicIds
     const { changed, forgotten } = changesOf(
-      this.isFull ? [] : this.#sessionPartitions,
+      this.isFull ? [] : this.#currentPartitions(),
       targets,
       usesTopicIds,
     )
     this.#sessionPartitions = targets
+    if (this.#updates.size > 0) this.#updates.clear()
+    return this.#fields({ changed, forgotten })
+  }
+
+  /** Like `next`, for an open session that keeps its partitions, of which only these have changed. */
+  nextChanged(changed: readonly FetchTarget[]): SessionFields {
+    for (const target of changed) this.#updates.set(targetKey(target, this.#usesTopicIds), target)
+    return this.#fields({ changed, forgotten: [] })
+  }
+
+  #currentPartitions(): readonly FetchTarget[] {
+    if (this.#updates.size === 0) return this.#sessionPartitions
+
+    return this.#sessionPartitions.map(
+      (target) => this.#updates.get(targetKey(target, this.#usesTopicIds)) ?? target,
+    )
+  }
+
+  #fields({ changed, forgotten }: Changes): SessionFields {
     return {
       sessionId: this.#sessionId,
       sessionEpoch: this.#epoch,

@@ -49,8 +49,8 @@ class Bench {
     const context = this.open(request)
     if (typeof context === 'number') return { error: context, sessionId: 0, results: [] }
     return context.buildResponse(
-      context.partitions,
-      context.partitions.map(({ entry }) => resultOf(entry, fetched[entry.topic])),
+      context.partitions(),
+      context.partitions().map(({ entry }) => resultOf(entry, fetched[entry.topic])),
     )
   }
 
@@ -115,8 +115,8 @@ describe('FetchSessions', () => {
     const wanted = [want('c', { fetchOffset: 7 }), want('d')]
     const context = bench.open({ sessionId, sessionEpoch: 2, wanted })
     if (typeof context === 'number') throw new Error(`rejected with ${context}`)
-    expect(context.partitions.map(({ entry }) => entry.topic)).toEqual(['b', 'c', 'a', 'd'])
-    expect(context.partitions[1]!.entry.fetchOffset).toBe(7)
+    expect(context.partitions().map(({ entry }) => entry.topic)).toEqual(['b', 'c', 'a', 'd'])
+    expect(context.partitions()[1]!.entry.fetchOffset).toBe(7)
   })
 
   it('removes forgotten partitions, and closes an empty session', () => {
@@ -147,7 +147,7 @@ describe('FetchSessions', () => {
       forgotten: [{ topic: '', topicId: old, partition: 0 }],
     })
     if (typeof context === 'number') throw new Error(`rejected with ${context}`)
-    expect(context.partitions.map(({ entry }) => entry.topicId)).toEqual([recreated])
+    expect(context.partitions().map(({ entry }) => entry.topicId)).toEqual([recreated])
   })
 
   it('rejects an unknown session, an unexpected epoch, and topic IDs in a session of names', () => {
@@ -168,7 +168,7 @@ describe('FetchSessions', () => {
     const slow = bench.open({ sessionId, sessionEpoch: 1 })
     bench.sendRequest({ sessionId, sessionEpoch: 2 })
     if (typeof slow === 'number') throw new Error(`rejected with ${slow}`)
-    expect(slow.buildResponse(slow.partitions, [])).toEqual({
+    expect(slow.buildResponse(slow.partitions(), [])).toEqual({
       error: ErrorCode.INVALID_FETCH_SESSION_EPOCH,
       sessionId,
       results: [],
