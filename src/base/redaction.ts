@@ -31,8 +31,10 @@ const PATTERNS = [
     'gi',
   ),
   new RegExp(String.raw`(${SECRET_NAME_END}\s?=\s?')([^']+)`, 'gi'),
+  // The same inside a JSON string.
+  new RegExp(String.raw`(${SECRET_NAME_END}(?:\s?=|\\{1,7}":)\s?\\{1,7}")([^"\\]+)`, 'gi'),
   // A property, or a parameter of a URL or a connection string.
-  new RegExp(String.raw`(${SECRET_NAME_END}=)([^\s"'&;,]+)`, 'gi'),
+  new RegExp(String.raw`(${SECRET_NAME_END}=)(?!\\{1,7}")([^\s"'&;,]+)`, 'gi'),
   /(authorization:\s?(?:bearer|basic) )([\w.~+/=-]+)/gi,
   /(-----BEGIN [A-Z ]{0,20}PRIVATE KEY-----)((?!-----)[^]+?(?=-----|$))/g,
 ]
