@@ -12,8 +12,14 @@ export interface Result {
   readonly stdout: string
 }
 
+export const PACKAGES = ['npm', 'python', 'java', 'go'] as const
+
+export type PackageName = (typeof PACKAGES)[number]
+
 interface Requirement {
   readonly name: string
+  /** The only package that needs the program. */
+  readonly of?: PackageName
   readonly command: Command
   /** The first group of the pattern is a number in the command's output. */
   readonly version?: { readonly pattern: RegExp; readonly minimum: number }
@@ -25,23 +31,29 @@ const REQUIREMENTS: readonly Requirement[] = [
   { name: 'git and a clone of the repository', command: ['git', 'rev-parse', 'HEAD'] },
   {
     name: 'Python 3.10 or newer, with pip',
+    of: 'python',
     command: ['python3', '-m', 'pip', '--version'],
     version: { pattern: /\(python 3\.(\d+)/, minimum: 10 },
   },
-  { name: 'a JDK', command: ['javac', '-version'] },
+  { name: 'a JDK', of: 'java', command: ['javac', '-version'] },
   {
     name: 'Maven on Java 17 or newer',
+    of: 'java',
     command: ['mvn', '--batch-mode', '--version'],
     version: { pattern: /Java version: (\d+)/, minimum: 17 },
   },
 ]
 
+/** Checks the programs of these packages or, without any, those of a whole release. */
 export async function findMissingPrograms(
   probe: (command: Command) => Promise<Result> = tryRun,
+  packages?: readonly PackageName[],
 ): Promise<readonly string[]> {
-  const problems = REQUIREMENTS.map(async ({ name, command, version }) => {
+  const needed = REQUIREMENTS.filter(({ of }) => packages?.some((name) => name === of) ?? true)
+  const problems = needed.map(async ({ name, of, command, version }) => {
     const { failure, stdout } = await probe(command)
-    const problem = `The release needs ${name}, but "${command.join(' ')}"`
+    const subject = packages === undefined ? 'release' : `${of} package`
+    const problem = `The ${subject} needs ${name}, but "${command.join(' ')}"`
     if (failure !== null) return [`${problem} failed`]
 
     const isSupported = !version || Number(version.pattern.exec(stdout)?.[1]) >= version.minimum
