@@ -113,7 +113,13 @@ const BROKER_SERVICES = [
 ]
 const CONNECT = [...CORE, 'src/client', 'src/real/properties-file.ts', 'connect']
 const CONNECT_ENTRIES = ['connect/index.ts', 'connect/rest/index.ts']
-const FIXTURE_ENTRIES = new Set(['fixture/index.ts', 'fixture/internal.ts'])
+const FIXTURE_ENTRIES = new Set([
+  'fixture/index.ts',
+  'fixture/internal.ts',
+  // Every command sets the language, and most of them must not load the fixture.
+  'fixture/base/caller-language.ts',
+  'fixture/base/caller-names.ts',
+])
 const SIMULATOR = [...CORE, 'src/client', 'src/sim', 'fixture/observer', 'scenarios/simulator']
 
 /** Further limits on a folder's or file's external imports. The longest matching key applies. */
