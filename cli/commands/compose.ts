@@ -1,8 +1,10 @@
 import { Command, Option } from 'commander'
 import { ConfigError } from '../../src/base/errors.ts'
 import type { ComposeFlags } from '../compose/run-compose.ts'
+import { allowedHostOption, parsePort } from '../http-flags.ts'
 import { logLevelOption } from '../log-flags.ts'
 import { collect, duration } from '../option-values.ts'
+import { tokenFileOption } from '../secret-input.ts'
 import { addServeOptions, serve } from '../start/serve.ts'
 
 export function composeCommand(): Command {
@@ -40,14 +42,30 @@ export function composeCommand(): Command {
     )
     .option(
       '--timeout <duration>',
-      'fail unless ready within this time (default: 60s)',
+      'time allowed for each server and init service (default: 60s)',
       duration(1),
     )
     .addOption(
       new Option('--dry-run', 'print what would run, and exit').conflicts(['detach', 'readyFile']),
     )
+    .option('--lenient', 'start as Kafka does if a security setting has no effect, with a warning')
     .addOption(logLevelOption('warn'))
-  return addServeOptions(command).addHelpText('after', EXAMPLES).action(compose)
+  return addServeOptions(addControlOptions(command)).addHelpText('after', EXAMPLES).action(compose)
+}
+
+function addControlOptions(command: Command): Command {
+  return command
+    .option(
+      '--control-port <port>',
+      'serve the control API (kill brokers, inject faults, wait, check); 0 picks a free port',
+      parsePort,
+    )
+    .option('--dashboard', "serve the dashboard (default: only on a skipped Kafka UI's port)")
+    .option('--no-dashboard', "leave that UI's port free")
+    .option('--dashboard-port <port>', 'serve the dashboard on this port instead', parsePort)
+    .addOption(allowedHostOption())
+    .addOption(tokenFileOption())
+    .option('--trace [dir]', 'keep an HTML trace of a failed command (default: in kafkette-traces)')
 }
 
 const EXAMPLES = `
@@ -56,6 +74,7 @@ Examples:
   kafkette compose -f docker-compose.yml -f ci.yml -- npm test
   kafkette compose --detach kafka schema-registry
   kafkette compose --protocol 4.0 -- npm test
+  kafkette compose --dashboard --control-port 9099
   kafkette compose --dry-run`
 
 async function compose(words: readonly string[], flags: ComposeFlags): Promise<void> {
@@ -72,5 +91,8 @@ async function compose(words: readonly string[], flags: ComposeFlags): Promise<v
   // Imported lazily to keep --help and usage errors fast.
   const { printPlan, startProject } = await import('../compose/run-compose.ts')
   if (flags.dryRun === true) await printPlan(services, flags)
-  else await serve(flags, command, (signal) => startProject(services, flags, signal))
+  else
+    await serve(flags, command, (signal) =>
+      startProject(services, flags, command.length > 0, signal),
+    )
 }

@@ -7,9 +7,10 @@ import { removeDirectory, temporaryDirectory } from '../../src/real/data-directo
 import type { LogFlags } from '../log-flags.ts'
 import { printWarning } from '../print-problem.ts'
 import type { ServeFlags, Service } from '../start/serve.ts'
+import { announceControl, planControl, type ControlFlags } from './control-output.ts'
 import { describeAddresses, describePlan, readyInfo } from './plan-output.ts'
 
-export interface ComposeFlags extends ServeFlags, LogFlags {
+export interface ComposeFlags extends ServeFlags, LogFlags, ControlFlags {
   readonly file?: readonly string[]
   readonly envFile?: readonly string[]
   readonly profile?: readonly string[]
@@ -18,8 +19,9 @@ export interface ComposeFlags extends ServeFlags, LogFlags {
   readonly projectName?: string
   readonly dataDir?: string
   readonly protocol?: string
-  readonly host?: string
   readonly timeout?: number
+  readonly lenient?: boolean
+  readonly trace?: true | string
   readonly dryRun?: boolean
 }
 
@@ -28,6 +30,9 @@ const TIMEOUT_MS = 60_000
 /** The temporary directory is removed when the process exits. */
 export async function printPlan(services: readonly string[], flags: ComposeFlags): Promise<void> {
   const plan = await planOf(services, flags, temporaryDirectory())
+  // This checks the flags, and adds a note to each Kafka UI.
+  planControl(plan, flags, log)
+
   process.stdout.write(
     flags.json === true
       ? `${JSON.stringify(readyInfo(plan, null))}\n`
@@ -38,35 +43,65 @@ export async function printPlan(services: readonly string[], flags: ComposeFlags
 export async function startProject(
   services: readonly string[],
   flags: ComposeFlags,
+  hasCommand: boolean,
   signal: AbortSignal,
 ): Promise<Service> {
   const startedMs = performance.now()
   const scratch = temporaryDirectory()
   const plan = await planOf(services, flags, scratch)
+  const control = planControl(plan, flags, log)
   process.stderr.write(`${describePlan(plan)}\n`)
+  if (flags.trace !== undefined && !hasCommand && flags.controlPort === undefined) {
+    printWarning('Traces need a command or --control-port; without them, no failure is reported')
+  }
+
   const running = new RunningProject(plan, {
     logLevel: flags.logLevel ?? 'warn',
     timeoutMs: flags.timeout ?? TIMEOUT_MS,
+    isWatched: hasCommand || control.hasServers || flags.diagnosisRequests === true,
+    trace: flags.trace,
+    programs: async () => (await import('./programs/index.ts')).PROGRAMS,
     signal,
-    log: (service, line) => process.stderr.write(`${colors.dim(`${service} |`)} ${line}\n`),
+    log,
   })
+  const stop = async (): Promise<void> => {
+    control.close()
+    await running.stop()
+    removeDirectory(scratch)
+  }
+
   await running.start()
+  const served = await control.serve(running).catch(async (error: unknown) => {
+    await stop()
+    throw error
+  })
+  if (hasCommand) {
+    for (const url of served.flatMap(({ dashboardUrls }) => dashboardUrls))
+      process.stderr.write(`dashboard at ${url}\n`)
+  }
+
   const { bootstrapServers, connectUrl, schemaRegistryUrl } = addressesOf(plan)
+  const { ready, env, banner, secretEnv } = announceControl(plan, served, control.token)
   const startMs = Math.round(performance.now() - startedMs)
+  const clusters = served.map(({ cluster }) => running.clusterOf(cluster))
   return {
-    ready: readyInfo(plan, running),
+    ready: { ...readyInfo(plan, running), ...ready },
     env: {
       ...(bootstrapServers !== undefined && bootstrapVariables(bootstrapServers)),
       ...(connectUrl !== undefined && { KAFKA_CONNECT_URL: connectUrl }),
       ...(schemaRegistryUrl !== undefined && { SCHEMA_REGISTRY_URL: schemaRegistryUrl }),
+      ...env,
     },
-    banner: `${colors.green('ready')}  in ${startMs} ms\n${describeAddresses(plan, running)}`,
+    secretEnv,
+    banner: `${colors.green('ready')}  in ${startMs} ms\n${describeAddresses(plan, running)}${banner}`,
     failure: running.failure,
-    stop: async () => {
-      await running.stop()
-      removeDirectory(scratch)
-    },
+    ...(clusters.length > 0 && { diagnose: (options) => clusters[0].diagnose(options) }),
+    stop,
   }
+}
+
+function log(service: string, line: string): void {
+  process.stderr.write(`${colors.dim(`${service} |`)} ${line}\n`)
 }
 
 function planOf(services: readonly string[], flags: ComposeFlags, scratch: string): Promise<Plan> {

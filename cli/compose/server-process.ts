@@ -1,49 +1,75 @@
-// The process of one server of `kafkette compose`. Each kind loads only its own modules.
-import type { ServerCalls, ServerSpec } from '../../fixture/compose/running-project.ts'
-import type { ServerNode } from '../../fixture/internal.ts'
+// A Connect worker or a registry of `kafkette compose`. Each kind loads only its own modules.
+import type { WorkerEvent } from '../../connect/index.ts'
+import type { ServerCalls, ServerNotice, ServerSpec } from '../../fixture/compose/rest-process.ts'
+import type { Intercept } from '../../platform/registry/rest/rest-app.ts'
 import { present } from '../../src/base/assert.ts'
 import { Redactor } from '../../src/base/redaction.ts'
-import { serveCalls } from '../../src/real/child-calls.ts'
-import { printError, printWarning } from '../print-problem.ts'
+import { notifyParent, serveCalls } from '../../src/real/child-calls.ts'
+import type { HttpResponse } from '../../src/real/http-exchange.ts'
 
-/** A broker that is ready may not have heard of the others yet. */
-const BROKERS_TIMEOUT_MS = 1000
+const LEADER_CHECK_MS = 200
 
-let node: ServerNode | null = null
-let server: { stop(): Promise<void> } | null = null
+interface RunningServer {
+  /** Only a registry has one. */
+  readonly node?: { readonly isLeader: boolean }
+  stop(): Promise<void>
+}
+
+interface HeldRequest {
+  readonly serve: () => Promise<HttpResponse>
+  readonly respond: (response: HttpResponse | null) => void
+}
+
+/** The registry requests that wait for the parent, which has the faults. */
+const held = new Map<number, HeldRequest>()
+let lastRequestId = 0
+let server: RunningServer | null = null
+let isWatched = false
+let wasLeader = false
 
 serveCalls({
   start: async (spec) => {
     Object.assign(process.env, spec.environment)
-    const start = { broker: startBroker, connect: startConnect, registry: startRegistry }[spec.kind]
-    server = await start(spec)
+    server = await (spec.kind === 'connect' ? startConnect(spec) : startRegistry(spec))
   },
-  createTopics: (topics) => present(node, 'a broker').createTopics(topics, BROKERS_TIMEOUT_MS),
+  watch: () => {
+    isWatched = true
+    reportLeader()
+    if (server?.node !== undefined) setInterval(reportLeader, LEADER_CHECK_MS).unref()
+  },
+  serve: (id) => present(held.get(id), 'a held request').serve(),
+  respond: (id, response) => {
+    held.get(id)?.respond(response)
+    held.delete(id)
+  },
   stop: async () => server?.stop(),
 } satisfies ServerCalls)
 
-async function startBroker(spec: ServerSpec): Promise<ServerNode> {
-  const [{ startNode }, { checkBrokerProperties }] = await Promise.all([
-    import('../server/start-node.ts'),
-    import('../../fixture/compose/images/broker.ts'),
-  ])
-  // The plan already has the warnings of a broker without config providers.
-  const warn = 'config.providers' in spec.properties ? printWarning : () => undefined
-  const properties = checkBrokerProperties(spec, warn)
-  const started = await startNode({ properties, format: spec, logLevel: spec.logLevel })
-  await started.ready
-  void started.died.then((error) => {
-    printError(error.message)
-    return process.exit(1)
-  })
-  node = started
-  return started
+function notify(notice: ServerNotice): void {
+  if (isWatched) notifyParent(notice)
 }
 
-async function startConnect({
-  properties,
-  logLevel,
-}: ServerSpec): Promise<{ stop(): Promise<void> }> {
+function reportLeader(): void {
+  const isLeader = server?.node?.isLeader === true
+  if (isLeader !== wasLeader) notify({ kind: 'leader', isLeader })
+  wasLeader = isLeader
+}
+
+function reportEvent(event: WorkerEvent): void {
+  if (event.level !== 'debug' && event.level !== 'trace') notify({ kind: 'event', event })
+}
+
+const intercept: Intercept = ({ method, originalUrl, headers }, serve) => {
+  if (!isWatched) return serve()
+
+  return new Promise((resolve) => {
+    lastRequestId += 1
+    held.set(lastRequestId, { serve, respond: resolve })
+    notify({ kind: 'request', id: lastRequestId, request: { method, originalUrl, headers } })
+  })
+}
+
+async function startConnect({ properties, logLevel }: ServerSpec): Promise<RunningServer> {
   const { startDistributed } = await import('../../connect/index.ts')
   const { HttpInterWorkerClient, RestServer } = await import('../../connect/rest/index.ts')
   const { bundle } = await import('../../connect/bundled/index.ts')
@@ -51,6 +77,8 @@ async function startConnect({
   const { logUncaughtErrors } = await import('../connect/worker-process.ts')
   const redactor = new Redactor()
   logUncaughtErrors(redactor)
+  const logging = workerLogging({ logLevel })
+
   return startDistributed({
     workerProperties: properties,
     ports: workerPorts({ logLevel }),
@@ -58,16 +86,20 @@ async function startConnect({
     bundled: bundle,
     redactor,
     client: new HttpInterWorkerClient(properties),
-    ...workerLogging({ logLevel }),
+    logLevel: logging.logLevel,
+    onEvent: (event) => {
+      reportEvent(event)
+      logging.onEvent(event)
+    },
+    onSuppressedEvent: reportEvent,
   })
 }
 
-async function startRegistry({
-  properties,
-  logLevel,
-}: ServerSpec): Promise<{ stop(): Promise<void> }> {
+async function startRegistry({ properties, logLevel, own }: ServerSpec): Promise<RunningServer> {
   const { createRegistry } = await import('../registry/run-registry.ts')
-  const registry = createRegistry(properties, { logLevel })
+  const registry = createRegistry(properties, { logLevel }, intercept)
+
   await registry.start()
+  await registry.listenPrivately(own.host, own.port, { [own.user]: own.password })
   return registry
 }

@@ -4,6 +4,7 @@ import { ConfigError } from '../../src/base/errors.ts'
 import { registryLog, type RegistryLog } from '../../platform/registry/registry-node.ts'
 import { parseRegistryConfig } from '../../platform/registry/registry-config.ts'
 import { BasicAuth } from '../../platform/registry/rest/basic-auth.ts'
+import type { Intercept } from '../../platform/registry/rest/rest-app.ts'
 import { RegistryServer } from '../../platform/registry/rest/registry-server.ts'
 import {
   REGISTRY_RESTRICTIONS,
@@ -33,7 +34,11 @@ export interface RegistryFlags extends LogFlags, ReadyFlags {
 const CONFLUENT_READY_LINE = 'Server started, listening for requests...'
 
 /** Throws `ConfigError`. */
-export function createRegistry(given: Properties, flags: LogFlags): RegistryServer {
+export function createRegistry(
+  given: Properties,
+  flags: LogFlags,
+  intercept?: Intercept,
+): RegistryServer {
   const log = logOf(flags)
   const warn = (message: string): void => log('warn', message)
   const { properties, warnings } = resolveSettings(given)
@@ -41,7 +46,7 @@ export function createRegistry(given: Properties, flags: LogFlags): RegistryServ
   const config = parseRegistryConfig(properties, warn)
   const auth = config.login === null ? null : BasicAuth.ofLoginConfig(config.login, process.env)
   const ports = { ...toolPorts(warn), events: unreachableBrokerWarnings(warn) }
-  return new RegistryServer({ config, ports, auth, log })
+  return new RegistryServer({ config, ports, auth, log, intercept })
 }
 
 /** Runs one registry instance, from a file or else from variables, until shutdown is requested. */

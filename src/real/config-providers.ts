@@ -41,7 +41,7 @@ export interface ResolvedSettings {
 
 const PACKAGE = 'org.apache.kafka.common.config.provider'
 
-const LOCAL: ProviderSources = {
+export const LOCAL_SOURCES: ProviderSources = {
   get env() {
     return process.env
   },
@@ -55,13 +55,15 @@ export const BUILTIN_PROVIDERS: readonly BuiltinProvider[] = [
   {
     className: `${PACKAGE}.FileConfigProvider`,
     parameter: 'allowed.paths',
-    create: (allowed, sources = LOCAL) => restrictPaths(allowed, sources, sources.readProperties),
+    create: (allowed, sources = LOCAL_SOURCES) =>
+      restrictPaths(allowed, sources, sources.readProperties),
   },
   // `${directory:/run/secrets:password}`
   {
     className: `${PACKAGE}.DirectoryConfigProvider`,
     parameter: 'allowed.paths',
-    create: (allowed, sources = LOCAL) => restrictPaths(allowed, sources, sources.readDirectory),
+    create: (allowed, sources = LOCAL_SOURCES) =>
+      restrictPaths(allowed, sources, sources.readDirectory),
   },
   // `${env:PASSWORD}`
   {
@@ -77,7 +79,7 @@ export const BUILTIN_PROVIDERS: readonly BuiltinProvider[] = [
  */
 export function resolveSettings(
   properties: Properties,
-  sources: ProviderSources = LOCAL,
+  sources: ProviderSources = LOCAL_SOURCES,
 ): ResolvedSettings {
   const warnings: string[] = []
   const readers = new Map(
@@ -145,7 +147,7 @@ function readFiles(directory: string, keys: readonly string[] | null): Propertie
   return Object.fromEntries(files.map((name) => [name, readConfigText(join(directory, name))]))
 }
 
-function variableReader(allowlist: string | undefined, sources = LOCAL): ReadValues {
+function variableReader(allowlist: string | undefined, sources = LOCAL_SOURCES): ReadValues {
   const source = allowlist?.trim() ?? '.*'
   const pattern = catchPatternError(() => new JavaPattern(source))
   if (pattern instanceof PatternError) {

@@ -8,7 +8,7 @@ import { clientTls, serverTls } from '../../../src/real/tls-settings.ts'
 import { urlOf } from '../leader-election.ts'
 import type { Listener, RegistryConfig } from '../registry-config.ts'
 import { RegistryNode, type RegistryLog } from '../registry-node.ts'
-import type { BasicAuth } from './basic-auth.ts'
+import { BasicAuth } from './basic-auth.ts'
 import { openListener, type OpenListener } from './listener.ts'
 import { createRestApp, type Intercept } from './rest-app.ts'
 
@@ -73,7 +73,8 @@ export class RegistryServer {
   }
 
   /** Adds an HTTP listener that has its own users and is not advertised. */
-  async listenPrivately(host: string, port: number, auth: BasicAuth): Promise<void> {
+  async listenPrivately(host: string, port: number, passwords: Properties): Promise<void> {
+    const auth = BasicAuth.ofPasswords(passwords)
     const createApp = (): Promise<FastifyInstance> => this.#createApp(host, auth)
     this.#listeners.push(await openListener({ host, port, tls: null, unref: true, createApp }))
   }
