@@ -136,6 +136,18 @@ describe('a sink under test', () => {
     expect(await sink.offsets()).toMatchObject([{ offset: { kafka_offset: 2 } }])
   })
 
+  it('captures a buffer that the test reuses', async () => {
+    const kept: SinkRecord[] = []
+    await using sink = await startConnector({ plugins: [keeper(kept)], config: SINK })
+    const value = Buffer.from('1')
+
+    sink.send({ value })
+    value.write('2')
+    await sink.processed()
+
+    expect(kept[0]?.value).toBe(1)
+  })
+
   it('reads several partitions', async () => {
     const kept: SinkRecord[] = []
     await using sink = await startConnector({ plugins: [keeper(kept)], config: SINK })

@@ -35,6 +35,24 @@ it('feeds its own output back, with timestamps and headers', () => {
   expect(() => output.readValue()).toThrow('Topic "out" has no unread records')
 })
 
+it('captures a buffer that the test reuses', () => {
+  const bytes = Serdes.bytes()
+  const builder = new StreamsBuilder()
+  builder.stream('in', { valueSerde: bytes }).to('out', { valueSerde: bytes })
+  const driver = new TopologyTestDriver(builder.build())
+  const value = Buffer.from('a')
+
+  driver
+    .createInputTopic('in', { valueSerde: bytes })
+    .pipeRecord({ value, headers: [{ key: 'h', value }] })
+  value.write('b')
+
+  expect(driver.createOutputTopic('out').readRecord()).toMatchObject({
+    value: 'a',
+    headers: [{ value: Buffer.from('a') }],
+  })
+})
+
 it('maps equal keys to their last value, even if the keys are objects', () => {
   const driver = copier()
   const keySerde = Serdes.json<{ id: number }>()
