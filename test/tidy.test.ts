@@ -82,7 +82,7 @@ const FIXTURE_LAYERS = [
   ['client'],
   ['check', 'registry'],
   ['diagnosis'],
-  ['cluster'],
+  ['cluster', 'test-failures'],
   ['control', 'mirror'],
   ['dashboard', 'metrics'],
   ['trace'],
