@@ -8,12 +8,21 @@ import { colors } from '../../src/real/colors.ts'
 import { widthOf } from '../columns.ts'
 
 /** What runs, what is translated and what is skipped, in the order of the file. */
-export function describePlan({ project, servers, skipped }: Plan): string {
+export function describePlan({ project, servers, skipped, scripts }: Plan): string {
+  const scripted = new Set(scripts.map(({ service }) => service))
+  const unrelated = skipped.filter(
+    ({ service, kind, notes }) =>
+      kind !== 'zookeeper' && notes.length === 0 && !scripted.has(service),
+  )
+  const listed = project.services.filter(
+    (service) => !unrelated.some((each) => each.service === service),
+  )
   const width = widthOf(
     0,
-    project.services.map(({ name }) => name),
+    listed.map(({ name }) => name),
   )
-  const rows = project.services.flatMap((service) => {
+
+  const rows = listed.flatMap((service) => {
     const row = (verb: string, text: string, notes: readonly Note[]): string[] => [
       `${verb}  ${printable(service.name).padEnd(width)}  ${printable(text)}`,
       ...notes.map(({ level, text: note }) =>
@@ -28,10 +37,21 @@ export function describePlan({ project, servers, skipped }: Plan): string {
         .filter((each) => each.service === service)
         .flatMap((each) => row(colors.green('run '), roleOf(each) + image, each.notes)),
       ...skipped
-        .filter((each) => each.service === service)
+        .filter(
+          (each) => each.service === service && (each.kind !== 'other' || !scripted.has(service)),
+        )
         .flatMap(({ reason, notes }) => row(colors.dim('skip'), reason + image, notes)),
+      ...scripts
+        .filter((each) => each.service === service)
+        .map(({ commands }) => [...new Set(commands.map(({ source }) => source))].join(' and '))
+        .flatMap((sources) => row(colors.green('run '), `init script in its ${sources}`, [])),
     ]
   })
+  for (const [reason, members] of Map.groupBy(unrelated, (each) => each.reason)) {
+    const names = members.map(({ service }) => service.name).join(', ')
+    rows.push(`${colors.dim('skip')}  ${printable(`${names.padEnd(width)}  ${reason}`)}`)
+  }
+
   const files = project.files.map((file) => relative('.', file)).join(', ')
   return [`project ${printable(project.name)} from ${files}`, ...rows, ''].join('\n')
 }
@@ -50,10 +70,13 @@ export function describeAddresses(plan: Plan, running: RunningProject | null): s
   const shared = new Set(
     network.forwards.map(({ host }) => host).filter((host) => host !== '127.0.0.1'),
   )
-  const clusterRows = clusters.flatMap((cluster) => [
-    `  bootstrap.servers=${colors.bold(bootstrapServersOf(plan, cluster))}`,
-    ...(cluster.topics.size > 0 ? [`  topics: ${[...cluster.topics.keys()].join(', ')}`] : []),
-  ])
+  const clusterRows = clusters.flatMap((cluster) => {
+    const topics = running?.topicsOf(cluster) ?? [...cluster.topics.keys()]
+    return [
+      `  bootstrap.servers=${colors.bold(bootstrapServersOf(plan, cluster))}`,
+      ...(topics.length > 0 ? [`  topics: ${topics.join(', ')}`] : []),
+    ]
+  })
   return [
     ...rows,
     '',
@@ -75,7 +98,8 @@ export function readyInfo(plan: Plan, running: RunningProject | null): Record<st
     pid: running?.pidOf(server),
   }))
   const skipped = plan.skipped.map(({ service, reason }) => ({ name: service.name, reason }))
-  return { ...addressesOf(plan), services, skipped }
+  const initScripts = plan.scripts.map(({ service }) => service.name)
+  return { ...addressesOf(plan), services, skipped, initScripts }
 }
 
 function addressesOfServer({ network }: Plan, server: Server): string[] {
