@@ -7,7 +7,7 @@
 //	records := k.Read(topic)
 //
 // Methods fail the test instead of returning an error, so a failed check cannot go unnoticed.
-// [Cluster.Try] returns the error instead.
+// [Cluster.Try] returns the error instead. A failed test logs a [Diagnosis].
 //
 // The cluster runs in a child process, the engine, which ends with the test process. Its executable
 // is $KAFKETTE_EXECUTABLE, or else kafkette in the nearest node_modules/.bin or on the PATH.
@@ -15,6 +15,7 @@ package kafkette
 
 import (
 	"context"
+	"encoding/json"
 	"fmt"
 	"os"
 	"strings"
@@ -34,6 +35,8 @@ type Cluster struct {
 
 	*lease
 	t reporter
+	// watch is nil without a test.
+	watch *watch
 }
 
 // A lease is one user's access to an engine. Ending it cancels its requests, so that a leftover
@@ -43,6 +46,7 @@ type lease struct {
 	ctx     context.Context
 	cancel  context.CancelFunc
 	isEnded atomic.Bool
+	watches watchList
 }
 
 type reporter interface {
@@ -61,16 +65,20 @@ func Start(t testing.TB, options ...Options) *Cluster {
 	if err != nil {
 		t.Fatal(err)
 	}
-	k := newLease(e).bind(t)
+	l := newLease(e)
+	k := l.bind(t, l.watchTest(t))
 	t.Cleanup(func() {
 		t.Helper()
 		if k.isEnded.Swap(true) {
 			return
 		}
+		k.explainFailures()
 		k.cancel()
 		if err := e.endFaults(); err != nil && !t.Skipped() {
 			t.Error(err)
+			k.watch.explain(err)
 		}
+		k.watches.close()
 		if err := release(e); err != nil && err.Code != "ENGINE_DIED" {
 			t.Log("The cluster is not reused, because its reset failed:", err)
 		}
@@ -90,12 +98,15 @@ func Launch(options ...Options) (*Cluster, error) {
 	if err != nil {
 		return nil, err
 	}
-	return newLease(e).bind(panicker{}), nil
+	return newLease(e).bind(panicker{}, nil), nil
 }
 
-// With returns the same cluster for another test, such as a subtest. Its methods fail t, and its
-// faults end with t.
-func (k *Cluster) With(t testing.TB) *Cluster { return k.bind(t) }
+// With returns the same cluster for another test, such as a subtest. Its methods fail t, its
+// faults end with t, and t logs a diagnosis if it fails.
+func (k *Cluster) With(t testing.TB) *Cluster {
+	t.Helper()
+	return k.bind(t, k.watchTest(t))
+}
 
 // Try calls f, and returns the [*Error] of the first method that fails, which ends f. The test
 // does not fail. f must use its own argument, on its own goroutine.
@@ -110,7 +121,7 @@ func (k *Cluster) Try(f func(k *Cluster)) (err error) {
 			err = caught
 		}
 	}()
-	f(k.bind(r))
+	f(k.bind(r, k.watch))
 	return nil
 }
 
@@ -121,10 +132,11 @@ func (k *Cluster) Stop() {
 	if k.isEnded.Swap(true) {
 		return
 	}
+	defer k.engine.stop()
+	defer k.watches.close()
+	k.explainFailures()
 	k.cancel()
-	err := k.engine.endFaults()
-	k.engine.stop()
-	k.must(err)
+	k.must(k.engine.endFaults())
 }
 
 // Addrs returns the host:port of each broker that the cluster started with.
@@ -145,6 +157,22 @@ func (k *Cluster) ConnectURL() string {
 	return call[struct{ URL string }](k, "GET", "/connect", nil).URL
 }
 
+// DashboardURL returns a link that logs a browser in to the dashboard, unless that has a token of
+// its own. It requires [Options.Dashboard].
+func (k *Cluster) DashboardURL() string {
+	k.t.Helper()
+	url := k.engine.ready.DashboardURL
+	if url == "" {
+		k.must(errorf("CONFIG", "This cluster has no dashboard; use Options{Dashboard: true}"))
+	}
+
+	var config struct{ Dashboard struct{ Token string } }
+	if json.Unmarshal([]byte(k.engine.spec.config), &config) == nil && config.Dashboard.Token != "" {
+		return url
+	}
+	return strings.TrimSuffix(url, "/") + "/login#token=" + k.engine.token
+}
+
 // AdvanceClock moves the cluster's time forward and returns it. It requires [VirtualClock].
 func (k *Cluster) AdvanceClock(d time.Duration) time.Time {
 	k.t.Helper()
@@ -155,9 +183,13 @@ func (k *Cluster) AdvanceClock(d time.Duration) time.Time {
 // Reset returns the cluster to its state after the start, and fails if a fault never fired.
 func (k *Cluster) Reset() {
 	k.t.Helper()
-	err := k.engine.request(k.ctx, "POST", "/endFaults", nil, nil)
+	k.explainFailures()
+	if err := k.engine.request(k.ctx, "POST", "/endFaults", nil, nil); err != nil {
+		// The reset follows the diagnosis of this failure.
+		defer k.engine.request(k.ctx, "POST", "/reset", nil, nil)
+		k.must(err)
+	}
 	k.Request("POST", "/reset", nil, nil)
-	k.must(err)
 }
 
 // Request calls any route of the control API, and decodes the JSON response into result unless
@@ -175,9 +207,14 @@ func call[Result any](k *Cluster, method, path string, args Args) (result Result
 
 func (k *Cluster) must(err *Error) {
 	k.t.Helper()
-	if err != nil {
-		k.t.Fatal(err)
+	if err == nil {
+		return
 	}
+	if _, isTest := k.t.(testing.TB); isTest {
+		// The diagnosis precedes the deferred calls that close the test's clients.
+		err = k.watch.annotate(err)
+	}
+	k.t.Fatal(err)
 }
 
 func newLease(e *engine) *lease {
@@ -185,8 +222,8 @@ func newLease(e *engine) *lease {
 	return &lease{engine: e, ctx: ctx, cancel: cancel}
 }
 
-func (l *lease) bind(t reporter) *Cluster {
-	k := &Cluster{lease: l, t: t}
+func (l *lease) bind(t reporter, w *watch) *Cluster {
+	k := &Cluster{lease: l, t: t, watch: w}
 	k.Until, k.Check = Waits{k: k}, Checks{k}
 	return k
 }

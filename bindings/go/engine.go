@@ -37,7 +37,7 @@ type engine struct {
 	stdin  io.Closer
 	stderr stderr
 	exited chan struct{}
-	ready  struct{ BootstrapServers, ControlURL string }
+	ready  struct{ BootstrapServers, ControlURL, DashboardURL string }
 }
 
 func startEngine(spec spec, log func(string)) (*engine, *Error) {
@@ -69,7 +69,7 @@ func (e *engine) start() error {
 	if !e.spec.hasPort {
 		e.cmd.Args = append(e.cmd.Args, "--port", "0")
 	}
-	e.cmd.Env = append(slices.DeleteFunc(os.Environ(), configuresEngine), "KAFKETTE_CONTROL_TOKEN="+e.token)
+	e.cmd.Env = append(slices.DeleteFunc(os.Environ(), configuresEngine), "KAFKETTE_CONTROL_TOKEN="+e.token, "KAFKETTE_LANGUAGE=go")
 	e.cmd.Stderr, e.cmd.WaitDelay = &e.stderr, exitDelay
 	stdin, stdinErr := e.cmd.StdinPipe()
 	// Wait would close a StdoutPipe before the last output of the process has been read.

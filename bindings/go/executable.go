@@ -7,7 +7,7 @@ import (
 )
 
 const howToInstall = `To get the executable, run this in a clone of Kafkette:
-    npm ci && npm run build:standalone
+    npm ci && npm run build:packages -- go
 Then add build/kafkette-VERSION-PLATFORM to the PATH, or set KAFKETTE_EXECUTABLE to the absolute
 path of the kafkette file in it. That directory needs no Node, and can be copied to other machines.`
 

@@ -141,6 +141,7 @@ func (k *Cluster) inject(path string, args Args) *Fault {
 	f := &Fault{k: k, path: fmt.Sprintf("%s/%d", path, call[struct{ ID int }](k, "POST", path, args).ID)}
 	k.t.Cleanup(func() {
 		k.t.Helper()
+		k.watch.explain(nil)
 		if err := f.remove(); !k.t.Skipped() {
 			k.must(err)
 		}

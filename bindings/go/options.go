@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"maps"
+	"path/filepath"
 	"time"
 )
 
@@ -29,6 +30,13 @@ type Options struct {
 	Security *Security `json:"security,omitempty"`
 	// Policy has a provider's restrictions: "replicationFactors", "topicConfigs" and "codecs".
 	Policy map[string]any `json:"policy,omitempty"`
+	// Dashboard serves the dashboard at [Cluster.DashboardURL].
+	Dashboard bool `json:"dashboard,omitempty"`
+	// Trace keeps an HTML trace of each failed test.
+	Trace bool `json:"trace,omitempty"`
+	// TraceDir implies Trace. A relative path starts at the working directory, which go test sets
+	// to the package's directory.
+	TraceDir string `json:"-"`
 	// Extra has any other option of startCluster, such as "racks" or "logLevel".
 	Extra map[string]any `json:"-"`
 }
@@ -106,6 +114,9 @@ func specOf(o Options) (spec, *Error) {
 	if o.Connect != 0 {
 		config["connect"] = Args{"workers": o.Connect}
 	}
+	if o.TraceDir != "" {
+		config["trace"] = o.TraceDir
+	}
 	if o.Security != nil {
 		o.Security.complete(config["security"].(map[string]any))
 	}
@@ -115,6 +126,13 @@ func specOf(o Options) (spec, *Error) {
 		}
 	}
 	maps.Copy(config, o.Extra)
+	if directory, _ := config["trace"].(string); directory != "" {
+		absolute, err := filepath.Abs(directory)
+		if err != nil {
+			return spec{}, errorf("CONFIG", "Cannot locate the trace directory: %v", err)
+		}
+		config["trace"] = absolute
+	}
 	hasDataDir := config["dataDir"] != nil
 	if config["storage"] == nil && !hasDataDir && config["isolation"] != "process" {
 		config["storage"] = "memory"

@@ -22,7 +22,9 @@ const BUILDERS: Readonly<Record<PackageName, Builder>> = {
   async python(standalone, out) {
     await buildWheel(standalone, out)
     // Without --force-reinstall, pip would keep an earlier build of the same version.
-    return [`pip install --force-reinstall --no-index --find-links ${quote(out)} kafkette`]
+    return [
+      `pip install --force-reinstall --no-index --find-links ${quote(out)} kafkette==${manifest.version}`,
+    ]
   },
 
   async java(standalone, out) {

@@ -192,7 +192,7 @@ func TestFindingTheExecutable(t *testing.T) {
 	t.Chdir(filepath.Join(root, "orders"))
 	t.Setenv("PATH", root)
 	t.Setenv("KAFKETTE_EXECUTABLE", "")
-	expectFailure(t, "npm run build:standalone", start)
+	expectFailure(t, "npm run build:packages -- go", start)
 
 	writeScript(t, filepath.Join(root, "kafkette"), "echo on the PATH >&2; exit 3")
 	expectFailure(t, "did not start: exit status 3\non the PATH", start)

@@ -21,6 +21,7 @@ const ROUTES = [
   ),
   'PUT /topics/:topic',
   'GET /upgrade-check',
+  'POST /diagnosis',
   ...['/faults/:fault', '/cuts/:cut', '/disk-faults/:fault'].flatMap((path) => [
     `POST ${path.replace(/\/:.*/, '')}`,
     `POST ${path}/hit`,

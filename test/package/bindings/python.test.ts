@@ -21,6 +21,7 @@ const ROUTES = [
   ),
   'PUT /topics/:topic',
   'GET /upgrade-check',
+  'POST /diagnosis',
   ...['/faults/:fault', '/cuts/:cut', '/disk-faults/:fault'].flatMap((path) => {
     const collection = path.replace(/\/:.*/, '')
     return [`POST ${collection}`, `GET ${collection}`, `POST ${path}/hit`, `DELETE ${path}`]

@@ -1,6 +1,6 @@
 """A Kafka cluster for tests: `with kafkette.start(brokers=3) as kafka: ...`."""
 
-from ._cluster import Broker, Cluster, Topic, start
+from ._cluster import Broker, Cluster, Diagnosis, Topic, start
 from ._conditions import Checks, Waits
 from ._errors import KafketteError, KafketteWarning
 from ._faults import Fault
@@ -10,6 +10,7 @@ __all__ = [
     "Broker",
     "Checks",
     "Cluster",
+    "Diagnosis",
     "Fault",
     "KafketteError",
     "KafketteWarning",

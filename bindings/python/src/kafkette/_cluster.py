@@ -1,11 +1,14 @@
 import math
 import os
 import re
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
+from contextlib import suppress
+from dataclasses import dataclass
 from datetime import datetime, timedelta
 from typing import Any, Literal, TypedDict
-from urllib.parse import quote
+from urllib.parse import quote, urljoin
 
+from ._client_settings import keyword_arguments
 from ._conditions import Checks, Waits
 from ._engine import Engine, milliseconds, without_none
 from ._errors import KafketteError
@@ -27,6 +30,26 @@ Side = int | str | Sequence[int | str]
 """Broker IDs, `"clients"`, client IDs, or client ID patterns between slashes."""
 
 _FAULT_COLLECTIONS = ("/faults", "/cuts", "/disk-faults", "/registry/faults")
+_TRANSLATED_CLIENTS = ("aiokafka", "kafka-python")
+_CLIENTS = ("confluent", *_TRANSLATED_CLIENTS, "java", "kafkajs", "platformatic")
+_DIAGNOSIS_SECONDS = 15.0
+_MAX_FAILURE_LENGTH = 65_536
+
+running_clusters: list["Cluster"] = []
+# Called before a stop or a reset discards what a cluster has seen.
+before_discard: list[Callable[["Cluster"], None]] = []
+
+
+@dataclass(frozen=True)
+class Diagnosis:
+    """What the cluster saw during a test."""
+
+    cause: str | None
+    """A code for the likely cause, or None if nothing points at Kafka."""
+    text: str
+    """At most 15 lines, with the likely cause first."""
+    trace_path: str | None
+    """The HTML file with the trace, or None unless traces are on."""
 
 
 class Topic(TypedDict, total=False):
@@ -48,6 +71,8 @@ def start(
     clock: Literal["real", "virtual"] | None = None,
     security: Mapping[str, object] | None = None,
     first_broker_id: int | None = None,
+    dashboard: bool | Mapping[str, object] | None = None,
+    trace: bool | str | os.PathLike[str] | None = None,
     **others: object,
 ) -> "Cluster":
     """Starts a cluster on free ports. It runs until `stop` is called or this process ends.
@@ -70,8 +95,12 @@ def start(
         "clock": clock,
         "security": _camel_case(security),
         "firstBrokerId": first_broker_id,
+        "dashboard": _camel_case(dashboard),
+        "trace": trace,
         **_camel_case(others),
     }
+    if trace and isinstance(trace, (str, os.PathLike)):
+        options["trace"] = os.path.abspath(trace)  # noqa: PTH100 (it need not exist)
     if data_dir := options.get("dataDir"):
         options["dataDir"] = os.path.abspath(data_dir)  # noqa: PTH100 (it need not exist)
     elif options.get("isolation") != "process":
@@ -147,6 +176,9 @@ class Cluster:
         self.bootstrap_servers: str = engine.ready["bootstrapServers"]
         self.until = Waits(engine)
         self.check = Checks(engine)
+        # The pytest fixtures that provide this cluster, or None if any test may be using it.
+        self._fixtures: set[str] | None = None
+        running_clusters.append(self)
 
     def __repr__(self) -> str:
         return f"<kafkette.Cluster {self.bootstrap_servers}>"
@@ -159,7 +191,7 @@ class Cluster:
             if kind is None:
                 self.end_faults()
         finally:
-            self._engine.stop()
+            self._close()
 
     @property
     def schema_registry_url(self) -> str:
@@ -168,6 +200,15 @@ class Cluster:
     @property
     def connect_url(self) -> str:
         return self._url("connectUrl", "NO_CONNECT", "connect=True")
+
+    @property
+    def dashboard_url(self) -> str:
+        """A link that logs a browser in to the dashboard, unless that has a token of its own."""
+        url = self._url("dashboardUrl", "CONFIG", "dashboard=True")
+        options = self._engine.options["dashboard"]
+        if isinstance(options, Mapping) and "token" in options:
+            return url
+        return urljoin(url, f"login#token={self._engine.token}")
 
     def _url(self, field: str, code: str, option: str) -> str:
         if field not in self._engine.ready:
@@ -181,18 +222,32 @@ class Cluster:
 
     def client_config(
         self,
-        client: Literal["confluent", "java"] = "confluent",
+        client: Literal["confluent", "aiokafka", "kafka-python", "java"] = "confluent",
         *,
         user: str | None = None,
         mechanism: str | None = None,
         consumer: bool | None = None,
         group_protocol: Literal["classic", "consumer"] | None = None,
     ) -> dict[str, Any]:
-        """Returns a client's settings, with credentials: `Producer(kafka.client_config())`."""
-        path = f"/clients/{quote(client, safe='')}"
+        """Returns a client's settings, with credentials: `Producer(kafka.client_config())`.
+
+        Those of aiokafka and kafka-python are keyword arguments, so pass them with `**`.
+        """
+        if client not in _CLIENTS:
+            text = f'Unknown client "{client}"; known: {", ".join(_CLIENTS)}'
+            raise KafketteError("CONFIG", text)
+        is_translated = client in _TRANSLATED_CLIENTS
+        if is_translated and group_protocol not in (None, "classic"):
+            raise KafketteError("CONFIG", f'The group_protocol of {client} must be "classic"')
+
+        path = f"/clients/{'confluent' if is_translated else client}"
         login = {"user": user, "mechanism": mechanism}
         role = {"consumer": consumer, "groupProtocol": group_protocol}
-        return dict(self.request("GET", path, {**login, **role}))
+        config = dict(self.request("GET", path, {**login, **role}))
+        return keyword_arguments(client, config, self._token_of) if is_translated else config
+
+    def _token_of(self, user: str) -> str:
+        return str(self.request("POST", "/tokens", {"user": user})["token"])
 
     def topic(
         self,
@@ -365,8 +420,33 @@ class Cluster:
         """
         return dict(self.request("GET", "/upgrade-check"))
 
+    def diagnose(
+        self,
+        *,
+        test: str | None = None,
+        failure: str | None = None,
+        duration: float | None = None,
+        concurrent: bool | None = None,
+    ) -> Diagnosis:
+        """Describes the last `duration` seconds, or else the time since the start or last reset.
+
+        `test` names the trace, and `failure` is the test's error message. `concurrent` means that
+        other tests used the cluster too. A failed pytest test gets its diagnosis without this call.
+        """
+        result = self._engine.request(
+            "POST",
+            "/diagnosis",
+            _DIAGNOSIS_SECONDS,
+            test=test,
+            failure=failure and failure[:_MAX_FAILURE_LENGTH],
+            durationMs=milliseconds(duration),
+            concurrent=concurrent,
+        )
+        return Diagnosis(result["cause"], result["text"], result["tracePath"])
+
     def reset(self) -> None:
         """Returns the cluster to its initial state. Faults are removed without being checked."""
+        self._announce_discard()
         self._forget_faults()
         self.request("POST", "/reset")
 
@@ -387,4 +467,17 @@ class Cluster:
             if self._has_faults and self._engine.is_owned and not self._engine.has_died:
                 self.end_faults()
         finally:
+            self._close()
+
+    def _close(self) -> None:
+        try:
+            self._announce_discard()
+        finally:
+            with suppress(ValueError):
+                running_clusters.remove(self)
             self._engine.stop()
+
+    def _announce_discard(self) -> None:
+        if self._engine.is_owned:
+            for listener in before_discard:
+                listener(self)

@@ -10,8 +10,9 @@ import subprocess
 import sys
 import tempfile
 import threading
+import time
 import warnings
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from contextlib import ExitStack, closing, suppress
 from pathlib import Path
 from typing import Any
@@ -26,7 +27,7 @@ _HANG_SECONDS = 300.0
 _STOP_SECONDS = 30.0
 _EXIT_SECONDS = 2.0
 _TAIL_LENGTH = 4000
-_WARNING = re.compile(r"(?:warning|\(node:.*?KafketteWarning): (.*)")
+_WARNING = re.compile(r"warning: (?:\[KAFKETTE_\w+\] )?(.*)")
 
 # Also keeps a cluster running after its last reference is gone.
 _running: set["Engine"] = set()
@@ -49,6 +50,11 @@ def milliseconds(seconds: float | None) -> int | None:
     return None if seconds is None else round(seconds * 1000)
 
 
+def monotonic(clock: Callable[[], float] = time.monotonic) -> float:
+    """A test that freezes the time cannot replace a default argument."""
+    return clock()
+
+
 class Engine:
     """The process exits when its standard input closes, so it cannot outlive its owner."""
 
@@ -58,11 +64,13 @@ class Engine:
         variables: Mapping[str, str] | None = None,
         flags: Sequence[str] = (),
     ) -> None:
-        self._token = secrets.token_hex(16)
+        self.token = secrets.token_hex(16)
+        self.options = options
         self._stderr_tail = ""
         self._cleanup = ExitStack()
         self._has_died = False
         self.is_stopped = False
+        self.used_at = monotonic()
         try:
             self.ready = self._start(options, variables or {}, flags)
         except BaseException:
@@ -100,9 +108,6 @@ class Engine:
         # The options may contain passwords, and a killed process could not remove them later.
         shutil.rmtree(directory, ignore_errors=True)
         for line in self._read_stderr().splitlines():
-            # Node's own hint is of no use to a Python user.
-            if "--trace-warnings" in line:
-                continue
             if warning := _WARNING.match(line):
                 warnings.warn(warning[1], KafketteWarning, stacklevel=4)
             else:
@@ -116,7 +121,8 @@ class Engine:
             if not name.startswith("KAFKA_")
             and name not in ("CLUSTER_ID", "NODE_OPTIONS", "FORCE_COLOR")
         }
-        return {**inherited, **variables, "KAFKETTE_CONTROL_TOKEN": self._token, "NO_COLOR": "1"}
+        own = {"KAFKETTE_CONTROL_TOKEN": self.token, "KAFKETTE_LANGUAGE": "python", "NO_COLOR": "1"}
+        return {**inherited, **variables, **own}
 
     def _read_ready_line(self) -> Any:
         assert self._process.stdout is not None
@@ -166,13 +172,16 @@ class Engine:
         if self.is_stopped:
             raise KafketteError("STOPPED", "The cluster has been stopped")
 
-    def request(self, method: str, path: str, /, **arguments: Any) -> Any:
+    def request(
+        self, method: str, path: str, hang_seconds: float = _HANG_SECONDS, /, **arguments: Any
+    ) -> Any:
         __tracebackhide__ = True
+        self.used_at = monotonic()
         self.ensure_running()
         if method not in _METHODS or not path.startswith("/") or path.startswith("/events/stream"):
             raise KafketteError("CONFIG", f"This client cannot send {method} {path}")
         path, given = quote(path, safe="/%?&=+"), without_none(arguments)
-        headers = {"Authorization": f"Bearer {self._token}", "Accept": "application/json"}
+        headers = {"Authorization": f"Bearer {self.token}", "Accept": "application/json"}
         body = None
         if method in ("POST", "PUT"):
             headers["Content-Type"] = "application/json"
@@ -180,7 +189,7 @@ class Engine:
         elif given:
             query = {name: v if isinstance(v, str) else json.dumps(v) for name, v in given.items()}
             path += ("&" if "?" in path else "?") + urlencode(query)
-        timeout = _HANG_SECONDS + max(0, float(arguments.get("timeoutMs") or 0)) / 1000
+        timeout = hang_seconds + max(0, float(arguments.get("timeoutMs") or 0)) / 1000
         # http.client ignores proxy variables. A new connection is safe in any thread or fork.
         address = urlsplit(self.ready["controlUrl"]).netloc
         try:

@@ -10,6 +10,7 @@ import pytest
 
 from ._cluster import Cluster, start
 from ._errors import KafketteError
+from ._pytest_diagnosis import DiagnosisPlugin
 
 __tracebackhide__ = True
 
@@ -54,6 +55,8 @@ class _Pool:
             if len(idle) >= _MAX_IDLE_CLUSTERS:
                 self._remove(idle[0])
             entry = _Entry(options, start(**options), is_leased=True)
+            # The `kafka` fixture provides only the cluster that it has just started or reset.
+            entry.cluster._fixtures = set()
         self.entries.append(entry)
         return entry
 
@@ -71,7 +74,7 @@ class _Pool:
 
     def _remove(self, entry: _Entry) -> None:
         self.entries.remove(entry)
-        entry.cluster._engine.stop()
+        entry.cluster._close()
 
 
 _POOL = pytest.StashKey[_Pool]()
@@ -100,6 +103,7 @@ def pytest_configure(config: pytest.Config) -> None:
         defaults["protocol"] = protocol
     config.stash[_POOL] = pool = _Pool(defaults)
     config.add_cleanup(pool.close)
+    config.pluginmanager.register(DiagnosisPlugin(), "kafkette-diagnosis")
 
 
 def _reject_repeats(pairs: list[tuple[str, object]]) -> dict[str, object]:
@@ -149,4 +153,5 @@ def kafka_session(request: pytest.FixtureRequest) -> Cluster:
     leased = [each for each in pool.entries if each.is_leased and each.options == pool.defaults]
     entry = leased[0] if leased else pool.lease(pool.defaults)
     entry.is_pinned, entry.is_leased = True, bool(leased)
+    entry.cluster._fixtures = {"kafka_session"}
     return entry.cluster

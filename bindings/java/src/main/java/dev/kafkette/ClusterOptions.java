@@ -1,5 +1,6 @@
 package dev.kafkette;
 
+import java.nio.file.Path;
 import java.util.Map;
 
 /** The options of a cluster. {@link #with} sets any other option of {@code startCluster}. */
@@ -53,6 +54,21 @@ public final class ClusterOptions extends Arguments<ClusterOptions> {
   /** Enables {@link Kafkette#advanceClock}. */
   public ClusterOptions virtualClock() {
     return with("clock", "virtual");
+  }
+
+  /** Serves the dashboard at {@link Kafkette#dashboardUrl}. */
+  public ClusterOptions dashboard() {
+    return with("dashboard", true);
+  }
+
+  /** Keeps an HTML trace of each failed test, in the default directory. */
+  public ClusterOptions trace() {
+    return with("trace", true);
+  }
+
+  /** Keeps the traces in this directory. A relative path starts at the working directory. */
+  public ClusterOptions trace(Path directory) {
+    return with("trace", directory.toString());
   }
 
   /** Requires TLS, with generated certificates. */

@@ -30,7 +30,7 @@ final class Engine {
 
   private static final int MAX_KEPT_ERROR_CHARS = 8192;
 
-  private final String token = UUID.randomUUID().toString();
+  final String token = UUID.randomUUID().toString();
   private final Process process;
   private final Future<?> errorsEnded;
   private final Object ready;
@@ -55,6 +55,7 @@ final class Engine {
           .keySet()
           .removeIf(name -> name.matches("KAFKA_.*|CLUSTER_ID|NODE_OPTIONS"));
       builder.environment().put("KAFKETTE_CONTROL_TOKEN", token);
+      builder.environment().put("KAFKETTE_LANGUAGE", "java");
       process = builder.start();
       errorsEnded = inBackground(() -> forward(process.errorReader(UTF_8)));
       ready = awaitReady();
@@ -77,6 +78,10 @@ final class Engine {
   }
 
   Object request(String method, String path, Map<String, ?> arguments) {
+    return request(method, path, arguments, PATIENCE_MS);
+  }
+
+  Object request(String method, String path, Map<String, ?> arguments, long patienceMs) {
     if (isStopped) {
       throw new KafketteException("STOPPED", "The cluster has been stopped");
     } else if (!(method + " " + path).matches("(GET|POST|PUT|DELETE) /[\\w/%?&=.~*+,:@-]*")) {
@@ -90,7 +95,7 @@ final class Engine {
     Response response;
     try {
       // Socket reads ignore interrupts, on which JUnit's @Timeout relies.
-      response = await(inBackground(() -> exchange(method, url, body)), PATIENCE_MS + waitMs);
+      response = await(inBackground(() -> exchange(method, url, body)), patienceMs + waitMs);
     } catch (ExecutionException | TimeoutException | InterruptedException e) {
       if (hasExited(1000)) {
         throw new KafketteException("ENGINE_DIED", "Kafkette " + describeExit(), e);

@@ -1,5 +1,6 @@
 package dev.kafkette;
 
+import java.io.File;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -11,10 +12,15 @@ import java.util.Map;
  * thread-safe and throw {@link KafketteException}. Tests usually get one from {@link KafketteTest}.
  */
 public final class Kafkette implements AutoCloseable {
-  final Engine engine;
+  private static final long DIAGNOSIS_TIMEOUT_MS = 15_000;
 
-  private Kafkette(Engine engine) {
-    this.engine = engine;
+  final Engine engine;
+  private final boolean hasDashboardToken;
+
+  private Kafkette(Map<String, Object> options) {
+    engine = new Engine(options);
+    hasDashboardToken =
+        options.get("dashboard") instanceof Map<?, ?> dashboard && dashboard.containsKey("token");
   }
 
   /** Starts a cluster, and returns when it is ready. */
@@ -23,7 +29,10 @@ public final class Kafkette implements AutoCloseable {
     if (!values.containsKey("dataDir") && !"process".equals(values.get("isolation"))) {
       values.putIfAbsent("storage", "memory");
     }
-    return new Kafkette(new Engine(values));
+    if (values.get("trace") instanceof String directory && !directory.isEmpty()) {
+      values.put("trace", new File(directory).getAbsolutePath());
+    }
+    return new Kafkette(values);
   }
 
   public String bootstrapServers() {
@@ -36,6 +45,12 @@ public final class Kafkette implements AutoCloseable {
 
   public String connectUrl() {
     return url("connectUrl", "connect");
+  }
+
+  /** A link that logs a browser in to the dashboard, unless that has a token of its own. */
+  public String dashboardUrl() {
+    String url = url("dashboardUrl", "dashboard");
+    return hasDashboardToken ? url : url.replaceFirst("/?$", "/login#token=" + engine.token);
   }
 
   /** Returns a new map with the settings of a Java client, including any credentials. */
@@ -124,6 +139,35 @@ public final class Kafkette implements AutoCloseable {
   /** Requires {@link ClusterOptions#virtualClock}. */
   public void advanceClock(Duration duration) {
     request("POST", "/clock/advance", Map.of("duration", duration.toMillis() + "ms"));
+  }
+
+  /**
+   * Describes what the cluster has seen since the start or the last reset. A failed test that uses
+   * {@link KafketteExtension} gets its diagnosis without this call.
+   */
+  public Diagnosis diagnose() {
+    return diagnose(Map.of());
+  }
+
+  private Diagnosis diagnose(Map<String, ?> arguments) {
+    Object result = engine.request("POST", "/diagnosis", arguments, DIAGNOSIS_TIMEOUT_MS);
+    return new Diagnosis(
+        Json.field(result, "cause"), Json.field(result, "text"), Json.field(result, "tracePath"));
+  }
+
+  /** Returns the reason if there is no diagnosis, so that it cannot hide a test's failure. */
+  String diagnosisText(Map<String, ?> arguments) {
+    // A timeout may have left the thread interrupted.
+    boolean wasInterrupted = Thread.interrupted();
+    try {
+      return diagnose(arguments).text();
+    } catch (RuntimeException e) {
+      return "Kafkette could not diagnose this failure: " + e.getMessage();
+    } finally {
+      if (wasInterrupted) {
+        Thread.currentThread().interrupt();
+      }
+    }
   }
 
   /** Returns the cluster to its initial state. Throws if a fault never fired. */

@@ -7,7 +7,6 @@ import dev.kafkette.TestCluster.Config;
 import java.lang.reflect.Constructor;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -17,31 +16,39 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.AfterEachCallback;
+import org.junit.jupiter.api.extension.AfterTestExecutionCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
+import org.junit.jupiter.api.extension.DynamicTestInvocationContext;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ExtensionContext.Namespace;
 import org.junit.jupiter.api.extension.ExtensionContext.Store;
 import org.junit.jupiter.api.extension.InvocationInterceptor;
+import org.junit.jupiter.api.extension.LifecycleMethodExecutionExceptionHandler;
 import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
 import org.junit.jupiter.api.extension.ReflectiveInvocationContext;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /**
  * The extension behind {@link KafketteTest}. Use it with {@code @RegisterExtension} for options
  * that are computed. A cluster belongs to one test, or to the class if a constructor or a
- * {@code @BeforeAll} method asks for it. Concurrent tests then take turns.
+ * {@code @BeforeAll} method asks for it. Concurrent tests then take turns. The exception of a
+ * failed test gets the cluster's diagnosis as a suppressed exception.
  */
 public final class KafketteExtension
     implements BeforeAllCallback,
         AfterAllCallback,
         BeforeEachCallback,
         AfterEachCallback,
+        AfterTestExecutionCallback,
+        LifecycleMethodExecutionExceptionHandler,
         ParameterResolver,
         InvocationInterceptor {
   private static final String SPRING =
       "org.springframework.test.context.junit.jupiter.SpringExtension";
+  private static final String PARALLEL = "junit.jupiter.execution.parallel.enabled";
 
   /** Null if the annotation has the options. */
   final Config config;
@@ -88,8 +95,12 @@ public final class KafketteExtension
       ExtensionContext context)
       throws Throwable {
     Runnable restore = makeCurrent(context);
+    long startedAt = System.nanoTime();
     try {
       return invocation.proceed();
+    } catch (Throwable error) {
+      explainPart(context, error, startedAt);
+      throw error;
     } finally {
       restore.run();
     }
@@ -102,13 +113,46 @@ public final class KafketteExtension
   }
 
   @Override
+  public void interceptDynamicTest(
+      Invocation<Void> invocation, DynamicTestInvocationContext test, ExtensionContext context)
+      throws Throwable {
+    long startedAt = System.nanoTime();
+    try {
+      invocation.proceed();
+    } catch (Throwable error) {
+      explainPart(context, error, startedAt);
+      throw error;
+    }
+  }
+
+  @Override
+  public void handleBeforeAllMethodExecutionException(ExtensionContext context, Throwable error)
+      throws Throwable {
+    explain(context, error);
+    throw error;
+  }
+
+  @Override
+  public void handleBeforeEachMethodExecutionException(ExtensionContext context, Throwable error)
+      throws Throwable {
+    explain(context, error);
+    throw error;
+  }
+
+  /** Runs before the {@code @AfterEach} methods, which may close the test's clients. */
+  @Override
+  public void afterTestExecution(ExtensionContext context) {
+    context.getExecutionException().ifPresent(error -> explain(context, error));
+  }
+
+  @Override
   public void afterEach(ExtensionContext context) {
-    exit(context);
+    finish(context);
   }
 
   @Override
   public void afterAll(ExtensionContext context) {
-    exit(context);
+    finish(context);
   }
 
   @Override
@@ -124,13 +168,60 @@ public final class KafketteExtension
 
   /** What a class or a test has to undo when it ends. */
   private static final class Scope {
-    final Set<TestCluster> used = new HashSet<>();
+    final Set<TestCluster> used = ConcurrentHashMap.newKeySet();
     final Deque<Runnable> cleanups = new ArrayDeque<>();
+    volatile long startedAt;
+    volatile Throwable explained;
   }
 
   private void enter(ExtensionContext context) {
     Scope scope = scopeOf(context);
     scope.cleanups.push(makeCurrent(context));
+  }
+
+  private void finish(ExtensionContext context) {
+    try {
+      context.getExecutionException().ifPresent(error -> explain(context, error));
+    } finally {
+      exit(context);
+    }
+  }
+
+  /** Explains the first failure of a test or a class. JUnit adds later ones to its exception. */
+  private void explain(ExtensionContext context, Throwable error) {
+    Scope scope = scopeOf(context);
+    FailedTest test = new FailedTest(context, error);
+    Throwable first = context.getExecutionException().orElse(error);
+    if (first == scope.explained || test.isAborted()) {
+      return;
+    }
+
+    scope.explained = error;
+    for (TestCluster cluster : scope.used) {
+      // Without a duration, the diagnosis starts at the last reset.
+      test.explain(cluster.kafka, cluster.config.reset() ? Map.of() : since(scope.startedAt));
+    }
+  }
+
+  /** A constructor or a dynamic test uses the cluster of an enclosing scope. */
+  private void explainPart(ExtensionContext context, Throwable error, long startedAt) {
+    ExtensionContext owner = context;
+    while (scopeOf(owner).used.isEmpty() && owner.getParent().isPresent()) {
+      owner = owner.getParent().get();
+    }
+
+    boolean isParallel =
+        context.getConfigurationParameter(PARALLEL, Boolean::parseBoolean).orElse(false);
+    boolean isConcurrent = isParallel && context.getExecutionMode() == ExecutionMode.CONCURRENT;
+    for (TestCluster cluster : scopeOf(owner).used) {
+      var period = Arguments.put(since(startedAt), "concurrent", isConcurrent);
+      new FailedTest(context, error).explain(cluster.kafka, period);
+    }
+    scopeOf(context).explained = error;
+  }
+
+  private static Map<String, ?> since(long nanoTime) {
+    return Map.of("durationMs", (System.nanoTime() - nanoTime) / 1_000_000);
   }
 
   private void exit(ExtensionContext context) {
@@ -157,12 +248,13 @@ public final class KafketteExtension
       TestCluster cluster =
           isSpring(context) ? SpringSupport.clusterOf(context, config) : lease(context, scope);
       if (scope.used.add(cluster)) {
-        scope.cleanups.push(cluster::end);
+        scope.cleanups.push(() -> cluster.end(error -> explain(context, error)));
         if (context.getTestMethod().isPresent()) {
           cluster.begin();
         } else {
           scope.cleanups.push(cluster::begin);
         }
+        scope.startedAt = System.nanoTime();
       }
       return cluster.kafka;
     }

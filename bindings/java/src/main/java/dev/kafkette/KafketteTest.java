@@ -39,6 +39,12 @@ public @interface KafketteTest {
   /** The Kafka release that the brokers run as, such as "3.9". Empty selects the default. */
   String protocol() default "";
 
+  /** Serves the dashboard at {@link Kafkette#dashboardUrl}. */
+  boolean dashboard() default false;
+
+  /** Keeps an HTML trace of each failed test. */
+  boolean trace() default false;
+
   /** Any options of {@code startCluster}, as a JSON object. The other elements add to them. */
   String options() default "{}";
 

@@ -7,9 +7,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.support.DefaultSingletonBeanRegistry;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.event.ContextRefreshedEvent;
 import org.springframework.core.env.MapPropertySource;
 import org.springframework.test.context.ContextConfigurationAttributes;
 import org.springframework.test.context.ContextCustomizer;
@@ -78,7 +81,7 @@ final class SpringCustomizerFactory implements ContextCustomizerFactory {
         beans.registerSingleton(BEAN, cluster);
         beans.registerSingleton("kafkette", cluster.kafka);
         // Beans are destroyed in reverse order, so the application's clients close first.
-        beans.registerDisposableBean(BEAN, cluster::close);
+        beans.registerDisposableBean(BEAN, disposer(context, cluster, merged.getTestClass()));
       }
       if (extension != null) {
         // A @DynamicPropertySource may call cluster() while the context is loading.
@@ -99,6 +102,25 @@ final class SpringCustomizerFactory implements ContextCustomizerFactory {
     public int hashCode() {
       return config.hashCode();
     }
+  }
+
+  /** A context that fails to load destroys its beans before JUnit sees the exception. */
+  private static DisposableBean disposer(
+      ConfigurableApplicationContext context, TestCluster cluster, Class<?> testClass) {
+    AtomicBoolean isLoaded = new AtomicBoolean();
+    context.addApplicationListener(
+        event -> {
+          if (event instanceof ContextRefreshedEvent && event.getSource() == context) {
+            isLoaded.set(true);
+          }
+        });
+
+    return () -> {
+      if (!isLoaded.get()) {
+        System.err.println(cluster.kafka.diagnosisText(Map.of("test", testClass.getName())));
+      }
+      cluster.close();
+    };
   }
 
   private static Map<String, Object> properties(Kafkette kafka) {

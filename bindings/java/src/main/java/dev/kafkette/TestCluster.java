@@ -6,6 +6,7 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
 
 /** A cluster that serves one test at a time, and is reset after each. */
 final class TestCluster {
@@ -19,6 +20,11 @@ final class TestCluster {
       options = test.brokers() == 1 ? options : options.brokers(test.brokers());
       options = test.protocol().isEmpty() ? options : options.protocol(test.protocol());
       options = test.registry() ? options.registry() : options;
+      options =
+          test.dashboard() && !(json.get("dashboard") instanceof Map)
+              ? options.dashboard()
+              : options;
+      options = test.trace() && !(json.get("trace") instanceof String) ? options.trace() : options;
       options = test.connect() == 0 ? options : options.connect(test.connect());
       options =
           test.partitions() == 1 ? options : options.property("num.partitions", test.partitions());
@@ -88,14 +94,20 @@ final class TestCluster {
     }
   }
 
-  /** Throws if a fault never fired. A work-stealing thread may run one test inside another. */
-  void end() {
+  /**
+   * Throws if a fault never fired, and passes that exception to onFailure before the reset. A
+   * work-stealing thread may run one test inside another.
+   */
+  void end(Consumer<Throwable> onFailure) {
     try {
       if (closeFailure != null) {
         throw closeFailure;
       } else if (turn.getHoldCount() == 1 && !kafka.engine.isStopped) {
         try {
           kafka.endFaults();
+        } catch (KafketteException e) {
+          onFailure.accept(e);
+          throw e;
         } finally {
           reset();
         }
