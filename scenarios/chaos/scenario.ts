@@ -108,7 +108,7 @@ export type FaultClass =
   | 'dependency'
 
 /** The runner sets the other options of `startCluster`. */
-export type ClusterOptions = Omit<StartClusterOptions, 'seed' | 'signal' | 'requestLog'>
+export type ClusterOptions = Omit<StartClusterOptions, 'seed' | 'signal' | 'requestLog' | 'trace'>
 
 export interface NegativeControl<State = unknown> {
   readonly name: string

@@ -268,6 +268,12 @@ function checkClusters(scenario: Scenario): void {
 }
 
 function checkManaged(path: string, options: object, names: readonly string[]): void {
+  if ('trace' in options) {
+    throw new ConfigError(
+      `${path}: "trace" is for tests; use --html to keep a replay of a scenario`,
+    )
+  }
+
   const managed = names.find((name) => name in options)
   if (managed !== undefined) {
     throw new ConfigError(`${path}: the runner sets "${managed}", so it is not allowed`)
