@@ -24,7 +24,7 @@ export async function openAdmin(
   const ports = toolPorts(warn)
   try {
     return new client.Admin(
-      { ...toolHost().clientProperties(properties), 'bootstrap.servers': servers },
+      { ...toolHost().clientProperties(properties, servers), 'bootstrap.servers': servers },
       ports,
     )
   } catch (error) {

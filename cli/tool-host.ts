@@ -20,7 +20,7 @@ export interface ToolHost {
   readonly warn: (message: string) => void
   readonly listenForShutdown: () => Omit<StopRequest, 'request'>
   /** Adds the client configs that do not come from the command line, such as a JAAS file's. */
-  readonly clientProperties: (configured: Properties) => Properties
+  readonly clientProperties: (configured: Properties, bootstrapServers?: string) => Properties
   /** The remaining fields default to this machine's. */
   readonly providerSources?: ProviderSources
   readonly ports?: Pick<ClientPorts, 'clock' | 'network' | 'knownApis'>

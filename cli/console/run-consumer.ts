@@ -27,7 +27,7 @@ export async function runConsumer(plan: ConsumerPlan, io: ToolIo): Promise<numbe
     bootstrapServers: plan.bootstrapServers,
     ports: toolPorts(io.err),
   })
-  const consumer = client.consumer(host.clientProperties(plan.properties))
+  const consumer = client.consumer(host.clientProperties(plan.properties, plan.bootstrapServers))
   warnUnknownSettings(consumer.unknownProperties, io)
   const reader = new RecordReader(consumer, plan, io)
   const stop = host.listenForShutdown()

@@ -23,7 +23,7 @@ export async function runProducer(plan: ProducerPlan, io: ToolIo): Promise<numbe
   })
   const stop = host.listenForShutdown()
   try {
-    const producer = client.producer(host.clientProperties(plan.properties))
+    const producer = client.producer(host.clientProperties(plan.properties, plan.bootstrapServers))
     warnUnknownSettings(producer.unknownProperties, io)
     const isInterrupted = await Promise.race([
       stop.requested.then(() => true),

@@ -1,5 +1,6 @@
 // Every connection of a program is opened here, at an address that `resolve` returned.
-import { connect, isIP, Socket } from 'node:net'
+import { connect, isIP } from 'node:net'
+import { Duplex } from 'node:stream'
 import { connect as connectTls, type ConnectionOptions } from 'node:tls'
 import {
   UnsupportedCall,
@@ -23,7 +24,8 @@ import { NodeRandom } from '../../../src/real/node-random.ts'
 import { PausableLifetime } from '../../../src/real/pausable-lifetime.ts'
 import { ScopedClock } from '../../../src/real/scoped-clock.ts'
 import { deadConnection, ScopedNetwork } from '../../../src/real/scoped-network.ts'
-import { findFile, ProgramExit, unsupported } from './outcome.ts'
+import { findFile } from './files.ts'
+import { ProgramExit, unsupported } from './outcome.ts'
 
 /**
  * The servers are ready before a program reaches them, so a client that has lost this many
@@ -32,7 +34,11 @@ import { findFile, ProgramExit, unsupported } from './outcome.ts'
 const MAX_LOST_CONNECTIONS = 4
 
 /** A Kafka client would have retried until its timeout. */
-export class BrokerUnreachable extends ProgramExit {}
+export class BrokerUnreachable extends ProgramExit {
+  constructor(servers: string, suspect: string) {
+    super(1, `Error: no broker responds at ${servers} in this container; check ${suspect}`)
+  }
+}
 
 /** Parses `[scheme://]host[:port][/path]`. */
 export function parseAddress(text: string, defaultPort: number): Address {
@@ -65,6 +71,15 @@ export function isListening(call: ProgramCall, address: Address): boolean {
   return destination.kind !== 'closed'
 }
 
+/** Throws unless one of the bootstrap servers is a broker. */
+export function requireBroker(call: ProgramCall, servers: string): void {
+  const addresses = servers.split(',').map((text) => parseAddress(text, 9092))
+  if (addresses.map(call.resolve).some(({ kind }) => kind === 'broker')) return
+
+  const unknown = addresses.flatMap((address) => outOfReach(address, call.resolve(address)) ?? [])
+  throw unknown[0] ?? new BrokerUnreachable(servers, 'the host and port')
+}
+
 /** Finds the cluster of the first address that is a ZooKeeper, or an admin API. */
 export function findSuperUser(
   call: ProgramCall,
@@ -82,12 +97,17 @@ export function findSuperUser(
   throw unknown ?? new ProgramExit(1, `Error: cannot connect to ${names}: connection refused`)
 }
 
+export function findZooKeeper(call: ProgramCall, servers: string): SuperUser {
+  const addresses = servers.split(',').map((text) => parseAddress(text, 2181))
+  return findSuperUser(call, 'zookeeper', addresses)
+}
+
 /** TLS verifies the host name that the script used. Throws `UnsupportedCall`. */
 export function openSocket(
   call: ProgramCall,
   address: Address,
   tls: ConnectionOptions | null,
-): Socket {
+): Duplex {
   const destination = call.resolve(address)
   if ('address' in destination) {
     const { host, port } = destination.address
@@ -98,9 +118,7 @@ export function openSocket(
 
   const unknown = outOfReach(address, destination)
   if (unknown !== null) throw unknown
-  const refused = new Socket()
-  setImmediate(() => refused.destroy(refusal()))
-  return refused
+  return new Duplex({ construct: (done) => setImmediate(done, refusal()) })
 }
 
 function refusal(): Error {
@@ -144,6 +162,8 @@ class ContainerNetwork implements Network {
   readonly #fail: (error: unknown) => void
   readonly #sockets = new NodeNetwork()
   readonly #lostByAddress = new Map<string, number>()
+  /** Until then, the client is still trying its bootstrap servers in turn. */
+  #hasFoundBroker = false
 
   constructor(call: ProgramCall, fail: (error: unknown) => void) {
     this.#call = call
@@ -172,16 +192,12 @@ class ContainerNetwork implements Network {
     const destination = this.#call.resolve({ host, port })
     const countLost = (): number => this.#lostByAddress.get(name) ?? 0
     if (countLost() >= MAX_LOST_CONNECTIONS) {
-      const hint =
-        destination.kind === 'broker'
-          ? 'security.protocol'
-          : 'the bootstrap servers and advertised.listeners'
-      const message = `Error: no broker responds at ${name} in this container; check ${hint}`
-      this.#fail(outOfReach({ host, port }, destination) ?? new BrokerUnreachable(1, message))
+      const hint = destination.kind === 'broker' ? 'security.protocol' : 'advertised.listeners'
+      this.#fail(outOfReach({ host, port }, destination) ?? new BrokerUnreachable(name, hint))
     }
 
     const onClose = (error: Error | null): void => {
-      this.#lostByAddress.set(name, countLost() + 1)
+      if (this.#hasFoundBroker) this.#lostByAddress.set(name, countLost() + 1)
       handler.onClose(error)
     }
     if (destination.kind !== 'broker') {
@@ -189,6 +205,7 @@ class ContainerNetwork implements Network {
       return deadConnection({ host, port })
     }
 
+    this.#hasFoundBroker = true
     const container = { serverName: host, readFile: this.#call.readFile }
     return this.#sockets.connect(
       { ...destination.address, tls, container },

@@ -1,6 +1,7 @@
 import type { ProgramCall } from '../../../../fixture/compose/init/program.ts'
 import { splitPair, type Flag, type Flags } from '../flags.ts'
-import { ProgramExit, requireFile, unsupported } from '../outcome.ts'
+import { requireFile } from '../files.ts'
+import { ProgramExit, unsupported } from '../outcome.ts'
 import {
   basicAuthorization,
   parseUrl,

@@ -1,6 +1,7 @@
 import type { Program, ProgramCall } from '../../../../fixture/compose/init/program.ts'
 import { Flags } from '../flags.ts'
-import { defineProgram, ProgramExit, unsupported, writeOutput, type Outcome } from '../outcome.ts'
+import { writeOutput } from '../files.ts'
+import { defineProgram, ProgramExit, unsupported, type Outcome } from '../outcome.ts'
 import { curlRequest, READ_ERROR, readInput } from './curl-request.ts'
 import {
   addressOf,

@@ -10,7 +10,8 @@ import {
 import { messageOf } from '../../../../src/base/errors.ts'
 import { splitPair } from '../flags.ts'
 import { assumeReady, openSocket, outOfReach, parseAddress } from '../network.ts'
-import { findFile, unsupported, type Outcome } from '../outcome.ts'
+import { findFile } from '../files.ts'
+import { unsupported, type Outcome } from '../outcome.ts'
 import { serveAdminApi } from '../rpk/admin-api.ts'
 
 const MAX_RESPONSE_BYTES = 16 * 1024 * 1024

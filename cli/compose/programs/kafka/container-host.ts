@@ -6,12 +6,12 @@ import {
   type ProgramCall,
   type SuperUser,
 } from '../../../../fixture/compose/init/program.ts'
-import { OWN_CLIENT_ID } from '../../../../fixture/internal.ts'
 import { decodeConfigText, parsePropertiesText } from '../../../../src/base/properties-text.ts'
 import type { Properties } from '../../../../src/client/index.ts'
 import { withToolHost, type ToolHost } from '../../../tool-host.ts'
-import { openSocket, withClientPorts } from '../network.ts'
-import { findFile } from '../outcome.ts'
+import { openSocket, requireBroker, withClientPorts } from '../network.ts'
+import { findFile } from '../files.ts'
+import { superUserProperties } from './clients.ts'
 
 const JVM_VARIABLES = ['KAFKA_OPTS', 'SCHEMA_REGISTRY_OPTS', 'JAVA_TOOL_OPTIONS']
 const TRUST_STORE_OPTION = /-Djavax\.net\.ssl\.trustStore(Password|Type)?=(\S+)/g
@@ -53,8 +53,11 @@ export function inContainer<T>(
         signal: call.signal,
         release: () => {},
       }),
-      clientProperties: (configured) =>
-        superUser === null ? withJvmOptions(call, configured) : superUserProperties(superUser),
+      clientProperties: (configured, servers = configured['bootstrap.servers'] ?? '') => {
+        if (superUser !== null) return superUserProperties(superUser)
+        requireBroker(call, servers)
+        return withJvmOptions(call, configured)
+      },
       providerSources: {
         env: call.env,
         exists: (path) => exists(call, path),
@@ -70,11 +73,6 @@ export function inContainer<T>(
     }
     return withToolHost(host, run)
   })
-}
-
-/** With our own client ID, an old release also serves the APIs that replaced ZooKeeper. */
-export function superUserProperties({ properties }: SuperUser): Properties {
-  return { ...properties, 'client.id': OWN_CLIENT_ID }
 }
 
 /** A Java client falls back on the JVM's JAAS file and trust store. Throws `ConfigError`. */

@@ -4,6 +4,7 @@ import { messageOf } from '../../../../src/base/errors.ts'
 import { toolCommand, type ToolCommand, type ToolIo } from '../../../kafka-tool.ts'
 import { BrokerUnreachable } from '../network.ts'
 import { defineProgram, unsupported, type Outcome } from '../outcome.ts'
+import { asSuperUser, hasAuthorizer, NO_AUTHORIZER } from './clients.ts'
 import { inContainer } from './container-host.ts'
 import { hasOption, translateOldOptions, type ToolRun } from './old-options.ts'
 
@@ -113,6 +114,16 @@ async function runKafkaTool(call: ProgramCall, given: ToolRun, outcome: Outcome)
   }
 
   const { runs, superUser } = translateOldOptions(call, given)
+  if (
+    given.tool === 'acls' &&
+    superUser !== null &&
+    !(await asSuperUser(call, superUser, hasAuthorizer))
+  ) {
+    // ZooKeeper stores ACLs even if no broker reads them.
+    call.warn(NO_AUTHORIZER)
+    return 0
+  }
+
   const io: ToolIo = {
     out: (line) => call.stdout(`${line}\n`),
     err: (line) => call.stderr(`${line}\n`),

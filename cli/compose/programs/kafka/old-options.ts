@@ -4,7 +4,7 @@ import type { ProgramCall, SuperUser } from '../../../../fixture/compose/init/pr
 import { compareReleases, DEFAULT_RELEASE, type ReleaseName } from '../../../../fixture/internal.ts'
 import { parseConfigs } from '../../../configs/config-changes.ts'
 import { splitPair } from '../flags.ts'
-import { findSuperUser, parseAddress } from '../network.ts'
+import { findZooKeeper } from '../network.ts'
 import { unsupported } from '../outcome.ts'
 
 export interface ToolRun {
@@ -68,8 +68,7 @@ export function translateOldOptions(
   const zookeeper = isBefore(ZOOKEEPER_UNTIL[tool]) ? takeZooKeeper(tool, args) : undefined
   if (zookeeper === undefined) return { runs: [{ tool, args }], superUser: null }
 
-  const addresses = zookeeper.split(',').map((text) => parseAddress(text, 2181))
-  const superUser = findSuperUser(call, 'zookeeper', addresses)
+  const superUser = findZooKeeper(call, zookeeper)
   const server = ['--bootstrap-server', superUser.properties['bootstrap.servers'] ?? '']
   const runs = splitRequests(tool, args).map((run) => ({ ...run, args: [...server, ...run.args] }))
   return { runs, superUser }

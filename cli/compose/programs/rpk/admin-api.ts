@@ -2,10 +2,9 @@
 import { REDPANDA_SECURITY } from '../../../../fixture/compose/images/redpanda.ts'
 import type { ProgramCall, SuperUser } from '../../../../fixture/compose/init/program.ts'
 import { isObject } from '../../../../src/base/is-object.ts'
-import { Admin } from '../../../../src/client/index.ts'
+import type { Admin } from '../../../../src/client/index.ts'
 import { alterScram, isScram } from '../../../configs/scram.ts'
-import { superUserProperties } from '../kafka/container-host.ts'
-import { withClientPorts } from '../network.ts'
+import { asSuperUser } from '../kafka/clients.ts'
 import { unsupported } from '../outcome.ts'
 
 type Reply = readonly [status: number, body?: unknown]
@@ -17,16 +16,6 @@ export interface Health {
   readonly nodes_down: readonly number[]
   readonly leaderless_partitions: readonly string[]
   readonly under_replicated_partitions: readonly string[]
-}
-
-export function asSuperUser<T>(
-  call: ProgramCall,
-  superUser: SuperUser,
-  run: (admin: Admin) => Promise<T>,
-): Promise<T> {
-  return withClientPorts(call, superUser, (ports) =>
-    run(new Admin(superUserProperties(superUser), ports)),
-  )
 }
 
 export function serveAdminApi(
