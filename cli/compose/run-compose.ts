@@ -1,4 +1,5 @@
 import { resolve } from 'node:path'
+import { callerLanguage, setCallerLanguage } from '../../fixture/base/caller-language.ts'
 import { addressesOf, planProject, type Plan } from '../../fixture/compose/plan.ts'
 import { RunningProject } from '../../fixture/compose/running-project.ts'
 import { bootstrapVariables } from '../../fixture/internal.ts'
@@ -46,6 +47,8 @@ export async function startProject(
   hasCommand: boolean,
   signal: AbortSignal,
 ): Promise<Service> {
+  if (callerLanguage() === 'shell') setCallerLanguage('compose')
+
   const startedMs = performance.now()
   const scratch = temporaryDirectory()
   const plan = await planOf(services, flags, scratch)
@@ -83,7 +86,6 @@ export async function startProject(
   const { bootstrapServers, connectUrl, schemaRegistryUrl } = addressesOf(plan)
   const { ready, env, banner, secretEnv } = announceControl(plan, served, control.token)
   const startMs = Math.round(performance.now() - startedMs)
-  const clusters = served.map(({ cluster }) => running.clusterOf(cluster))
   return {
     ready: { ...readyInfo(plan, running), ...ready },
     env: {
@@ -95,7 +97,7 @@ export async function startProject(
     secretEnv,
     banner: `${colors.green('ready')}  in ${startMs} ms\n${describeAddresses(plan, running)}${banner}`,
     failure: running.failure,
-    ...(clusters.length > 0 && { diagnose: (options) => clusters[0].diagnose(options) }),
+    ...(served.length > 0 && { diagnose: (options) => running.diagnose(options) }),
     stop,
   }
 }
