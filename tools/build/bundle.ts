@@ -125,7 +125,13 @@ export async function bundleSources(
     transform: { target: 'node22.18' },
     external: isExternal,
     onLog: filterBundlerLog,
-    plugins: [assignChunks(chunkByModule), listBundledPackages(), preserveModuleUrls(), ...plugins],
+    plugins: [
+      assignChunks(chunkByModule),
+      listBundledPackages(),
+      omitHtmlConverter(),
+      preserveModuleUrls(),
+      ...plugins,
+    ],
   })
   const { output } = await bundle.generate({
     ...maps?.outputOptions,
@@ -207,6 +213,17 @@ function assignChunks(chunkByModule: Map<string, string>): Plugin {
         )
         assign(FEATURE_UTILITIES_CHUNK.chunk, ids)
       }
+    },
+  }
+}
+
+/** just-bash imports a DOM implementation for one command, which init scripts cannot call. */
+function omitHtmlConverter(): Plugin {
+  return {
+    name: 'omit-html-converter',
+    load: {
+      filter: { id: /node_modules[\\/]turndown[\\/]/ },
+      handler: () => 'export default null',
     },
   }
 }

@@ -1,5 +1,5 @@
 import { existsSync, readFileSync } from 'node:fs'
-import { dirname, join } from 'node:path'
+import { basename, dirname, join } from 'node:path'
 
 export interface InstalledPackage {
   readonly folder: string
@@ -9,11 +9,31 @@ export interface InstalledPackage {
   readonly license?: string | undefined
 }
 
+/** Packages whose code is inside the published bundle of another package. */
+const INLINED: Readonly<Record<string, readonly string[]>> = {
+  'just-bash': [
+    'just-bash/node_modules/re2js',
+    '@borewit/text-codec',
+    '@tokenizer/inflate',
+    'debug',
+    'file-type',
+    'ieee754',
+    'ms',
+    'strtok3',
+    'token-types',
+    'uint8array-extras',
+  ],
+}
+
 /** The packages in node_modules that these files belong to. */
 export function findPackages(files: readonly string[]): readonly InstalledPackage[] {
   const folders = files
     .filter((file) => /[\\/]node_modules[\\/]/.test(file))
     .map((file) => packageFolder(dirname(file)))
+    .flatMap((folder) => [
+      folder,
+      ...(INLINED[basename(folder)] ?? []).map((name) => join(folder, '..', name)),
+    ])
 
   return [...new Set(folders)].map((folder) => {
     const text = readFileSync(join(folder, 'package.json'), 'utf8')
