@@ -56,7 +56,7 @@ function reportLeader(): void {
 }
 
 function reportEvent(event: WorkerEvent): void {
-  if (event.level !== 'debug' && event.level !== 'trace') notify({ kind: 'event', event })
+  if (event.level !== 'debug') notify({ kind: 'event', event })
 }
 
 const intercept: Intercept = ({ method, originalUrl, headers }, serve) => {
