@@ -11,6 +11,7 @@ const NODE =
 
 const COMMON = [
   'first',
+  'read',
   'assertion',
   'second-cluster',
   'timeout',
@@ -32,8 +33,8 @@ const RUNS = {
     cases: ['first', 'assertion'],
   },
   jest: {
-    command: `jest -i ${TIMEOUT} --json --outputFile=$report`,
-    cases: [...COMMON, 'retried', 'sibling'],
+    command: `NODE_OPTIONS=--experimental-vm-modules jest -i ${TIMEOUT} --json --outputFile=$report`,
+    cases: [...COMMON, 'retried', 'sibling', 'assertion-count', 'imported'],
   },
   node: { command: `${NODE} node*.test.mjs`, cases: [...COMMON, 'sibling', 'top-level'] },
   container: { command: `${NODE} container.test.mjs`, cases: ['stopped', 'running'] },
@@ -63,18 +64,20 @@ export async function expectDiagnoses(
   const failures = run === 'jest' ? jestFailures(report) : junitFailures(report)
 
   const found = failures.map(({ name, text }) => {
-    const diagnoses = text.split(HEADING).slice(1)
+    // A read's own message has the diagnosis, and Node prints every message again as a cause.
+    const own = name === 'fails-read' ? text.replace(/^.*\n {2}cause: /s, '') : text
+    const diagnoses = own.split(HEADING).slice(1)
     return [name, diagnoses.map((each) => [...new Set(each.match(/topic(-[a-z]+)+/g))].join())]
   })
-  expect(Object.fromEntries(found), printed).toEqual({
+  expect(Object.fromEntries(found)).toEqual({
     ...Object.fromEntries(cases.map((name) => [`fails-${name}`, [`topic-${name}`]])),
     ...(cases.includes('inherited') && { 'silent-after-stop': [], 'silent-while-running': [] }),
   })
 
   // Node lists a suite whose hook has failed, and also its first test.
   const expected = cases.length + (run === 'node' ? 1 : 0)
-  const summary = printed.split('failing tests:').at(-1) ?? ''
-  expect(summary.split(HEADING).length - 1, printed).toBe(expected)
+  const summary = printed.split(/failing tests:|Failed Suites/).at(-1) ?? ''
+  expect(summary.split(HEADING).length - 1).toBe(expected)
 }
 
 function jestFailures(json: string): readonly Failure[] {

@@ -44,6 +44,10 @@ function defineCases(runner, startCluster) {
     afterAll(() => k.stop())
 
     test('passes-despite-rejection', () => sendTooLarge(k, 'passing'))
+    test('fails-read', async () => {
+      await sendTooLarge(k, 'read')
+      await k.read('topic-read', { count: 1, timeoutMs: 100 })
+    })
     test('fails-assertion', () => fail(k, 'assertion'))
     test('fails-second-cluster', () => failOnOwnCluster(startCluster, 'second-cluster'))
     runner.failing('passes-as-expected', () => fail(k, 'expected'))
@@ -113,4 +117,11 @@ function defineRetryCases(test, startCluster) {
   })
 }
 
-module.exports = { defineAdapterCases, defineCases, defineRetryCases, fail, failOnOwnCluster }
+module.exports = {
+  defineAdapterCases,
+  defineCases,
+  defineRetryCases,
+  fail,
+  failOnOwnCluster,
+  sendTooLarge,
+}

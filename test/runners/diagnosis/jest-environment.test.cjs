@@ -1,4 +1,4 @@
 /** @jest-environment kafkette/jest */
 const { defineAdapterCases } = require('./cases.cjs')
 
-defineAdapterCases((name, run) => test(name, () => run(k)))
+defineAdapterCases((name, run) => test(`${name}`, () => run(k)))
