@@ -46,7 +46,7 @@ export function chaosCommand(): Command {
     'Connectors:': connectorOptions(),
     'Faults:': faultOptions(),
     'Simulation:': simulationOptions(),
-    'Cluster:': clusterOptions(),
+    'Cluster:': [...clusterOptions(), ...composeOptions()],
     'Runs and reports:': [
       new Option('--seed <number>', 'the seed of the fault schedule (default: 1)').argParser(
         parseSeed,
@@ -219,6 +219,23 @@ function connectorOptions(): readonly Option[] {
   ]
 }
 
+function composeOptions(): readonly Option[] {
+  return [
+    new Option(
+      '--compose <file>',
+      'take the topics, broker settings and release from this Compose file; may be repeated',
+    ).argParser(collect),
+    new Option('--skip <service>', 'leave a service of that file out; may be repeated').argParser(
+      collect,
+    ),
+    new Option('--compose-partial', 'continue even if one of its init services does not finish'),
+    singleOption(
+      '--compose-digest <value>',
+      'in a Rerun line: warn if its topics or settings have changed',
+    ),
+  ]
+}
+
 function faultOptions(): readonly Option[] {
   const untested = [...FAULT_CLASSES, 'commits', 'unmatched']
   return [
@@ -322,6 +339,7 @@ Examples:
   kafkette chaos --input orders --output invoices --expect exactly-once --runs 10 -- python app.py
   kafkette chaos --input orders --output invoices --records orders.jsonl --match json:id -- npm start
   kafkette chaos --input orders --sink-sql 'SELECT id FROM ledger' --database sqlite:app.db -- ./app
+  kafkette chaos --compose compose.yaml --input orders -- node app.js
   kafkette chaos --workload-http 'http://localhost:{port}/orders' --output orders -- npm start
   kafkette chaos --connector postgres-source.json --connector s3-sink.json
   kafkette chaos --connector sink.json --java-plugin-path target/sink.jar --sink ./list-ids.sh`

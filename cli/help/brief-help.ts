@@ -89,7 +89,7 @@ Common options:
   --expect <guarantee>  at-least-once, exactly-once, ordered or final-value
   --match <id>          identify records by key, value, header:NAME or json:PATH
   --connector <file>    test the connectors in this file; may be repeated
-  --runs <count>        try this many seeds, until one fails (default: 1)
+  --compose <file>      take the topics and broker settings from a Compose file
   --html <file>         write a replay of the run as one HTML page
   --verbose             copy the application's output to standard error
 

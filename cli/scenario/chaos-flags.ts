@@ -13,6 +13,10 @@ import type { AppFlags } from './app-flags.ts'
 import type { RunFlags } from './run-flags.ts'
 
 export interface ChaosFlags extends RunFlags, AppFlags {
+  readonly compose?: readonly string[]
+  readonly skip?: readonly string[]
+  readonly composePartial?: boolean
+  readonly composeDigest?: string
   readonly rate?: number
   readonly keys?: number
   readonly undecodableInput?: boolean
@@ -99,6 +103,7 @@ const REQUIRED_BY: readonly (readonly [Name, readonly Name[]])[] = [
     ],
   ],
   ['workloadHttp', ['workloadMethod', 'workloadHeader', 'workloadBody']],
+  ['compose', ['skip', 'composePartial', 'composeDigest']],
   ['sinkSql', ['database']],
   ['database', ['sinkSql']],
   [

@@ -8,7 +8,7 @@ import type {
 import { checkReleaseSupports } from '../../scenarios/chaos/scenario-release.ts'
 import { ConfigError } from '../../src/base/errors.ts'
 import { redactCommand } from '../../src/base/redaction.ts'
-import type { AppSettings } from './app-settings.ts'
+import type { ChaosSettings } from './chaos-compose.ts'
 import type { ChaosFlags } from './chaos-flags.ts'
 import { faultsOf } from './chaos-schedule.ts'
 
@@ -16,14 +16,14 @@ import { faultsOf } from './chaos-schedule.ts'
 export function chaosScenario(
   command: readonly string[],
   flags: ChaosFlags,
-  { cluster, ...content }: AppSettings,
+  { cluster, topics, ...content }: ChaosSettings,
   variables: NodeJS.ProcessEnv,
 ): Scenario {
   const { input: topic, rate, keys, undecodableInput: undecodable, env, instances, setup } = flags
   const scenario: Scenario = {
     name: redactCommand(command).join(' '),
     cluster,
-    topics: Object.fromEntries((flags.topic ?? []).map((name) => [name, {}])),
+    topics: topics ?? Object.fromEntries((flags.topic ?? []).map((name) => [name, {}])),
     setup: setup === undefined ? undefined : { command: setup },
     app: { command, env, instances },
     input: topic === undefined ? undefined : { topic, ...content, rate, keys, undecodable },

@@ -1,5 +1,5 @@
 import { BLOCKED_WARNING, ignoreWarnings } from '../ignore-warnings.ts'
-import { readAppSettings } from './app-settings.ts'
+import { readChaosSettings } from './chaos-compose.ts'
 import { checkFlags, scenarioWords, type ChaosFlags } from './chaos-flags.ts'
 import { chaosScenario } from './chaos-scenario.ts'
 import { chooseSchedule } from './chaos-schedule.ts'
@@ -16,15 +16,13 @@ export async function runChaos(
 
   if (given.simulate === true) {
     const { runSimulation } = await import('./run-simulation.ts')
-    return runSimulation(
-      chaosScenario(command, given, readAppSettings(given), process.env),
-      given,
-      command,
-    )
+    const { flags, settings } = await readChaosSettings(given)
+    return runSimulation(chaosScenario(command, flags, settings, process.env), flags, command)
   }
 
-  const { flags, notice } = chooseSchedule(given, typed)
-  const scenario = chaosScenario(command, flags, readAppSettings(flags), process.env)
+  const { flags: scheduled, notice } = chooseSchedule(given, typed)
+  const { flags, settings } = await readChaosSettings(scheduled)
+  const scenario = chaosScenario(command, flags, settings, process.env)
   if (notice !== undefined) process.stderr.write(`${notice}\n`)
   await runAndReport(scenario, flags, ['chaos', ...scenarioWords(flags), '--', ...command])
 }

@@ -1,7 +1,7 @@
 import { BLOCKED_WARNING, ignoreWarnings } from '../ignore-warnings.ts'
 import { connectorFaults, connectorScenario } from '../../scenarios/chaos/index.ts'
 import { ConfigError } from '../../src/base/errors.ts'
-import { readAppSettings } from './app-settings.ts'
+import { readChaosSettings } from './chaos-compose.ts'
 import { checkFlags, scenarioWords, type ChaosFlags } from './chaos-flags.ts'
 import { comparisonOf, sinksOf, workloadOf } from './chaos-scenario.ts'
 import { runAndReport } from './run-and-report.ts'
@@ -21,7 +21,8 @@ export async function runConnectorChaos(flags: ChaosFlags): Promise<void> {
   if (flags.proxy?.some((text) => text.includes('=')) === true) {
     throw new ConfigError('--proxy: with --connector, expected only the name of a setting')
   }
-  const { cluster, ...content } = readAppSettings(flags)
+  const { flags: rerunFlags, settings } = await readChaosSettings(flags)
+  const { cluster, topics, ...content } = settings
   const scenario = await connectorScenario({
     connectors: flags.connector ?? [],
     workerConfig: flags.workerConfig,
@@ -35,7 +36,7 @@ export async function runConnectorChaos(flags: ChaosFlags): Promise<void> {
         properties: pluginPath && { 'plugin.path': pluginPath.join() },
       },
     },
-    topics: Object.fromEntries((flags.topic ?? []).map((name) => [name, {}])),
+    topics: topics ?? Object.fromEntries((flags.topic ?? []).map((name) => [name, {}])),
     setup: setup === undefined ? undefined : { command: setup },
     topic,
     input: { ...content, rate, keys, undecodable: flags.undecodableInput },
@@ -50,5 +51,5 @@ export async function runConnectorChaos(flags: ChaosFlags): Promise<void> {
     expect: comparisonOf(flags),
     timeout: flags.timeout,
   })
-  await runAndReport(scenario, flags, ['chaos', ...scenarioWords(flags)])
+  await runAndReport(scenario, flags, ['chaos', ...scenarioWords(rerunFlags)])
 }

@@ -14,6 +14,7 @@ const PROGRAMS = [
   'src/real/write-thread',
   'fixture/brokers/broker-process',
   'cli/compose/server-process',
+  'cli/compose/describe-process',
   'fixture/compose/routes-preload',
   'fixture/test-failures/vitest-setup-file',
   'connect/main/task-thread',
