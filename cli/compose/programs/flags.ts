@@ -65,7 +65,7 @@ export class Flags {
   }
 
   integer(name: string): number | undefined {
-    return this.#number(name, /^[+-]?\d{1,15}$/)
+    return this.#number(name, /^[+-]?\d{1,9}$/)
   }
 
   /** Converts an option in seconds. */

@@ -1,5 +1,6 @@
 // Every connection of a program is opened here, at an address that `resolve` returned.
 import { connect, isIP } from 'node:net'
+import { unescape } from 'node:querystring'
 import { Duplex } from 'node:stream'
 import { connect as connectTls, type ConnectionOptions } from 'node:tls'
 import {
@@ -175,7 +176,7 @@ class ContainerNetwork implements Network {
     request: ({ url }, done) => {
       if (!url.startsWith('file:')) return this.#fail(unsupported('an OAuth token endpoint'))
 
-      const token = findFile(this.#call, decodeURI(new URL(url).pathname))?.toString()
+      const token = findFile(this.#call, unescape(new URL(url).pathname))?.toString()
       setImmediate(
         done,
         token === undefined ? new Error(`cannot read ${url}`) : { status: 200, body: token },

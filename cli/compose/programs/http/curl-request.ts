@@ -15,7 +15,7 @@ export const READ_ERROR = 26
 
 /** Builds the request for one URL of a command line. */
 export function curlRequest(call: ProgramCall, flags: Flags, text: string): Request {
-  if (!flags.has('globoff') && /\{.*,.*\}|\[\w+-\w+\]/.test(text))
+  if (!flags.has('globoff') && /[{}]|\[\w+-\w+\]/.test(text))
     throw unsupported('a curl URL pattern')
   const url = /\s/.test(text) ? null : parseUrl(text)
   if (url === null) throw new ProgramExit(MALFORMED_URL, 'the URL is malformed')

@@ -1,5 +1,6 @@
 // The HTTP client behind curl, wget and the wait helpers.
 import { request as httpRequest, STATUS_CODES, type IncomingMessage } from 'node:http'
+import { unescape } from 'node:querystring'
 import type { ConnectionOptions } from 'node:tls'
 import {
   UnsupportedCall,
@@ -100,7 +101,6 @@ export function parseUrl(text: string): URL | null {
 
 /** `credentials` is `user:password`, and defaults to those in the URL. */
 export function basicAuthorization(url: URL, credentials?: string): Record<string, string> {
-  const { unescape } = process.getBuiltinModule('node:querystring')
   const text = credentials ?? unescape(`${url.username}:${url.password}`)
   return text === ':' ? {} : { authorization: `Basic ${Buffer.from(text).toString('base64')}` }
 }

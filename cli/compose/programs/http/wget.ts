@@ -133,7 +133,10 @@ class Download {
       this.log.push(`${response.status} ${response.reason}`)
 
     const next = redirectOf(request, response)
-    return next === null || redirectsLeft === 0 ? response : this.#follow(next, redirectsLeft - 1)
+    if (next === null || redirectsLeft === 0) return response
+
+    // BusyBox repeats a POST after every kind of redirect.
+    return this.#follow(this.#isBusybox ? { ...request, url: next.url } : next, redirectsLeft - 1)
   }
 
   async #send(request: Request): Promise<Response> {

@@ -108,7 +108,6 @@ function setConfig(rpk: RpkCall): Promise<void> {
   const words = rpk.flags.positionals
   const isOnePair = words.length === 2 && !words[0]?.includes('=')
   const pairs = (isOnePair ? [words.join('=')] : words).map((word) => splitPair(word, '='))
-  if (pairs.some(([property]) => REDPANDA_SECURITY.test(property))) rpk.outcome.change = 'acls'
 
   return rpk.withAdminApi(async (admin) => {
     for (const [property, value] of pairs) {
@@ -157,7 +156,9 @@ async function setProperty(
 }
 
 function fixedProperty(property: string): UnsupportedCall {
-  return new UnsupportedCall(
+  const error = new UnsupportedCall(
     `${property} cannot change while the broker runs; add --set redpanda.${property}=VALUE to its command`,
   )
+  error.concernsSecurity = REDPANDA_SECURITY.test(property)
+  return error
 }

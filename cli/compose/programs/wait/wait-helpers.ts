@@ -1,4 +1,5 @@
 // A server is ready before a program reaches it, so a wait either succeeds at once or times out.
+import { isIP } from 'node:net'
 import {
   UnsupportedCall,
   type Program,
@@ -14,7 +15,7 @@ const TIMED_OUT = 124
 export const netcat: Program = defineProgram((call) => {
   const flags = new Flags(call.args, {
     program: 'nc',
-    options: 'z verbose|v wait|w= q= i= N 4 send-only',
+    options: 'z verbose|v wait|w= q= i= N n 4 send-only',
   })
   const [host, port, other] = flags.positionals
   if (host === undefined) throw flags.usageError('expected a host and a port')
@@ -23,6 +24,8 @@ export const netcat: Program = defineProgram((call) => {
 
   // BusyBox also accepts host:port.
   const address = port === undefined ? parseAddress(host, 0) : { host, port: Number(port) }
+  if (flags.has('n') && isIP(address.host) === 0) throw flags.usageError('-n needs an IP address')
+
   const input = flags.has('z') ? '' : call.stdin.toString().trim()
   const { kind } = call.resolve(address)
   if (kind === 'zookeeper' && input === 'ruok') call.stdout('imok')
