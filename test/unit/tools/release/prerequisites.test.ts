@@ -37,6 +37,13 @@ describe('the programs', () => {
     expect(await check('pip 23.0 (python 3.10)\nJava version: 17.0.2')).toEqual([])
   })
 
+  it('are needed only by the packages that use them', async () => {
+    const failure = { failure: 'ENOENT', stdout: '' }
+    expect(await findMissingPrograms(() => Promise.resolve(failure), ['python', 'go'])).toEqual([
+      expect.stringContaining('The python package needs Python 3.10'),
+    ])
+  })
+
   it('are reported together if they are missing or too old', async () => {
     expect(await check('pip 23.0 (python 3.9)\nJava version: 1.8.0_402', 'tar')).toEqual([
       'The release needs tar, but "tar --version" failed',
