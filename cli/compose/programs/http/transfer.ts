@@ -14,6 +14,7 @@ import { assumeReady, openSocket, outOfReach, parseAddress } from '../network.ts
 import { findFile } from '../files.ts'
 import { unsupported, type Outcome } from '../outcome.ts'
 import { serveAdminApi } from '../rpk/admin-api.ts'
+import { withWorkerPaths } from './connector-paths.ts'
 
 const MAX_RESPONSE_BYTES = 16 * 1024 * 1024
 const MAX_TIMEOUT_MS = 2 ** 31 - 1
@@ -78,10 +79,14 @@ export async function transfer(
   if (destination.kind === 'zookeeper')
     return { problem: 'closed', message: 'Empty reply from server' }
 
+  const body =
+    destination.kind === 'connect' && request.body !== undefined
+      ? withWorkerPaths(request.body, destination.hostPath, call.warn)
+      : request.body
   const result =
     destination.kind === 'redpanda-admin'
       ? jsonResponse(...(await serveAdminApi(call, destination.superUser, request)))
-      : await send(call, request)
+      : await send(call, { ...request, body })
   if (change !== undefined) outcome.failure = describeFailure(request, result)
   return result
 }
@@ -181,7 +186,7 @@ async function send(call: ProgramCall, request: Request): Promise<Response | NoR
   const options = {
     method,
     path: url.pathname + url.search,
-    headers: { host: url.host, ...(body && { 'content-length': body.length }), ...request.headers },
+    headers: { host: url.host, ...request.headers, ...(body && { 'content-length': body.length }) },
     signal: AbortSignal.any([call.signal, timeout]),
     createConnection: () =>
       openSocket(call, addressOf(url), url.protocol === 'https:' ? tls : null),
