@@ -48,3 +48,9 @@ export function kraftService(
     ...attributes,
   }
 }
+
+/** A service with Kafka's tools that runs a shell script. */
+export function scriptService(script: string, attributes: object = {}): object {
+  const command = ['sh', '-c', script.replaceAll('$', '$$$$')]
+  return { image: 'confluentinc/cp-kafka', command, ...attributes }
+}
