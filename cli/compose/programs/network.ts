@@ -123,7 +123,7 @@ export function openSocket(
 }
 
 function refusal(): Error {
-  return Object.assign(new Error('Connection refused'), { code: 'ECONNREFUSED' })
+  return new ConnectionError('Connection refused', { socketCode: 'ECONNREFUSED' })
 }
 
 /**
@@ -202,7 +202,7 @@ class ContainerNetwork implements Network {
       handler.onClose(error)
     }
     if (destination.kind !== 'broker') {
-      setImmediate(onClose, new ConnectionError('connection refused', { cause: refusal() }))
+      setImmediate(onClose, refusal())
       return deadConnection({ host, port })
     }
 

@@ -28,7 +28,7 @@ const EXIT_CODES = { refused: 7, timeout: 28, tls: 35, closed: 52, certificate: 
 const HTTP_ERROR = 22
 const WRITE_ERROR = 23
 const TOO_MANY_REDIRECTS = 47
-const TRANSIENT_STATUSES = [408, 429, 500, 502, 503, 504]
+const TRANSIENT_STATUSES = new Set([408, 429, 500, 502, 503, 504])
 const MAX_BACKOFF_MS = 600_000
 const ESCAPES: Readonly<Record<string, string>> = {
   '\\n': '\n',
@@ -136,7 +136,7 @@ class Download {
   }
 
   #isRetriable({ responses, error }: Attempt): boolean {
-    if (TRANSIENT_STATUSES.includes(responses.at(-1)?.status ?? 0)) return true
+    if (TRANSIENT_STATUSES.has(responses.at(-1)?.status ?? 0)) return true
     if (error === null) return false
     if (error.exitCode === EXIT_CODES.timeout || this.#flags.has('retry-all-errors')) return true
     return error.exitCode === EXIT_CODES.refused && this.#flags.has('retry-connrefused')

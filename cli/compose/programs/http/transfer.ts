@@ -8,7 +8,7 @@ import {
   type Destination,
   type ProgramCall,
 } from '../../../../fixture/compose/init/program.ts'
-import { messageOf } from '../../../../src/base/errors.ts'
+import { messageOf, socketCodeOf } from '../../../../src/base/errors.ts'
 import { splitPair } from '../flags.ts'
 import { assumeReady, openSocket, outOfReach, parseAddress } from '../network.ts'
 import { findFile } from '../files.ts'
@@ -204,7 +204,7 @@ async function send(call: ProgramCall, request: Request): Promise<Response | NoR
       throw unsupported('an HTTP request with a malformed method or header')
     if (timeout.aborted) return { problem: 'timeout', message: `timed out after ${timeoutMs} ms` }
     return {
-      problem: problemOf((error as NodeJS.ErrnoException).code ?? ''),
+      problem: problemOf(socketCodeOf(error) ?? (error as NodeJS.ErrnoException).code ?? ''),
       message: messageOf(error),
     }
   }

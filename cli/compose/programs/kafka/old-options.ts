@@ -107,7 +107,7 @@ function takeZooKeeper(tool: string, args: string[]): string | undefined {
   take(args, 'zk-tls-config-file')
   if (tool !== 'acls') return take(args, 'zookeeper').at(-1)
 
-  const custom = take(args, 'authorizer').find((name) => !/^kafka\.security\./.test(name))
+  const custom = take(args, 'authorizer').find((name) => !name.startsWith('kafka.security.'))
   if (custom !== undefined) throw unsupported(`the authorizer ${custom}`)
   const entries = take(args, 'authorizer-properties').map((entry) => splitPair(entry, '='))
   return new Map(entries).get('zookeeper.connect')

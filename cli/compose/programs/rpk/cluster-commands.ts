@@ -61,7 +61,8 @@ function health(rpk: RpkCall): Promise<void> {
 
   return rpk.withAdminApi(async (admin) => {
     let state = await describeHealth(admin)
-    while (waits && !state.is_healthy) {
+    while (!state.is_healthy) {
+      if (!waits) break
       await rpk.call.sleep(WATCH_INTERVAL_MS)
       state = await describeHealth(admin)
     }

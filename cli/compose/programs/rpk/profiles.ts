@@ -1,4 +1,5 @@
 // rpk's connection settings, by the names that `-X` uses.
+import { textOf } from '../../../../fixture/compose/images/redpanda-config.ts'
 import type { ProgramCall } from '../../../../fixture/compose/init/program.ts'
 import { isObject } from '../../../../src/base/is-object.ts'
 import { splitPair, type Flags } from '../flags.ts'
@@ -123,7 +124,7 @@ export function settingsOfProfile(profile: unknown, relevant: RegExp = /./): Set
 
 function flatten(value: unknown, path: string): string[] {
   if (value === null || value === undefined) return []
-  if (!isObject(value)) return [`${path}=${[value].flat().join(',')}`]
+  if (!isObject(value)) return [`${path}=${textOf(value)}`]
 
   // Even an empty section turns TLS on.
   const implied = path === 'kafka_api.tls' ? ['tls.enabled=true'] : []

@@ -219,13 +219,10 @@ function describe(rpk: RpkCall): Promise<void> {
         key.toUpperCase(),
         value,
       ])
+      if (error !== null) summary.splice(-1, 1, ['ERROR', errorText(error)])
 
       const sections = new Map<string, string>()
-      if (shown.includes('summary'))
-        sections.set(
-          'SUMMARY',
-          table(error === null ? summary : summary.with(-1, ['ERROR', errorText(error)])),
-        )
+      if (shown.includes('summary')) sections.set('SUMMARY', table(summary))
       if (shown.includes('configs'))
         sections.set('CONFIGS', error === null ? await configTable(admin, name) : '')
       if (shown.includes('partitions'))
