@@ -52,6 +52,10 @@ const FORMATTING: Exceptions = {
     1,
     'groups failures by the node that they name',
   ],
+  'fixture/diagnosis/causes/groups.ts': [
+    1,
+    "reads the reason in a Java consumer's LeaveGroup request",
+  ],
   'fixture/compose/testcontainers/started-container.ts': [
     1,
     'forwards log lines of the level warning',
