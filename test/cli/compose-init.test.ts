@@ -112,15 +112,16 @@ it('has the ACLs of a script, also when its second run fails on an existing topi
   const services = { kafka: kraftService(await findFreePort(), OPEN_BY_DEFAULT), init }
   const folder = projectFolder({ 'compose.yaml': { services } })
 
-  for (const run of ['first', 'second']) {
+  for (let run = 0; run < 2; run += 1) {
     const cli = compose(folder, '--data-dir', join(folder, 'data'))
-    expect(await (await connect(cli)).admin.listTopics(), run).toEqual(['public'])
+    expect(await (await connect(cli)).admin.listTopics()).toEqual(['public'])
     await cli.stop()
   }
 })
 
 it.each([
   `kafka-acls --bootstrap-server kafka:1 ${GRANT} || true`,
+  `if [ -f /shared/admin.properties ]; then kafka-acls ${SERVER} ${GRANT}; fi`,
   `python3 wait.py; kafka-acls ${SERVER} ${GRANT}`,
   `kafka-topics --bootstrap-server kafka:1 --create --topic a && kafka-acls ${SERVER} ${GRANT}; true`,
   'kafka-storage format --add-scram "SCRAM-SHA-256=[name=a,password=$UNSET]"',
@@ -132,7 +133,9 @@ it.each([
   const { code, stderr } = await compose(projectFolder({ 'compose.yaml': { services } })).end()
 
   expect(code).toBe(2)
-  expect(stderr).toMatch(/init: ACLs, users .*\n +command, line 1: [^]*--skip init/)
+  expect(stderr).toMatch(
+    /init: ACLs, users .*\n +(command, line 1: |none of its ACL)[^]*--skip init/,
+  )
 })
 
 it('creates the users that a broker needs before it starts', async () => {
