@@ -204,7 +204,7 @@ async function send(call: ProgramCall, request: Request): Promise<Response | NoR
       throw unsupported('an HTTP request with a malformed method or header')
     if (timeout.aborted) return { problem: 'timeout', message: `timed out after ${timeoutMs} ms` }
     return {
-      problem: problemOf(socketCodeOf(error) ?? (error as NodeJS.ErrnoException).code ?? ''),
+      problem: problemOf(socketCodeOf(error) ?? ''),
       message: messageOf(error),
     }
   }
