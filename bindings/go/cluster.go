@@ -196,7 +196,7 @@ func (k *Cluster) Reset() {
 // that is nil. Escape the names in path with url.PathEscape.
 func (k *Cluster) Request(method, path string, args Args, result any) {
 	k.t.Helper()
-	k.must(k.engine.request(k.ctx, method, path, args, result))
+	k.must(k.engine.request(k.watch.during(k.ctx), method, path, args, result))
 }
 
 func call[Result any](k *Cluster, method, path string, args Args) (result Result) {

@@ -189,7 +189,7 @@ func (w *watch) fetch(failure *Error) string {
 	ctx, cancel := context.WithTimeout(context.Background(), diagnosisTimeout)
 	defer cancel()
 	var diagnosis Diagnosis
-	err := w.lease.engine.request(ctx, "POST", "/diagnosis", args, &diagnosis)
+	err := w.lease.engine.request(w.during(ctx), "POST", "/diagnosis", args, &diagnosis)
 	switch {
 	case err == nil:
 		return diagnosis.Text
@@ -203,11 +203,18 @@ func (w *watch) fetch(failure *Error) string {
 func (w *watch) describe() Args {
 	w.lease.watches.Lock()
 	defer w.lease.watches.Unlock()
-	args := Args{"test": w.t.Name(), "concurrent": w.isConcurrent}
-	if !w.since.IsZero() {
-		args["durationMs"] = time.Since(w.since).Milliseconds()
+	return Args{"test": w.t.Name(), "concurrent": w.isConcurrent}
+}
+
+// testStartKey is the context key of the time at which a request's test began.
+type testStartKey struct{}
+
+// during makes a request tell the engine when the test began. w may be nil.
+func (w *watch) during(ctx context.Context) context.Context {
+	if w == nil || w.since.IsZero() {
+		return ctx
 	}
-	return args
+	return context.WithValue(ctx, testStartKey{}, w.since)
 }
 
 // markParents tells the parents about this failure, and reports whether a subtest has done so.

@@ -81,6 +81,9 @@ func (e *engine) request(ctx context.Context, method, path string, args Args, re
 		return errorf("CONFIG", "Cannot send %s %s: %v", method, path, err)
 	}
 	request.Header.Set("Authorization", "Bearer "+e.token)
+	if start, ok := ctx.Value(testStartKey{}).(time.Time); ok {
+		request.Header.Set("Kafkette-Test-Start", fmt.Sprintf("%.3f", float64(start.UnixMicro())/1000))
+	}
 	response, err := e.client.Do(request)
 	var body []byte
 	if err == nil {

@@ -6,6 +6,7 @@ import { readConfigFile } from '../../cli/start/config-file.ts'
 import { launch } from '../../cli/start/launch.ts'
 import { startOptions, type StartFlags } from '../../cli/start/start-options.ts'
 import { removeDirectory, temporaryDirectory } from '../../src/real/data-directory.ts'
+import { setCallerLanguage } from '../../fixture/base/caller-language.ts'
 
 const directory = temporaryDirectory()
 afterAll(() => removeDirectory(directory))
@@ -45,6 +46,8 @@ it('starts the cluster of a YAML file, which the flags override and extend', asy
 
 it("replaces the file's policy with that of --policy", async () => {
   const config = file('strict.yaml', 'storage: memory\npolicy: { replicationFactors: [3] }')
+  setCallerLanguage('shell')
+  onTestFinished(() => setCallerLanguage('javascript'))
   await expect(start({ config })).rejects.toThrow('--brokers 3')
   await expect(start({ policy: file('empty.yaml', '') })).rejects.toThrow(
     'empty.yaml: Invalid policy',

@@ -227,3 +227,12 @@ describe('kafkette start --port', () => {
     expect(existsSync(join(dataDir, '.kafkette.lock'))).toBe(false)
   })
 })
+
+it("prints a warning without Node's advice", async () => {
+  const cli = kafkette('start', '--json', '--port', '0', '--set', 'client.quota.callback.class=a.B')
+  await readyLine(cli)
+  await expect
+    .poll(() => cli.stderr)
+    .toMatch(/^warning: \[KAFKETTE_IGNORED_SETTING\] client.quota/m)
+  expect(cli.stderr).not.toContain('--trace-warnings')
+})

@@ -40,10 +40,6 @@ func TestFailing(t *testing.T) {
 		reject(t, kafkette.Start(t, options), "assertion")
 		t.Error("no records")
 	})
-	t.Run("read", func(t *testing.T) {
-		k := kafkette.Start(t, options)
-		k.Read(reject(t, k, "read"), kafkette.ReadOptions{Count: 1, Timeout: 100 * time.Millisecond})
-	})
 	t.Run("skipped", func(t *testing.T) {
 		k := kafkette.Start(t, options)
 		_ = k.Try(func(k *kafkette.Cluster) { k.Read("absent") })
@@ -52,6 +48,9 @@ func TestFailing(t *testing.T) {
 	t.Run("parent", func(t *testing.T) {
 		k := kafkette.Start(t, options)
 		t.Run("passing", func(t *testing.T) { reject(t, k.With(t), "passing") })
+		t.Run("read", func(t *testing.T) {
+			k.With(t).Read(reject(t, k, "read"), kafkette.ReadOptions{Count: 1, Timeout: 100 * time.Millisecond})
+		})
 		t.Run("subtest", func(t *testing.T) {
 			topic := reject(t, k, "subtest")
 			expectEqual(t, len(k.With(t).Read(topic)), 1)
@@ -88,7 +87,7 @@ func TestEachFailureIsExplainedOnce(t *testing.T) {
 
 	var topics []string
 	for _, rest := range strings.Split(string(output), "Kafkette diagnosis:")[1:] {
-		diagnosis, _, _ := strings.Cut(rest, "--- FAIL")
+		diagnosis, _, _ := strings.Cut(rest, " trace: ")
 		names := regexp.MustCompile("small-[a-z]+").FindAllString(diagnosis, -1)
 		topics = append(topics, strings.TrimPrefix(strings.Join(slices.Compact(names), " "), "small-"))
 	}

@@ -26,8 +26,11 @@ def reject(kafka, name):
 def test_assertion(kafka):
     assert kafka.read(reject(kafka, "assertion"))
 
-def test_read(kafka):
-    kafka.read(reject(kafka, "read"), count=1, timeout=0.1)
+def test_passing(kafka_session):
+    reject(kafka_session, "passing")
+
+def test_read(kafka_session):
+    kafka_session.read(reject(kafka_session, "read"), count=1, timeout=0.1)
 
 def test_session(kafka_session):
     assert kafka_session.read(reject(kafka_session, "session"))
@@ -79,7 +82,7 @@ def test_explains_each_failure_once(pytester: pytest.Pytester) -> None:
     pytester.makeini('[pytest]\nkafkette_options = {"trace": "traces"}')
     pytester.makepyfile(SUITE)
     result = pytester.runpytest_subprocess("-n1", "-rN", "--junitxml=report.xml")
-    result.assert_outcomes(passed=1, failed=7, errors=3, skipped=1, xfailed=1)
+    result.assert_outcomes(passed=2, failed=7, errors=3, skipped=1, xfailed=1)
 
     cases = ElementTree.parse(pytester.path / "report.xml").iter("testcase")
     texts = {case.attrib["name"].removeprefix("test_"): "".join(case.itertext()) for case in cases}

@@ -428,7 +428,7 @@ class Cluster:
         duration: float | None = None,
         concurrent: bool | None = None,
     ) -> Diagnosis:
-        """Describes the last `duration` seconds, or else the time since the start or last reset.
+        """Describes the last `duration` seconds, the pytest test, or all since the last reset.
 
         `test` names the trace, and `failure` is the test's error message. `concurrent` means that
         other tests used the cluster too. A failed pytest test gets its diagnosis without this call.

@@ -15,7 +15,7 @@ import warnings
 from collections.abc import Callable, Mapping, Sequence
 from contextlib import ExitStack, closing, suppress
 from pathlib import Path
-from typing import Any
+from typing import Any, ClassVar
 from urllib.parse import quote, urlencode, urlsplit
 
 from ._errors import KafketteError, KafketteWarning
@@ -27,6 +27,7 @@ _HANG_SECONDS = 300.0
 _STOP_SECONDS = 30.0
 _EXIT_SECONDS = 2.0
 _TAIL_LENGTH = 4000
+_MONOTONIC_EPOCH = time.time() - time.monotonic()
 _WARNING = re.compile(r"warning: (?:\[KAFKETTE_\w+\] )?(.*)")
 
 # Also keeps a cluster running after its last reference is gone.
@@ -57,6 +58,9 @@ def monotonic(clock: Callable[[], float] = time.monotonic) -> float:
 
 class Engine:
     """The process exits when its standard input closes, so it cannot outlive its owner."""
+
+    # When the running test began, on the monotonic clock. A diagnosis leaves out earlier tests.
+    test_started_at: ClassVar[float | None] = None
 
     def __init__(
         self,
@@ -182,6 +186,8 @@ class Engine:
             raise KafketteError("CONFIG", f"This client cannot send {method} {path}")
         path, given = quote(path, safe="/%?&=+"), without_none(arguments)
         headers = {"Authorization": f"Bearer {self.token}", "Accept": "application/json"}
+        if (started_at := self.test_started_at) is not None:
+            headers["Kafkette-Test-Start"] = f"{(_MONOTONIC_EPOCH + started_at) * 1000:.3f}"
         body = None
         if method in ("POST", "PUT"):
             headers["Content-Type"] = "application/json"

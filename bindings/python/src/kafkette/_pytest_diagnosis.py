@@ -12,7 +12,7 @@ from typing import Any
 import pytest
 
 from ._cluster import Cluster, Diagnosis, before_discard, running_clusters
-from ._engine import monotonic
+from ._engine import Engine, monotonic
 
 
 @dataclass
@@ -28,7 +28,6 @@ class _Test:
             return cluster.diagnose(
                 test=self.item.nodeid,
                 failure="".join(traceback.format_exception(error, limit=0)),
-                duration=monotonic() - self.started_at,
             )
         # The test's mocks are still active, and pytest-timeout may interrupt the request.
         except (Exception, pytest.fail.Exception) as problem:
@@ -68,6 +67,7 @@ class DiagnosisPlugin:
     @pytest.hookimpl(hookwrapper=True, tryfirst=True)
     def pytest_runtest_setup(self, item: pytest.Item) -> Iterator[None]:
         self._test = _Test(item, monotonic())
+        Engine.test_started_at = self._test.started_at
         yield
 
     @pytest.hookimpl(hookwrapper=True)
@@ -92,6 +92,7 @@ class DiagnosisPlugin:
 
         if is_teardown:
             self._test = None
+            Engine.test_started_at = None
             for cluster in [*test.early]:
                 test.drop_early(cluster)
 

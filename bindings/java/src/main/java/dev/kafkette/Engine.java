@@ -6,12 +6,14 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
+import java.math.BigDecimal;
 import java.net.HttpURLConnection;
 import java.net.Proxy;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -35,6 +37,7 @@ final class Engine {
   private final Future<?> errorsEnded;
   private final Object ready;
   private volatile String errors = "";
+  private volatile String testStart;
   volatile boolean isStopped;
 
   Engine(Map<String, Object> options) {
@@ -71,6 +74,13 @@ final class Engine {
   /** Returns a field of the line that the engine printed when it was ready. */
   String address(String name) {
     return Json.field(ready, name);
+  }
+
+  /** Keeps what has happened so far out of later diagnoses, even without a reset. */
+  void endTest() {
+    Instant now = Instant.now();
+    long micros = now.getEpochSecond() * 1_000_000 + now.getNano() / 1000;
+    testStart = BigDecimal.valueOf(micros, 3).toPlainString();
   }
 
   boolean isRunning() {
@@ -149,6 +159,9 @@ final class Engine {
     connection.setRequestMethod(method);
     connection.setRequestProperty("Authorization", "Bearer " + token);
     connection.setRequestProperty("Accept", "application/json");
+    if (testStart != null) {
+      connection.setRequestProperty("Kafkette-Test-Start", testStart);
+    }
     if (body != null) {
       connection.setRequestProperty("Content-Type", "application/json");
       connection.setDoOutput(true);

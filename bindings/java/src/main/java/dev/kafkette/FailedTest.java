@@ -1,7 +1,6 @@
 package dev.kafkette;
 
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -17,15 +16,13 @@ record FailedTest(ExtensionContext context, Throwable error) {
       List.of(
           "org.opentest4j.TestAbortedException", "org.junit.internal.AssumptionViolatedException");
 
-  /** Does nothing for a failed assumption. The period has arguments of POST /diagnosis. */
-  void explain(Kafkette kafka, Map<String, ?> period) {
+  /** Does nothing for a failed assumption. */
+  void explain(Kafkette kafka, boolean isConcurrent) {
     if (isAborted() || kafka.engine.isStopped) {
       return;
     }
 
-    Map<String, Object> arguments = new HashMap<>(period);
-    arguments.put("test", name());
-    arguments.put("failure", messages());
+    var arguments = Map.of("test", name(), "failure", messages(), "concurrent", isConcurrent);
     attach(kafka.diagnosisText(arguments));
   }
 

@@ -142,7 +142,7 @@ public final class Kafkette implements AutoCloseable {
   }
 
   /**
-   * Describes what the cluster has seen since the start or the last reset. A failed test that uses
+   * Describes what the cluster has seen since the last test or reset. A failed test that uses
    * {@link KafketteExtension} gets its diagnosis without this call.
    */
   public Diagnosis diagnose() {

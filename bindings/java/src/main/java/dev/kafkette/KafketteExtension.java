@@ -95,11 +95,10 @@ public final class KafketteExtension
       ExtensionContext context)
       throws Throwable {
     Runnable restore = makeCurrent(context);
-    long startedAt = System.nanoTime();
     try {
       return invocation.proceed();
     } catch (Throwable error) {
-      explainPart(context, error, startedAt);
+      explainPart(context, error);
       throw error;
     } finally {
       restore.run();
@@ -116,12 +115,15 @@ public final class KafketteExtension
   public void interceptDynamicTest(
       Invocation<Void> invocation, DynamicTestInvocationContext test, ExtensionContext context)
       throws Throwable {
-    long startedAt = System.nanoTime();
     try {
       invocation.proceed();
     } catch (Throwable error) {
-      explainPart(context, error, startedAt);
+      explainPart(context, error);
       throw error;
+    } finally {
+      if (!isConcurrent(context)) {
+        enclosingClusters(context).forEach(cluster -> cluster.kafka.engine.endTest());
+      }
     }
   }
 
@@ -170,7 +172,6 @@ public final class KafketteExtension
   private static final class Scope {
     final Set<TestCluster> used = ConcurrentHashMap.newKeySet();
     final Deque<Runnable> cleanups = new ArrayDeque<>();
-    volatile long startedAt;
     volatile Throwable explained;
   }
 
@@ -197,31 +198,25 @@ public final class KafketteExtension
     }
 
     scope.explained = error;
-    for (TestCluster cluster : scope.used) {
-      // Without a duration, the diagnosis starts at the last reset.
-      test.explain(cluster.kafka, cluster.config.reset() ? Map.of() : since(scope.startedAt));
-    }
+    scope.used.forEach(cluster -> test.explain(cluster.kafka, false));
   }
 
-  /** A constructor or a dynamic test uses the cluster of an enclosing scope. */
-  private void explainPart(ExtensionContext context, Throwable error, long startedAt) {
-    ExtensionContext owner = context;
-    while (scopeOf(owner).used.isEmpty() && owner.getParent().isPresent()) {
-      owner = owner.getParent().get();
-    }
-
-    boolean isParallel =
-        context.getConfigurationParameter(PARALLEL, Boolean::parseBoolean).orElse(false);
-    boolean isConcurrent = isParallel && context.getExecutionMode() == ExecutionMode.CONCURRENT;
-    for (TestCluster cluster : scopeOf(owner).used) {
-      var period = Arguments.put(since(startedAt), "concurrent", isConcurrent);
-      new FailedTest(context, error).explain(cluster.kafka, period);
-    }
+  /** Explains the failure of a constructor or a dynamic test, which do not take turns. */
+  private void explainPart(ExtensionContext context, Throwable error) {
     scopeOf(context).explained = error;
+    for (TestCluster cluster : enclosingClusters(context)) {
+      new FailedTest(context, error).explain(cluster.kafka, isConcurrent(context));
+    }
   }
 
-  private static Map<String, ?> since(long nanoTime) {
-    return Map.of("durationMs", (System.nanoTime() - nanoTime) / 1_000_000);
+  private Set<TestCluster> enclosingClusters(ExtensionContext context) {
+    Set<TestCluster> used = scopeOf(context).used;
+    return used.isEmpty() ? context.getParent().map(this::enclosingClusters).orElse(used) : used;
+  }
+
+  private static boolean isConcurrent(ExtensionContext context) {
+    return context.getExecutionMode() == ExecutionMode.CONCURRENT
+        && context.getConfigurationParameter(PARALLEL, Boolean::parseBoolean).orElse(false);
   }
 
   private void exit(ExtensionContext context) {
@@ -254,7 +249,6 @@ public final class KafketteExtension
         } else {
           scope.cleanups.push(cluster::begin);
         }
-        scope.startedAt = System.nanoTime();
       }
       return cluster.kafka;
     }

@@ -109,6 +109,7 @@ final class TestCluster {
           onFailure.accept(e);
           throw e;
         } finally {
+          kafka.engine.endTest();
           reset();
         }
       }
