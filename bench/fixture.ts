@@ -111,6 +111,7 @@ function measure(task: string, processes: number): Readonly<Record<string, numbe
   return {
     ...figures,
     'baseline ms': medianOf(theirs, 'ms'),
+    'CPU ratio': rounded(medianOf(ours, 'cpuMs') / medianOf(theirs, 'cpuMs')),
     ratio: quartile(2),
     quartiles: `${quartile(1)} to ${quartile(3)}`,
   }
@@ -118,7 +119,7 @@ function measure(task: string, processes: number): Readonly<Record<string, numbe
 
 function run<T>(task: string, { root, hasTraces }: Subject = measured): T {
   const flags = MEMORY_TASKS.has(task) ? ['--expose-gc'] : []
-  const args = [...flags, '--disable-warning=ExperimentalWarning', ONCE, task, repeatsText, root]
+  const args = [...flags, '--no-warnings', ONCE, task, repeatsText, root]
   const env = { ...process.env, KAFKETTE_TRACE: String(hasTraces) }
   return JSON.parse(execFileSync(process.execPath, args, { encoding: 'utf8', env })) as T
 }

@@ -24,6 +24,8 @@ const CACHED_SOURCES = [
   'connect/bundled/{elasticsearch,opensearch}/*-options.ts',
   'connect/bundled/storage/formats/*.ts',
   'platform/registry/{client/mock-registry,formats/*/*-schema}.ts',
+  // With traces on, every cluster loads this at its start.
+  'fixture/trace/trace-recorder.ts',
 ]
 
 /** Bundles the sources into `dist` with every pass. Returns the bundler's chunks. */

@@ -1,5 +1,5 @@
 import type { JSX } from 'preact'
-import { useEffect, useState } from 'preact/hooks'
+import { useEffect, useLayoutEffect, useState } from 'preact/hooks'
 import { Problem } from '../components/problem.tsx'
 import { formatNumber } from '../format.ts'
 import { CopyLink } from '../playground/copy-link.tsx'
@@ -38,7 +38,8 @@ export function StepLink({ player, lastStep }: StepLinkProps): JSX.Element {
     addEventListener('hashchange', read)
     return () => removeEventListener('hashchange', read)
   }, [lastStep])
-  useEffect(() => {
+  // A deferred cleanup could let the old step into the URL of a link that also seeks.
+  useLayoutEffect(() => {
     const isUntouched = step === firstStep && !parseFragment(location.hash).query.has('step')
     if (isPlaying || isUntouched) return undefined
     const timer = setTimeout(() => history.replaceState(null, '', url()), WRITE_DELAY_MS)
