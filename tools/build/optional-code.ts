@@ -116,7 +116,7 @@ export const OPTIONAL_CODE: Readonly<Record<string, readonly string[]>> = {
   // The fixture, its client and the real ports.
   advice: ['fixture/base/caller-names.ts'],
   records: [
-    'fixture/client/{record-capture,record-text}.ts',
+    'fixture/base/{record-capture,record-text}.ts',
     'fixture/registry/produce-options.ts',
     'src/base/copy-input.ts',
   ],
