@@ -15,6 +15,7 @@ function attach(target: InitContainer, cluster: Cluster): void {
   const superUser = { properties: cluster.clientConfig('java'), network: new NodeNetwork() }
   target.serve('kafka:9092', 'broker', cluster.bootstrapServers)
   target.destinations.set('zk:2181', { kind: 'zookeeper', superUser })
+  target.destinations.set('kafka:8082', { kind: 'redpanda-proxy', superUser })
   target.destinations.set('kafka:9644', { kind: 'redpanda-admin', superUser })
 }
 
@@ -106,6 +107,8 @@ it.each([
   ['curl kafka:9644/v1/cluster/health_overview', 0, /"is_healthy":true/],
   ['kcat -b kafka -L', 0, /topic "keyed" with 5 partitions/],
   ['cub kafka-ready -z zk 2 5', 1, /2 brokers; found 1/],
+  ['curl kafka:8082/topics', 0, /"taken"/],
+  ['curl -f -d {} kafka:8082/topics', 22, /404/],
   ['nc zk 2181', 0, /^imok$/],
 ])('%s exits with %i', async (line, exitCode, output) => {
   const run = await container.run(line, {
@@ -137,6 +140,7 @@ it.each([
   ['rpk cluster config set enable_sasl true -X admin.hosts=kafka', true],
   ['rpk acl create --allow-role a', true],
   ['rpk security role create a', true],
+  ['kcat -b kafka -e -G group a', false],
   ['rpk topic list -X unknown=1', false],
   ['kcat -b kafka -t a -X transactional.id=a', false],
 ])('does not guess the result of %s', async (line, concernsSecurity) => {
@@ -195,6 +199,14 @@ describe('records', () => {
       exitCode: 0,
       failure: expect.any(String),
     })
+  })
+
+  it.each([
+    `kafka-console-consumer ${SERVER} --topic a`,
+    'kcat -b kafka -J -G group a',
+    'rpk topic consume a',
+  ])('treats %s as an endless sleep', async (line) => {
+    expect(await container.run(line)).toMatchObject({ sleepsMs: [Infinity] })
   })
 
   it('ends a waiting consumer when the call is aborted', async () => {
@@ -269,6 +281,8 @@ describe('with TLS, SASL and ACLs', () => {
       'kafka-acls --authorizer-properties zookeeper.connect=zk --add --allow-principal User:bob --topic pay-1',
       `${rpk} --user root --password secret acl create --allow-principal ann --operation create,read --topic pay --resource-pattern-type prefixed`,
       `${rpk} -X user=ann -X pass=a,b topic create pay-1`,
+      'rpk cluster config set superusers ["bob"]',
+      `${rpk} -X user=bob -X pass=b topic create any`,
       'kcat -b kafka -t pay-1 -X security.protocol=sasl_ssl -X ssl.ca.location=/ca.pem -X sasl.mechanisms=SCRAM-SHA-512 -X sasl.username=bob -X sasl.password=b',
     ])
       await succeed(line, 'paid', secured)

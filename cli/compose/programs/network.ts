@@ -56,7 +56,7 @@ export function outOfReach(
     return new UnsupportedCall(`${host}:${port} is outside the project`)
   if (destination.kind !== 'skipped') return null
   return new UnsupportedCall(
-    `${host}:${port} belongs to ${destination.service}, which is not running`,
+    `${host}:${port} belongs to ${destination.service}, which this command does not run`,
   )
 }
 

@@ -13,7 +13,7 @@ import { splitPair } from '../flags.ts'
 import { assumeReady, openSocket, outOfReach, parseAddress } from '../network.ts'
 import { findFile } from '../files.ts'
 import { unsupported, type Outcome } from '../outcome.ts'
-import { serveAdminApi } from '../rpk/admin-api.ts'
+import { serveRedpandaApi } from '../rpk/admin-api.ts'
 import { withWorkerPaths } from './connector-paths.ts'
 
 const MAX_RESPONSE_BYTES = 16 * 1024 * 1024
@@ -84,8 +84,8 @@ export async function transfer(
       ? withWorkerPaths(request.body, destination.hostPath, call.warn)
       : request.body
   const result =
-    destination.kind === 'redpanda-admin'
-      ? jsonResponse(...(await serveAdminApi(call, destination.superUser, request)))
+    'superUser' in destination
+      ? jsonResponse(...(await serveRedpandaApi(call, destination, request)))
       : await send(call, { ...request, body })
   if (change !== undefined) outcome.failure = describeFailure(request, result)
   return result
@@ -154,6 +154,7 @@ function changeOf(path: string, { kind }: Destination): Change | undefined {
   if (/^\/v1\/security\b/.test(path)) return 'users'
   if (/\/v3\/clusters\/.*\/acls\b/.test(path)) return 'acls'
   if (/^\/(connector-plugins|compatibility|admin)\b/.test(path)) return undefined
+  if (kind === 'redpanda-proxy') return path === '/topics' ? 'topics' : 'records'
   if (kind === 'connect' || /^\/+connectors\b/.test(path)) return 'connectors'
   return kind === 'registry' || /^\/+subjects\b/.test(path) ? 'schemas' : undefined
 }
@@ -204,7 +205,7 @@ async function send(call: ProgramCall, request: Request): Promise<Response | NoR
       throw unsupported('an HTTP request with a malformed method or header')
     if (timeout.aborted) return { problem: 'timeout', message: `timed out after ${timeoutMs} ms` }
     return {
-      problem: problemOf(socketCodeOf(error) ?? ''),
+      problem: problemOf(socketCodeOf(error) ?? (error as NodeJS.ErrnoException).code ?? ''),
       message: messageOf(error),
     }
   }

@@ -16,7 +16,9 @@ import { consumeForever } from './kafka-tools.ts'
 import { readKcatConfig } from './kcat-config.ts'
 import { formatFields, splitBytes, unescapeText } from './record-text.ts'
 
-const OPTIONS = 'P C L b= t= p= D= K= k= H= c= m= F= X= z= o= f= l T Z e q v u'
+const OPTIONS = 'P C L G= J O s= r= b= t= p= D= K= k= H= c= m= F= X= z= o= f= l T Z e q v u'
+/** Accepted only for a consumer without a limit, which reads nothing. */
+const ENDLESS_ONLY = new Set('GJOsr')
 const POLL_MS = 100
 const TOPIC_ERRORS: Readonly<Record<string, string>> = {
   UNKNOWN_TOPIC_OR_PARTITION: 'Unknown topic or partition',
@@ -26,13 +28,16 @@ const TOPIC_ERRORS: Readonly<Record<string, string>> = {
 export const kcat: Program = defineProgram(async (call, outcome) => {
   const flags = new Flags(call.args, { program: 'kcat', options: OPTIONS })
   // Without a terminal, kcat is a producer by default.
-  const mode = flags.given.findLast(({ name }) => 'PCL'.includes(name))?.name ?? 'P'
+  const mode = flags.given.findLast(({ name }) => 'PCLG'.includes(name))?.name ?? 'P'
   if (mode === 'P') outcome.change = 'records'
+
+  const isEndless = 'CG'.includes(mode) && !flags.has('e') && limitOf(flags) === Infinity
+  if (isEndless) return consumeForever(call, `kcat -${mode}`)
+  const extra = flags.given.find(({ name }) => ENDLESS_ONLY.has(name))
+  if (extra !== undefined) throw unsupported(`kcat -${extra.name}`)
 
   const topic = flags.value('t')
   if (topic === undefined && mode !== 'L') throw flags.usageError('-t is required')
-  if (mode === 'C' && !flags.has('e') && limitOf(flags) === Infinity)
-    return consumeForever(call, 'kcat -C')
 
   const config = readKcatConfig(call, flags)
   await withClient(call, config, async (client) => {

@@ -1,6 +1,6 @@
-// The operations of Redpanda's admin API that init scripts use, through Kafka's own APIs.
+// The operations of Redpanda's admin API and HTTP Proxy that init scripts use, through Kafka's own APIs.
 import { REDPANDA_SECURITY } from '../../../../fixture/compose/images/redpanda.ts'
-import type { ProgramCall, SuperUser } from '../../../../fixture/compose/init/program.ts'
+import type { Destination, ProgramCall } from '../../../../fixture/compose/init/program.ts'
 import { isObject } from '../../../../src/base/is-object.ts'
 import type { Admin } from '../../../../src/client/index.ts'
 import { alterScram, isScram } from '../../../configs/scram.ts'
@@ -8,6 +8,8 @@ import { asSuperUser } from '../kafka/clients.ts'
 import { unsupported } from '../outcome.ts'
 
 type Reply = readonly [status: number, body?: unknown]
+
+const NOT_FOUND: Reply = [404, { message: 'Not found', code: 404 }]
 
 export interface Health {
   readonly is_healthy: boolean
@@ -18,9 +20,9 @@ export interface Health {
   readonly under_replicated_partitions: readonly string[]
 }
 
-export function serveAdminApi(
+export function serveRedpandaApi(
   call: ProgramCall,
-  superUser: SuperUser,
+  { kind, superUser }: Extract<Destination, { superUser: unknown }>,
   {
     method,
     url,
@@ -30,6 +32,9 @@ export function serveAdminApi(
   const route = `${method === 'HEAD' ? 'GET' : method} ${url.pathname}`
 
   return asSuperUser(call, superUser, async (admin): Promise<Reply> => {
+    if (url.pathname === '/') return NOT_FOUND
+    if (kind === 'redpanda-proxy') return serveProxy(admin, route)
+
     if (route === 'GET /v1/status/ready') return [200, { status: 'ready' }]
     if (route === 'GET /v1/cluster/health_overview') return [200, await describeHealth(admin)]
     if (route === 'GET /v1/security/users') return [200, await listUsers(admin)]
@@ -39,6 +44,14 @@ export function serveAdminApi(
     error.concernsSecurity = REDPANDA_SECURITY.test(body?.toString() ?? '')
     throw error
   })
+}
+
+async function serveProxy(admin: Admin, route: string): Promise<Reply> {
+  if (route === 'GET /topics') return [200, (await admin.listTopics()).map(({ name }) => name)]
+  if (route === 'GET /brokers') return [200, { brokers: (await describeHealth(admin)).all_nodes }]
+  // The proxy cannot create topics.
+  if (route === 'POST /topics') return NOT_FOUND
+  throw unsupported(`${route} of Redpanda's HTTP Proxy`)
 }
 
 export async function describeHealth(admin: Admin): Promise<Health> {

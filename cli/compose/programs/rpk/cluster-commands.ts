@@ -2,6 +2,7 @@ import {
   REDPANDA_SECURITY,
   REDPANDA_SETTINGS,
 } from '../../../../fixture/compose/images/redpanda.ts'
+import { splitList } from '../../../../fixture/compose/images/variables.ts'
 import { UnsupportedCall } from '../../../../fixture/compose/init/program.ts'
 import {
   ConfigResourceType,
@@ -13,6 +14,7 @@ import { hasAuthorizer } from '../kafka/clients.ts'
 import { unsupported } from '../outcome.ts'
 import { describeHealth } from './admin-api.ts'
 import { section, table, type RpkCall, type RpkCommand } from './rpk-call.ts'
+import { allowEverything } from './security-commands.ts'
 import { topicTable } from './topic-commands.ts'
 
 const WATCH_INTERVAL_MS = 2000
@@ -85,21 +87,23 @@ function health(rpk: RpkCall): Promise<void> {
   })
 }
 
-/** The broker config that corresponds to a property of Redpanda. */
-async function findConfig(admin: Admin, property: string): Promise<DescribedConfig | undefined> {
+async function findConfig(
+  admin: Admin,
+  setting: string | undefined,
+): Promise<DescribedConfig | undefined> {
   const [broker] = (await admin.describeCluster()).brokers
   const configs = await admin.configResources.describe({
     type: ConfigResourceType.BROKER,
     name: String(broker?.id),
   })
-  return configs.find(({ name }) => name === REDPANDA_SETTINGS[property])
+  return configs.find(({ name }) => name === setting)
 }
 
 function getConfig(rpk: RpkCall): Promise<void> {
   const [property = ''] = rpk.flags.positionals
 
   return rpk.withAdminApi(async (admin) => {
-    const value = (await findConfig(admin, property))?.value ?? null
+    const value = (await findConfig(admin, REDPANDA_SETTINGS[property]))?.value ?? null
     if (value === null) throw unsupported(`rpk cluster config get ${property}`)
     rpk.print(value)
   })
@@ -113,24 +117,46 @@ function setConfig(rpk: RpkCall): Promise<void> {
   return rpk.withAdminApi(async (admin) => {
     for (const [property, value] of pairs) {
       if (value === undefined) throw rpk.flags.usageError('expected a property and its value')
-      if (REDPANDA_SECURITY.test(property)) await checkSecurityProperty(rpk, admin, property, value)
+      if (REDPANDA_SECURITY.test(property)) await setSecurityProperty(rpk, admin, property, value)
       else await setProperty(rpk, admin, property, value)
     }
     rpk.print('Successfully updated configuration.')
   })
 }
 
-/** Kafka's listeners and authorizer are fixed at start-up, so only a change without effect passes. */
-async function checkSecurityProperty(
+/** Kafka's listeners and authorizer are fixed at start-up, so a new restriction cannot pass. */
+async function setSecurityProperty(
   { call }: RpkCall,
   admin: Admin,
   property: string,
   value: string,
 ): Promise<void> {
+  if (property.startsWith('admin_api_'))
+    return call.warn(`ignoring ${property}: only init scripts reach the admin API`)
+
   const authorizes = await hasAuthorizer(admin)
-  if (property === 'kafka_enable_authorization' && value === String(authorizes)) return
-  if (authorizes || (property !== 'superusers' && value !== 'false')) throw fixedProperty(property)
-  call.warn(`ignoring ${property}: authorization is off`)
+  if (property === 'superusers') {
+    if (!authorizes) return call.warn('ignoring superusers: authorization is off')
+    await allowEverything(admin, splitList(value.replaceAll(/[[\]"']/g, '')))
+    return call.warn(
+      'the new superusers get ACLs that allow everything; DENY ACLs still apply to them, and no superuser is removed',
+    )
+  }
+
+  if (property !== 'enable_sasl' && property !== 'kafka_enable_authorization')
+    throw fixedProperty(property)
+  const isOn = authorizes && (property !== 'enable_sasl' || (await requiresSasl(admin)))
+  if (value === String(isOn)) return
+  if (value !== 'false') throw fixedProperty(property)
+  call.warn(fixedProperty(property).message)
+}
+
+async function requiresSasl(admin: Admin): Promise<boolean> {
+  const protocols = await findConfig(admin, 'listener.security.protocol.map')
+  const controller = await findConfig(admin, 'controller.listener.names')
+  return (protocols?.value ?? '')
+    .split(',')
+    .every((entry) => entry.includes(':SASL_') || entry.startsWith(`${controller?.value}:`))
 }
 
 async function setProperty(
@@ -139,7 +165,7 @@ async function setProperty(
   property: string,
   value: string,
 ): Promise<void> {
-  const config = await findConfig(admin, property)
+  const config = await findConfig(admin, REDPANDA_SETTINGS[property])
   if (config === undefined) return call.warn(`ignoring ${property}: Kafka has no equivalent`)
   if (config.value === value) return
 
@@ -158,7 +184,7 @@ async function setProperty(
 
 function fixedProperty(property: string): UnsupportedCall {
   const error = new UnsupportedCall(
-    `${property} cannot change while the broker runs; add --set redpanda.${property}=VALUE to its command`,
+    `${property} cannot change while the broker runs; set redpanda.${property} with --set in its command`,
   )
   error.concernsSecurity = REDPANDA_SECURITY.test(property)
   return error

@@ -6,6 +6,7 @@ import {
 } from '../../../../src/client/index.ts'
 import type { TopicMetadata } from '../../../../src/client/network/metadata.ts'
 import { compilePatternOption } from '../../../console/pattern-option.ts'
+import { consumeForever } from '../kafka/kafka-tools.ts'
 import { ProgramExit, unsupported } from '../outcome.ts'
 import {
   errorText,
@@ -49,6 +50,11 @@ export const TOPIC_COMMANDS: Readonly<Record<string, RpkCommand>> = {
     minArguments: 1,
     change: 'configs',
     run: alterConfig,
+  },
+  'topic consume': {
+    options: 'group|g= offset|o= format|f= partitions|p= regex|r pretty-print',
+    minArguments: 1,
+    run: consume,
   },
   'topic list': { options: 'internal|i regex|r detailed|d format=', run: list },
   'topic describe': {
@@ -163,6 +169,13 @@ async function selectNames({ flags }: RpkCall, admin: Admin): Promise<readonly s
   const patterns = flags.positionals.map((source) => compilePatternOption('--regex', source))
   const names = (await admin.listTopics()).map(({ name }) => name)
   return names.filter((name) => patterns.some((pattern) => pattern.test(name)))
+}
+
+/** Only a consumer without a limit is supported. */
+async function consume({ call, flags }: RpkCall): Promise<void> {
+  if (/:|\d-/.test(flags.value('offset') ?? ''))
+    throw unsupported('rpk topic consume with an end offset')
+  throw new ProgramExit(await consumeForever(call, 'rpk topic consume'))
 }
 
 function summaryOf({ name, partitions }: Topic): Record<string, string | number> {
