@@ -87,7 +87,7 @@ it('runs the scripts of a project in order, and names those that do not finish',
     projectFolder({
       'compose.yaml': { services },
       'topics/Dockerfile': 'FROM apache/kafka\nWORKDIR /app\nCOPY *.sh list ./\nCMD ["./run.sh"]',
-      'topics/run.sh': `apk add jq; sleep 30\nwhile read n p; do /opt/kafka/bin/${CREATE} $n --partitions $p; done < list`,
+      'topics/run.sh': `apk add jq; getent hosts kafka; sleep 30\nwhile read n p; do /opt/kafka/bin/${CREATE} $n --partitions $p; done < list`,
       'topics/list': 't-orders 3\n',
     }),
   )
