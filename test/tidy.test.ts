@@ -287,6 +287,7 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   ],
   fixture: [
     'src/base',
+    'connect/api/errors.ts',
     'connect/check/jars/plugin-jars.ts',
     'src/ports',
     'src/real',
