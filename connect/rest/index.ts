@@ -1,3 +1,2 @@
 export { HttpInterWorkerClient } from './http-inter-worker-client.ts'
 export { RestServer } from './rest-server.ts'
-export { REBALANCE_EXPECTED } from '../api/errors.ts'

@@ -58,7 +58,7 @@ const CONNECT_CHUNKS = [
   { chunk: 'connect-api', entry: 'connect/main/connector-thread' },
   { chunk: 'connectors', entry: 'connect/bundled/index' },
   { chunk: 'connect-runtime', entry: 'connect/main/task-thread' },
-  { chunk: 'connect-worker', entry: 'fixture/connect/connect-workers' },
+  { chunk: 'connect-worker', entry: 'fixture/connect/inline-worker' },
 ]
 /** The fixture's modules import the broker, and a thread's entry point runs when it is loaded. */
 const NOT_IN_CONNECT_CHUNKS = /^fixture\/|^connect\/main\/(connector|task)-thread\.ts$/
