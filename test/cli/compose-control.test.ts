@@ -176,6 +176,13 @@ it("shows the project's Connect and registry on the port of its UI", async () =>
   expect(ready.dashboardUrl).toBe(`http://localhost:${port}`)
   await cli.text(new RegExp(`kafdrop.*warning.*port ${busy}`), 'stderr')
 
+  // The worker keeps polling its own topics, but is not a client under test.
+  const fetches = async () => ((await call('GET /requests?api=Fetch')) as unknown[]).length
+  await expect.poll(fetches).toBeGreaterThan(await fetches())
+  expect(await call('POST /diagnosis')).toMatchObject({
+    text: expect.stringContaining('no client connected'),
+  })
+
   await call('POST /topics/orders/records', {
     records: ['book'],
     valueSchema: { schema: '"string"' },

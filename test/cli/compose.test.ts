@@ -153,9 +153,17 @@ it('enforces a mounted JAAS file, and keeps data in --data-dir', async () => {
   const kafka = kraftService(await findFreePort(), environment, {
     volumes: ['./jaas:/etc/jaas.conf'],
   })
-  const init = { image: 'apache/kafka', command: 'kafka-topics.sh --create --topic orders' }
+  const init = {
+    image: 'apache/kafka',
+    command:
+      '/opt/kafka/bin/kafka-topics.sh --bootstrap-server kafka:19092 --command-config /client --create --topic orders',
+    volumes: ['./client:/client'],
+  }
   const files = {
     'compose.yaml': { services: { kafka, init } },
+    client: `security.protocol=SASL_PLAINTEXT
+      sasl.mechanism=PLAIN
+      sasl.jaas.config=org.apache.kafka.common.security.plain.PlainLoginModule required username="admin" password="s3cret";`,
     jaas: `KafkaServer { org.apache.kafka.common.security.plain.PlainLoginModule required
       username="admin" password="s3cret" user_admin="s3cret"; };`,
   }
