@@ -4,6 +4,8 @@ import { printWarning } from './print-problem.ts'
 
 /** Each language package sets it for its engine. */
 const VARIABLE = 'KAFKETTE_LANGUAGE'
+/** The flags that apply to our warnings, and that only Node's printer follows. */
+const WARNING_FLAGS = /--(trace|redirect).warnings|--disable.warning\W+kafkette/i
 
 export function adaptToCaller(): void {
   const wanted = process.env[VARIABLE] || 'shell'
@@ -20,8 +22,7 @@ export function adaptToCaller(): void {
 function printOwnWarnings(): void {
   const printers = process.listeners('warning')
   const nodeFlags = [...process.execArgv, process.env['NODE_OPTIONS']].join(' ')
-  // Only Node's printer follows flags such as --disable-warning.
-  if (printers.length === 0 || /--\w+[-_]warning/.test(nodeFlags)) return
+  if (printers.length === 0 || WARNING_FLAGS.test(nodeFlags)) return
 
   process.removeAllListeners('warning').on('warning', (warning) => {
     if (warning.name === 'KafketteWarning' && 'code' in warning) {
