@@ -48,7 +48,7 @@ async function describe(query: ProjectQuery): Promise<ProjectState> {
 
   try {
     const state = await describeCluster(plan, running)
-    const notRun = [...running.unfinished, ...workers]
+    const notRun = new Set([...running.unfinished, ...workers])
     return {
       ...state,
       others: [
@@ -56,7 +56,7 @@ async function describe(query: ProjectQuery): Promise<ProjectState> {
         ...workers.map((name) => `the Connect worker ${name} and its connectors`),
       ],
       unfinished: whole.scripts
-        .filter(({ service, text }) => notRun.includes(service.name) && !isOnlyForConnect(text))
+        .filter(({ service, text }) => notRun.has(service.name) && !isOnlyForConnect(text))
         .map(({ service }) => service.name),
     }
   } finally {

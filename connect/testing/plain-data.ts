@@ -62,6 +62,6 @@ export function captureValue(plain: Plain | Value): Value {
   if (Array.isArray(value)) return value.map(captureValue)
   if (!types.isMap(value)) return value
 
-  const entries = [...(value as ReadonlyMap<Value, Value>)]
+  const entries = [...value]
   return new Map(entries.map(([key, item]) => [key, captureValue(item)]))
 }

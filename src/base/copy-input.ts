@@ -34,6 +34,7 @@ function createCopy(value: object): object {
     case 'Set':
       return new Set()
     case 'Date':
+      // oxlint-disable-next-line no-restricted-globals -- it does not read the clock
       return new Date(Number(value))
     case 'Uint8Array':
       return Buffer.isBuffer(value) ? Buffer.from(value) : new Uint8Array(value as Uint8Array)
