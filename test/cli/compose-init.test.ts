@@ -51,6 +51,7 @@ it('runs the scripts of a project in order, and names those that do not finish',
       { restart: 'on-failure' },
     ),
     topics: { build: 'topics' },
+    partial: scriptService(`${CREATE} fine; ${CREATE} wide --replication-factor 9; true`),
     broken: scriptService(`\n${CREATE} t-guess$(python3 suffix.py)`),
     guessing: scriptService(produce('t-guess'), { depends_on: ['broken'] }),
     lost: scriptService('kafka-topics --bootstrap-server kafka:1 --create --topic t-lost'),
@@ -101,6 +102,7 @@ it('runs the scripts of a project in order, and names those that do not finish',
 
   const { stderr } = cli
   expect(stderr).toContain('broken | warning: command, line 2: Kafkette cannot run python3')
+  expect(stderr).toContain('partial | the script had errors in its topics')
   expect(stderr).toContain('no server listens at kafka:1')
   expect(stderr).toContain('blocked | warning: it did not run, because lost failed')
 })
