@@ -62,6 +62,7 @@ export async function startProject(
     logLevel: flags.logLevel ?? 'warn',
     timeoutMs: flags.timeout ?? TIMEOUT_MS,
     isWatched: hasCommand || control.hasServers || flags.diagnosisRequests === true,
+    hasChecks: control.hasServers,
     trace: flags.trace,
     programs: async () => (await import('./programs/index.ts')).PROGRAMS,
     signal,
