@@ -6,6 +6,7 @@ import { logLevelOption } from '../log-flags.ts'
 import { collect, duration } from '../option-values.ts'
 import { tokenFileOption } from '../secret-input.ts'
 import { addServeOptions, serve } from '../start/serve.ts'
+import { traceOption } from '../start/cluster-flags.ts'
 
 export function composeCommand(): Command {
   const command = new Command('compose')
@@ -65,7 +66,7 @@ function addControlOptions(command: Command): Command {
     .option('--dashboard-port <port>', 'serve the dashboard on this port instead', parsePort)
     .addOption(allowedHostOption())
     .addOption(tokenFileOption())
-    .option('--trace [dir]', 'keep an HTML trace of a failed command (default: in kafkette-traces)')
+    .addOption(traceOption())
 }
 
 const EXAMPLES = `

@@ -15,6 +15,7 @@ import {
   registryPortOption,
   registryVersionOption,
   securityOptions,
+  traceOption,
 } from '../start/cluster-flags.ts'
 import type { StartFlags } from '../start/start-options.ts'
 import { serviceOf } from '../start/ready-output.ts'
@@ -84,10 +85,7 @@ export function startCommand(): Command {
       ),
     )
     .option('--dashboard', 'serve a web page that shows the cluster and injects faults')
-    .option(
-      '--trace [dir]',
-      'keep an HTML trace of a failed command or test (default: in kafkette-traces)',
-    )
+    .addOption(traceOption())
     .option('-s, --set <name=value>', 'set a Kafka broker config; may be repeated', addSetting)
     .addOption(setFileOption())
   addServeOptions(command).addOption(logLevelOption('warn')).addOption(logFormatOption())

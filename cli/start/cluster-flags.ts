@@ -89,3 +89,10 @@ function addUser(
   }
   return { ...earlier, [name]: password }
 }
+
+export function traceOption(): Option {
+  return new Option(
+    '--trace [dir]',
+    'keep an HTML trace of a failed command or test (default: in kafkette-traces)',
+  )
+}

@@ -40,7 +40,7 @@ export function toPlain(value: Value): Plain {
 }
 
 /** Connect data passes through unchanged, so a test can also send a `Struct`. */
-export function toConnectValue(plain: Plain | Value): Value {
+function toConnectValue(plain: Plain | Value): Value {
   if (plain === null || typeof plain !== 'object' || Buffer.isBuffer(plain)) return plain
   if (types.isDate(plain)) return new Instant(plain.getTime())
   const isConnect =
