@@ -1,9 +1,10 @@
 import { relative } from 'node:path'
 import type { Note } from '../../fixture/compose/images/index.ts'
+import { namesBroker } from '../../fixture/compose/init/find-scripts.ts'
 import { idOf } from '../../fixture/compose/kafka-clusters.ts'
 import { addressesOf, bootstrapServersOf, type Plan } from '../../fixture/compose/plan.ts'
 import type { RunningProject } from '../../fixture/compose/running-project.ts'
-import type { Server } from '../../fixture/compose/servers.ts'
+import type { Server, Skipped } from '../../fixture/compose/servers.ts'
 import { colors } from '../../src/real/colors.ts'
 import { widthOf } from '../columns.ts'
 
@@ -47,7 +48,11 @@ export function describePlan({ project, servers, skipped, scripts }: Plan): stri
         .flatMap((sources) => row(colors.green('run '), `init script in its ${sources}`, [])),
     ]
   })
-  for (const [reason, members] of Map.groupBy(unrelated, (each) => each.reason)) {
+  const reasonOf = ({ service, kind, reason }: Skipped): string =>
+    kind === 'other' && namesBroker(service, servers)
+      ? 'a Kafka client; any topics that it would create are missing'
+      : reason
+  for (const [reason, members] of Map.groupBy(unrelated, reasonOf)) {
     const names = members.map(({ service }) => service.name).join(', ')
     rows.push(`${colors.dim('skip')}  ${printable(`${names.padEnd(width)}  ${reason}`)}`)
   }
