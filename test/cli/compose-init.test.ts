@@ -1,3 +1,4 @@
+import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { Kafka, logLevel, type KafkaConfig } from 'kafkajs'
 import { expect, it, onTestFinished } from 'vitest'
@@ -109,21 +110,26 @@ it('runs the scripts of a project in order, and names those that do not finish',
 
 it('has the ACLs of a script, also when its second run fails on an existing topic', async () => {
   const init = scriptService(
-    `set -e; ${CREATE} public; ${CREATE} payroll; r=$(kafka-acls ${SERVER} ${GRANT})`,
+    `set -e; ${CREATE} public; ${CREATE} payroll; r=$(kafka-acls ${SERVER} ${GRANT} $(cat /more.txt))`,
+    { volumes: ['./more.txt:/more.txt'] },
   )
   const services = { kafka: kraftService(await findFreePort(), OPEN_BY_DEFAULT), init }
-  const folder = projectFolder({ 'compose.yaml': { services } })
+  const folder = projectFolder({ 'compose.yaml': { services }, 'more.txt': '' })
 
   for (let run = 0; run < 2; run += 1) {
     const cli = compose(folder, '--data-dir', join(folder, 'data'))
     expect(await (await connect(cli)).admin.listTopics()).toEqual(['public'])
     await cli.stop()
   }
+
+  writeFileSync(join(folder, 'more.txt'), '--topic public')
+  expect((await compose(folder, '--data-dir', join(folder, 'data')).end()).code).toBe(2)
 })
 
 it.each([
   `kafka-acls --bootstrap-server kafka:1 ${GRANT} || true`,
   `if [ -f /shared/admin.properties ]; then kafka-acls ${SERVER} ${GRANT}; fi`,
+  `grant() { kafka-acls ${SERVER} ${GRANT}$1; }; grant 1; if [ -f /shared/more ]; then grant 2; fi`,
   `python3 wait.py; kafka-acls ${SERVER} ${GRANT}`,
   `kafka-topics --bootstrap-server kafka:1 --create --topic a && kafka-acls ${SERVER} ${GRANT}; true`,
   'kafka-storage format --add-scram "SCRAM-SHA-256=[name=a,password=$UNSET]"',
@@ -136,7 +142,7 @@ it.each([
 
   expect(code).toBe(2)
   expect(stderr).toMatch(
-    /init: ACLs, users .*\n +(command, line 1: |none of its ACL)[^]*--skip init/,
+    /init: ACLs, users .*\n +(command, line 1: |(none|some) of its ACL)[^]*--skip init/,
   )
 })
 
@@ -147,12 +153,13 @@ it('creates the users that a broker needs before it starts', async () => {
     `kafka-configs --zookeeper zk:2181 --alter --entity-type users --entity-name ${user} --add-config SCRAM-SHA-256=[password=s3cret]`
   const services = {
     zk: { image: 'zookeeper' },
+    stopped: scriptService(`python3 check.py && ${add('c')}`),
     users: scriptService(
       `cub zk-ready zk:2181 9 && ${add('broker')} && nc -z kafka ${port} && ${add('b')}`,
       { image: 'confluentinc/cp-kafka:7.5.0' },
     ),
     kafka: scriptService(
-      `echo '${format}' >> /etc/confluent/docker/ensure; exec /etc/confluent/docker/run`,
+      `keytool -genkeypair && /etc/confluent/docker/bash-config && echo '${format}' >> /etc/confluent/docker/ensure; exec /etc/confluent/docker/run`,
       {
         ports: [`${port}:${port}`],
         environment: {
@@ -176,5 +183,6 @@ it('creates the users that a broker needs before it starts', async () => {
     })
     expect(await admin.listTopics()).toEqual([])
   }
+  expect(cli.stderr).toMatch(/stopped .*users that it did not create cannot log in/)
   expect(cli.stderr).not.toContain('s3cret')
 })
