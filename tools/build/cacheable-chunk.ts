@@ -1,14 +1,14 @@
 // Node's compile cache stores an ES module before it runs, without its lazily compiled functions.
 // A script can be cached after it has run. So a chunk becomes a script with one function, which
 // returns its exports. Scripts get their imports from each other through src/real/code-cache.ts,
-// which is faster than Node's module loader. A module in the chunk's place serves other importers.
+// which is faster than Node's module loader. A module in the chunk's place serves the importers that
+// cannot call that loader.
 import type MagicString from 'magic-string'
 import { posix } from 'node:path'
 import {
   SCRIPT_PARAMETERS,
   wrapInFunction,
   type Chunk,
-  type Chunks,
   type Import,
   type OutputFile,
   type Specifier,
@@ -25,8 +25,8 @@ export interface CachePlan {
   readonly entries: readonly string[]
 }
 
-/** Returns the scripts, and changes their chunks into modules that load them. */
-export function makeCacheable(chunks: Chunks, plan: CachePlan): readonly OutputFile[] {
+/** Returns the scripts. Each of their chunks is removed, or becomes a module that loads the script. */
+export function makeCacheable(chunks: Map<string, Chunk>, plan: CachePlan): readonly OutputFile[] {
   const loader = chunks.get(plan.loader)!
   const cached = new Set(plan.cached)
   const scripts: OutputFile[] = []
@@ -41,7 +41,6 @@ export function makeCacheable(chunks: Chunks, plan: CachePlan): readonly OutputF
     }
 
     scripts.push({ file: file.replace(/\.js$/, '.cjs'), chunk, text: printScript(chunk, loader) })
-    replaceWithLink(chunk, loader)
   }
 
   for (const file of plan.entries) {
@@ -51,7 +50,32 @@ export function makeCacheable(chunks: Chunks, plan: CachePlan): readonly OutputF
       imports.length > 0 && imports.every(({ source }) => cached.has(entry.resolve(source)))
     if (isLinked && entry.body.statements.length === 0) linkImports(entry, loader)
   }
+
+  const modules = [...chunks.values()].filter(({ file }) => !cached.has(file))
+  const needed = new Set([...plan.entries, ...modules.flatMap((each) => neededModules(each, plan))])
+  const unneeded = new Set([...cached].filter((file) => !needed.has(file)))
+  for (const file of cached) {
+    if (unneeded.has(file)) chunks.delete(file)
+    else replaceWithLink(chunks.get(file)!, loader)
+  }
+
+  for (const chunk of modules) {
+    const removed = chunk.imports.filter(({ source }) => unneeded.has(chunk.resolve(source)))
+    if (removed.length > 0) linkImports(chunk, loader, removed)
+  }
   return scripts
+}
+
+/**
+ * The files that a module must import as modules. A linked script runs after all imported modules,
+ * and a program may depend on the order of its imports.
+ */
+function neededModules(chunk: Chunk, { entries }: CachePlan): readonly string[] {
+  const imports = [...chunk.reexports, ...(entries.includes(chunk.file) ? chunk.imports : [])]
+  return [
+    ...imports.map(({ source }) => chunk.resolve(source)),
+    ...chunk.importCalls.map(({ file }) => file),
+  ]
 }
 
 function printScript(chunk: Chunk, loader: Chunk): MagicString {
@@ -102,15 +126,21 @@ function replaceWithLink(chunk: Chunk, loader: Chunk): void {
 }
 
 /** Replaces a module's imports with calls to the loader. */
-function linkImports(chunk: Chunk, loader: Chunk): void {
-  for (const { source, specifiers } of chunk.imports) {
-    const call = `linkChunk(new URL('${source}', import.meta.url).href)`
+function linkImports(
+  chunk: Chunk,
+  loader: Chunk,
+  imports: readonly Import[] = chunk.imports,
+): void {
+  for (const { source, specifiers } of imports) {
+    const call = `linkChunk(new globalThis.URL('${source}', import.meta.url).href)`
     chunk.body.header.push(`const { ${specifiers.map(printProperty).join(', ')} } = ${call};`)
   }
 
-  const path = posix.relative(posix.dirname(chunk.file), loader.file)
   const specifiers = loader.body.exports.filter(({ local }) => local === 'linkChunk')
-  chunk.imports = [{ source: `./${path}`, specifiers }]
+  chunk.imports = [
+    { source: chunk.specifierOf(loader.file), specifiers },
+    ...chunk.imports.filter((each) => !imports.includes(each)),
+  ]
 }
 
 function assertCacheable({ file, imports, body }: Chunk): void {

@@ -20,6 +20,13 @@ export interface Import {
   readonly specifiers: readonly Specifier[]
 }
 
+/** An `import()` of another chunk. The range covers its argument and the closing parenthesis. */
+interface ImportCall {
+  file: string
+  readonly start: number
+  readonly end: number
+}
+
 export interface Statement {
   readonly node: SyntaxNode
   /** The start of the white space and comments before the node. */
@@ -52,6 +59,9 @@ export class Chunk {
   readonly file: string
   readonly text: MagicString
   imports: readonly Import[]
+  /** The `export ... from` statements. Each `local` is the name that this chunk exports. */
+  readonly reexports: readonly Import[]
+  readonly importCalls: readonly ImportCall[]
   readonly #parsed: ParseResult
   #body: Body | undefined
 
@@ -70,6 +80,13 @@ export class Chunk {
         external: name ?? (kind === 'Default' ? 'default' : '*'),
       })),
     }))
+
+    this.reexports = readReexports(this.#parsed)
+    this.importCalls = this.#parsed.module.dynamicImports.flatMap(({ moduleRequest, end }) => {
+      const { start } = moduleRequest
+      const source = /^"(\.[^"]+)"$/.exec(code.slice(start, moduleRequest.end))?.[1]
+      return source === undefined ? [] : { file: this.resolve(source), start, end }
+    })
   }
 
   /** Copying the syntax tree from the native parser is slow, and most chunks do not need it. */
@@ -81,6 +98,11 @@ export class Chunk {
   /** The file that a relative specifier names. */
   resolve(specifier: string): string {
     return posix.join(posix.dirname(this.file), specifier)
+  }
+
+  /** The inverse of `resolve`. */
+  specifierOf(file: string): string {
+    return `./${posix.relative(posix.dirname(this.file), file)}`
   }
 
   printModule(): MagicString {
@@ -114,6 +136,22 @@ export function wrapInFunction(
   return body
     .prepend(`(function(${[...SCRIPT_PARAMETERS, ...parameters].join()}){`)
     .append(`\nreturn {${[...results].join()}}})`)
+}
+
+function readReexports({ module }: ParseResult): readonly Import[] {
+  // The parser also lists an import statement if the module exports one of its names.
+  const importStarts = new Set(module.staticImports.map(({ start }) => start))
+
+  return module.staticExports.flatMap(({ start, entries }) => {
+    const source = entries[0]?.moduleRequest?.value
+    if (source === undefined || importStarts.has(start)) return []
+
+    const specifiers = entries.map(({ exportName, importName }) => ({
+      local: exportName.name ?? '*',
+      external: importName.name ?? '*',
+    }))
+    return { source, specifiers }
+  })
 }
 
 function readBody({ program }: ParseResult): Body {

@@ -5,8 +5,9 @@ import { join } from 'node:path'
 import type { OutputChunk, Plugin } from 'rolldown'
 import { bundleSources, CACHED_CHUNKS, SPLIT_CHUNKS } from './bundle.ts'
 import { makeCacheable } from './cacheable-chunk.ts'
-import { Chunk, type OutputFile } from './chunk.ts'
+import { Chunk } from './chunk.ts'
 import { addCompileHints, findCalledFunctions } from './compile-hints.ts'
+import { removeFacades } from './facades.ts'
 import { DIST, ROOT, sourcePath, writeOutput } from './manifest.ts'
 import { OPTIONAL_CODE } from './optional-code.ts'
 import { markSourceFiles, splitOptionalCode, type FeatureOf } from './optional-scripts.ts'
@@ -41,12 +42,16 @@ export async function writeOptimizedBundle(
 function writeChunks(bundled: readonly OutputChunk[], maps: SourceMapWriter | undefined): void {
   const chunks = new Map(bundled.map(({ fileName, code }) => [fileName, new Chunk(fileName, code)]))
   const filesOf = (test: (chunk: OutputChunk) => boolean): readonly string[] =>
-    bundled.filter(test).map(({ fileName }) => fileName)
+    bundled
+      .filter(test)
+      .map(({ fileName }) => fileName)
+      .filter((file) => chunks.has(file))
 
   const called = findCalledFunctions(chunks, DIST)
   for (const [file, ends] of Object.entries(called))
     addCompileHints(chunks.get(file)!, new Set(ends))
 
+  removeFacades(chunks, bundled)
   const optional = splitOptionalCode(chunks, listFeatures())
   const sources = new Set(expandGlobs(CACHED_SOURCES))
   const cached = makeCacheable(chunks, {
@@ -57,11 +62,9 @@ function writeChunks(bundled: readonly OutputChunk[], maps: SourceMapWriter | un
     loader: filesOf(({ name }) => name === 'code-cache')[0]!,
     entries: filesOf(({ isEntry }) => isEntry),
   })
-  for (const file of findUnusedModules(bundled, cached)) {
-    chunks.delete(file)
-    // `findCalledFunctions` has written it.
-    rmSync(join(DIST, file))
-  }
+
+  // `findCalledFunctions` has written every chunk.
+  for (const { fileName } of bundled) if (!chunks.has(fileName)) rmSync(join(DIST, fileName))
   const modules = [...chunks].map(([file, chunk]) => ({ file, chunk, text: chunk.printModule() }))
 
   const origins = new Map(bundled.map((chunk) => [chunk.fileName, chunk]))
@@ -76,20 +79,6 @@ function isCached({ name, moduleIds }: OutputChunk, sources: ReadonlySet<string>
 
   // The command `kafkette cluster` has a chunk of the same name as the brokers'.
   return CACHED_CHUNKS.has(name) && !moduleIds.some((id) => sourcePath(id).startsWith('cli/'))
-}
-
-/** A script needs a module in its place only if an ES module imports it. */
-function findUnusedModules(
-  bundled: readonly OutputChunk[],
-  scripts: readonly OutputFile[],
-): ReadonlySet<string> {
-  const replaced = new Set(scripts.map(({ chunk }) => chunk.file))
-  const used = bundled
-    .filter(({ fileName, isEntry }) => isEntry || !replaced.has(fileName))
-    .flatMap(({ fileName, imports, dynamicImports }) => [fileName, ...imports, ...dynamicImports])
-
-  for (const file of used) replaced.delete(file)
-  return replaced
 }
 
 function markSplitChunks(): Plugin {

@@ -63,6 +63,8 @@ describe('a cacheable chunk', () => {
   function split(name: string, code: string, entries: readonly string[] = []): void {
     const file = `chunks/${name}.js`
     bundled.set(file, code)
+    // The tests import the chunk, which keeps its module only if the package does so too.
+    bundled.set('chunks/importer.js', `import("./${name}.js")`)
     const chunks = new Map([...bundled].map(([path, text]) => [path, new Chunk(path, text)]))
 
     const scripts = makeCacheable(chunks, { cached: [file], loader: 'chunks/loader.js', entries })
@@ -103,6 +105,19 @@ describe('a cacheable chunk', () => {
 
   it('runs once, however it is imported', () => {
     expect(use({}, SHARE)).toBe('true,true,true,true\n')
+  })
+
+  it('needs no module if other chunks only import it statically', () => {
+    bundled.set('chunks/shared.js', 'const state = {}\nexport { state }')
+    const user = 'import { state } from "./shared.js"\nconst URL = state\nexport { URL as state }'
+    bundled.set('chunks/module.js', user)
+    split('script', user)
+
+    const program = `import { state as a } from './dist/chunks/module.js'
+      import { state as b } from './dist/chunks/script.js'
+      console.log(a, a === b)`
+    expect(use({}, program)).toBe('{} true\n')
+    expect(readdirSync(join(folder, 'dist/chunks'))).not.toContain('shared.js')
   })
 
   it('ignores a stale cache, even if the source has the same length and an older time', () => {
