@@ -73,10 +73,10 @@ export function loadChunk(file: URL, packageRoot: URL): Chunk {
   const source = sources.get(path) ?? readFileSync(path)
   if (!isCacheEnabled()) return runWithoutCache(source.toString(), path) as Chunk
   const [root, name] = [fileURLToPath(packageRoot), paths.basename(path, '.cjs')]
-  const fileIn = (directory: string): string => `${root}${directory}/${profile}/${name}`
-  const cacheFile = fileIn(`${WRITTEN_CACHES}/${RUNTIME}`)
+  const cacheFile = `${root}${WRITTEN_CACHES}/${RUNTIME}/${profile}/${name}`
+  const shippedFile = `${root}${SHIPPED_CACHE}/${name}`
   const sourceCrc = crc32(source)
-  const cachedData = readCache(cacheFile, sourceCrc) ?? readCache(fileIn(SHIPPED_CACHE), sourceCrc)
+  const cachedData = readCache(cacheFile, sourceCrc) ?? readCache(shippedFile, sourceCrc)
   const script = new vm.Script(source.toString(), { filename: path, cachedData })
   if (cachedData === undefined || script.cachedDataRejected === true) {
     uncached.set(cacheFile, { script, sourceCrc })

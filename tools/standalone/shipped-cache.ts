@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process'
-import { mkdtempSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+import { cpSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { SHIPPED_CACHE, WRITTEN_CACHES } from '../../src/real/code-cache.ts'
@@ -38,6 +38,10 @@ export function addShippedCache(node: string, packageRoot: string): void {
   const written = join(packageRoot, WRITTEN_CACHES)
   const [runtime, ...others] = readdirSync(written)
   if (runtime === undefined || others.length > 0) throw new Error(`Expected 1 cache in ${written}`)
-  renameSync(join(written, runtime), join(packageRoot, SHIPPED_CACHE))
+
+  // The command ran brokers too, so broker processes can share its files, which replace theirs.
+  for (const profile of ['brokers', 'commands']) {
+    cpSync(join(written, runtime, profile), join(packageRoot, SHIPPED_CACHE), { recursive: true })
+  }
   rmSync(join(written, '..'), { recursive: true })
 }
