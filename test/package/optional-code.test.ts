@@ -26,8 +26,8 @@ import { fetchRaw, messageSet, produceRaw } from '../support/client/message-sets
 import { eventually } from '../support/eventually.ts'
 import { UserProject } from './support/user-project.ts'
 
-/** What a default cluster may load: about 1% more than it does. */
-const BUDGET = { bytes: 1_600_000, files: 12, modules: 463 }
+/** What a default cluster may load: a little more than it does. */
+const BUDGET = { bytes: 1_640_000, files: 11, modules: 471 }
 
 interface LoadedCode {
   readonly files: readonly { name: string; bytes: number; neededBy: readonly string[] }[]
@@ -50,6 +50,15 @@ describe('a default cluster', () => {
       loaded.files.filter(({ name }) => isExtra(name)),
       'The code in "neededBy" must not read the feature\'s exports until the feature is used',
     ).toEqual([])
+  })
+
+  it('loads nothing that only a failed test, a trace or Compose needs', () => {
+    const paths = loaded.modules.map(({ path }) => path)
+    expect(
+      paths
+        .filter((path) => /^fixture\/(compose|diagnosis|test-failures|trace)\//.test(path))
+        .sort(),
+    ).toEqual(['fixture/diagnosis/diagnoser.ts', 'fixture/test-failures/detect-runner.ts'])
   })
 
   it('stays within its budget of bytes, files and source modules', () => {
@@ -244,6 +253,11 @@ describe('optional code', () => {
     expect((await k.read('orders')).map(({ json }) => json)).toEqual([{ id: 1 }])
     expect(k.events({ kind: 'broker.unfenced' })).toHaveLength(1)
     await k.check.noAckedLoss()
+  })
+
+  it('gives advice in an error message', async () => {
+    await using k = await startCluster({ brokers: 1 })
+    expect(() => k.registry).toThrow('registry: true')
   })
 
   it('enforces a policy', async () => {

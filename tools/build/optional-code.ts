@@ -77,6 +77,7 @@ export const OPTIONAL_CODE: Readonly<Record<string, readonly string[]>> = {
     'broker/node/voter-discovery.ts',
     'broker/replica/delayed-delete-records.ts',
     'broker/replica/log-manager/future-log.ts',
+    'broker/storage/voters-checkpoint.ts',
   ],
   failover: [
     apis(23, 54, 56),
@@ -115,11 +116,6 @@ export const OPTIONAL_CODE: Readonly<Record<string, readonly string[]>> = {
 
   // The fixture, its client and the real ports.
   advice: ['fixture/base/caller-names.ts'],
-  records: [
-    'fixture/base/{record-capture,record-text}.ts',
-    'fixture/registry/produce-options.ts',
-    'src/base/copy-input.ts',
-  ],
   tls: [
     'fixture/security/certificates.ts',
     'src/real/{key-stores,tls-client,tls-protocols,tls-server,tls-settings}.ts',
@@ -130,7 +126,7 @@ export const OPTIONAL_CODE: Readonly<Record<string, readonly string[]>> = {
     'fixture/security/{acl-notation,cluster-security,common-name,scram-users,stored-security}.ts',
     'src/base/{jaas-config,scram}.ts',
     'src/client/security/!(protocol-mismatch|secured-network).ts',
-    'src/real/node-token-endpoint.ts',
+    'src/real/node-{jwks,token-endpoint}.ts',
   ],
   'data-directories': [
     'fixture/node/cluster-file.ts',
@@ -160,7 +156,10 @@ export const OPTIONAL_CODE: Readonly<Record<string, readonly string[]>> = {
     'src/client/producer/transaction-*',
     'src/client/{share,topic-log}/*',
   ],
-  'client-admin': ['src/client/admin/!(admin|admin-channel|admin-topics).ts'],
+  'client-admin': [
+    'src/client/admin/!(admin|admin-channel|admin-topics).ts',
+    'src/client/exception-classes.ts',
+  ],
   'connect-support': [
     'node_modules/dot-properties/**',
     'platform/registry/**',
