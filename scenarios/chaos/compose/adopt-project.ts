@@ -46,7 +46,10 @@ const MIN_RETENTION: Readonly<Record<string, number>> = {
   'retention.bytes': 100 * 1024 * 1024,
 }
 
-/** Returns the settings, and lines that say what was taken from the project and what was not. */
+/**
+ * Returns the settings, and lines that say what was taken from the project and what was not.
+ * @internal
+ */
 export function adoptProject(
   state: ProjectState,
   overrides: Overrides,
