@@ -58,7 +58,7 @@ export async function expectDiagnoses(
 ): Promise<void> {
   const { command, cases } = RUNS[run]
   const output = await project.run(
-    `cd runners/diagnosis; report=report-$$; ${command} 2>&1; test $? = 1 && echo ${SEPARATOR} && cat $report`,
+    `cd runners/diagnosis; report=report-$$; ${command} 2>&1 || code=$?; test "$code" = 1 && echo ${SEPARATOR} && cat $report`,
   )
   const [printed = '', report = ''] = output.split(SEPARATOR)
   const failures = run === 'jest' ? jestFailures(report) : junitFailures(report)
