@@ -69,6 +69,7 @@ export type { ScopedError } from './server/request-split.ts'
 export {
   batchResults,
   type BatchResult,
+  type DigestFilter,
   type LogPosition,
   type SentBatch,
 } from './server/sent-batches.ts'

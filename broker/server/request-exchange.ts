@@ -12,7 +12,7 @@ import { decodeFromBuffer, decodeMessage, encodeToBuffer } from '../../src/wire/
 import type { RequestedTopic, Struct } from '../../src/wire/topic-layout.ts'
 import { produceHandler } from '../api/00-produce.ts'
 import { remainingRequest, type ScopedError } from './request-split.ts'
-import { sentBatches, type LogPosition, type SentBatch } from './sent-batches.ts'
+import { sentBatches, type DigestFilter, type LogPosition, type SentBatch } from './sent-batches.ts'
 import type { RequestHandler, RequestContext, Respond } from '../api/request-context.ts'
 
 /** The name of a Kafka protocol error. */
@@ -37,6 +37,11 @@ export function isNodeClient(clientId: string | null): boolean {
  * `exchange.handle`, or call `respond` at most once. The connection waits until it responds.
  */
 export interface RequestInterceptor {
+  /**
+   * True while it passes each request on at once and keeps none of its bytes. Produce requests are
+   * then pipelined, as they are without an interceptor.
+   */
+  readonly isPassive?: boolean
   intercept(exchange: RequestExchange, respond: Respond<unknown>): void
 }
 
@@ -135,13 +140,14 @@ export class RequestExchange {
   }
 
   /** The batches of a Produce request. Call it before `handle`, which modifies them in place. */
-  sentBatches(): readonly SentBatch[] {
+  sentBatches(shouldDigest: DigestFilter = () => true): readonly SentBatch[] {
     if (this.api !== 'Produce') return NO_BATCHES
     const { topicsById, topicsByName } = this.#context.services.image()
-    return sentBatches(this.request as RequestOf<'Produce'>, (name, id) => {
-      const topic = name === '' ? topicsById.get(id) : topicsByName.get(name)
-      return topic ?? { name, id }
-    })
+    return sentBatches(
+      this.request as RequestOf<'Produce'>,
+      (name, id) => (name === '' ? topicsById.get(id) : topicsByName.get(name)) ?? { name, id },
+      shouldDigest,
+    )
   }
 
   /** Where this broker would append a batch; null unless it leads the partition. */

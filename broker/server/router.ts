@@ -70,10 +70,10 @@ export class Router implements FrameRoute {
     this.#release = release
     this.#interceptor = interceptor
     this.#audit = audit
-    // An interceptor may hold a request, so it gets one at a time and in memory of its own.
-    const isPipelined = interceptor === null && this.#routes.has(produceApi.key)
-    this.produces = isPipelined
-      ? { accepts: isProduce, combine: (dispatch) => services.replicas.combineAppends(dispatch) }
+
+    const accepts = (frame: Buffer): boolean => isProduce(frame) && this.#isPipelined
+    this.produces = this.#routes.has(produceApi.key)
+      ? { accepts, combine: (dispatch) => services.replicas.combineAppends(dispatch) }
       : null
   }
 
@@ -141,9 +141,14 @@ export class Router implements FrameRoute {
       emitRequestOutcome(exchange, context, outcome === 'close' ? outcome : response)
       done(outcome)
     }
-    if (target.allowsPipelining?.(request) === true) origin.allowPipelining?.()
+    if (this.#isPipelined && target.allowsPipelining?.(request) === true) origin.allowPipelining?.()
     if (this.#interceptor === null) target.handle(context, request, respond)
     else this.#interceptor.intercept(exchange, respond)
+  }
+
+  /** An interceptor that may hold a request gets one at a time, and in memory of its own. */
+  get #isPipelined(): boolean {
+    return this.#interceptor === null || this.#interceptor.isPassive === true
   }
 
   #load(apiKey: number): AnyHandler | undefined {

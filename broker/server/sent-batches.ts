@@ -31,17 +31,24 @@ export interface BatchResult {
   readonly offset: number
 }
 
+/** Selects the batches to digest. The others get empty `digests` and no `preview`. */
+export type DigestFilter = (topicId: string, header: BatchHeader) => boolean
+
+const UNDIGESTED = { digests: '', preview: null }
+
 /** The well-formed batches of a Produce request. */
 export function sentBatches(
   { topicData }: ProduceRequest,
   topicOf: (name: string, id: string) => { readonly name: string; readonly id: string },
+  shouldDigest: DigestFilter,
 ): readonly SentBatch[] {
   // If a request lists a partition twice, the last entry wins, as in the handler.
   const batches = new Map<string, SentBatch | null>()
   for (const { name, topicId: id, partitionData } of topicData) {
     const { name: topic, id: topicId } = topicOf(name, id)
     for (const { index: partition, records } of partitionData) {
-      const batch = records === null ? null : summarize({ topic, topicId, partition }, records)
+      const batch =
+        records === null ? null : summarize({ topic, topicId, partition }, records, shouldDigest)
       batches.set(`${topic}/${topicId}/${partition}`, batch)
     }
   }
@@ -70,11 +77,14 @@ export function batchResults(
 function summarize(
   { topic, topicId, partition }: Pick<SentBatch, 'topic' | 'topicId' | 'partition'>,
   sent: Buffer,
+  shouldDigest: DigestFilter,
 ): SentBatch | null {
   try {
     const bytes = isMessageSet(sent) ? upConvert(sent) : sent
     const header = readBatchHeader(bytes, 0)
-    const { digests, preview } = digestBatch(header, bytes, 0)
+    const { digests, preview } = shouldDigest(topicId, header)
+      ? digestBatch(header, bytes, 0)
+      : UNDIGESTED
     const { producerId, producerEpoch, baseSequence, isTransactional } = header
     const { recordCount: records, maxTimestamp: timestampMs } = header
     return {

@@ -38,7 +38,7 @@ async function describe(query: ProjectQuery): Promise<ProjectState> {
   const running = new RunningProject(plan, {
     logLevel: 'error',
     timeoutMs: query.timeoutMs,
-    isWatched: true,
+    recording: 'sample',
     isPrivate: true,
     programs: async () => (await import('./programs/index.ts')).PROGRAMS,
     signal: aborter.signal,

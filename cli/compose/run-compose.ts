@@ -1,7 +1,7 @@
 import { resolve } from 'node:path'
 import { callerLanguage, setCallerLanguage } from '../../fixture/base/caller-language.ts'
 import { addressesOf, planProject, type Plan } from '../../fixture/compose/plan.ts'
-import { RunningProject } from '../../fixture/compose/running-project.ts'
+import { RunningProject, type RunOptions } from '../../fixture/compose/running-project.ts'
 import { bootstrapVariables } from '../../fixture/internal.ts'
 import { colors } from '../../src/real/colors.ts'
 import { removeDirectory, temporaryDirectory } from '../../src/real/data-directory.ts'
@@ -61,8 +61,7 @@ export async function startProject(
   const running = new RunningProject(plan, {
     logLevel: flags.logLevel ?? 'warn',
     timeoutMs: flags.timeout ?? TIMEOUT_MS,
-    isWatched: hasCommand || control.hasServers || flags.diagnosisRequests === true,
-    hasChecks: control.hasServers,
+    recording: recordingOf(flags, hasCommand, control.hasServers),
     trace: flags.trace,
     programs: async () => (await import('./programs/index.ts')).PROGRAMS,
     signal,
@@ -101,6 +100,16 @@ export async function startProject(
     ...(served.length > 0 && { diagnose: (options) => running.diagnose(options) }),
     stop,
   }
+}
+
+function recordingOf(
+  flags: ComposeFlags,
+  hasCommand: boolean,
+  hasDashboard: boolean,
+): RunOptions['recording'] {
+  if (flags.controlPort !== undefined) return 'all'
+  if (hasCommand || flags.diagnosisRequests === true) return 'diagnosis'
+  return hasDashboard ? 'sample' : 'none'
 }
 
 function log(service: string, line: string): void {

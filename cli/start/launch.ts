@@ -1,10 +1,5 @@
-import { CONTAINER_PORT, HOST } from '../../fixture/internal.ts'
-import {
-  startCluster,
-  type Cluster,
-  type ControlServer,
-  type StartClusterOptions,
-} from '../../fixture/index.ts'
+import { clusterOptions, CONTAINER_PORT, HOST, startWithOptions } from '../../fixture/internal.ts'
+import type { Cluster, ControlServer, StartClusterOptions } from '../../fixture/index.ts'
 import { ConfigError } from '../../src/base/errors.ts'
 import { printWarning } from '../print-problem.ts'
 import { readSettings, readToken, readUsers } from '../secret-input.ts'
@@ -55,20 +50,14 @@ export async function launch(
     printWarning('Traces need a command or --control-port; without them, no failure is reported')
   }
   const token = tokenOf(flags, options)
-  const { tls, users, acls } = options.security ?? {}
-  const security = {
-    tls: tls || undefined,
-    user: users,
-    acls: acls && (flags.acls ?? flags.config),
-    set: Object.fromEntries(Object.entries(options.properties ?? {}).map(([k, v]) => [k, `${v}`])),
-  }
+  const security = securityFlags(flags, options)
   const variables = readStartVariables(process.env, hasCommand, printWarning, security, options)
   const { properties, clusterId, topics } = variables
   const logging = loggingFromVariables(process.env, options.logLevel, printWarning)
   const [dashboard, metrics] = [options.dashboard, options.metrics].map(
     (server) => server && { token, ...(server !== true && server) },
   )
-  const cluster = await startCluster({
+  const resolved = clusterOptions({
     clusterId,
     ...options,
     ...(topics && { topics: { ...topics, ...options.topics } }),
@@ -85,6 +74,10 @@ export async function launch(
     logLevel: logging.logLevel,
     signal: options.signal === undefined ? signal : AbortSignal.any([signal, options.signal]),
   })
+
+  const onlyDiagnoses = hasCommand && (file.requestLog ?? flags.controlPort) === undefined
+  const recording = onlyDiagnoses ? 'diagnosis' : resolved.recording
+  const cluster = await startWithOptions({ ...resolved, recording })
   if (clusterId !== undefined && clusterId !== cluster.clusterId) {
     printWarning(`CLUSTER_ID is ignored: the data belongs to cluster ${cluster.clusterId}`)
   }
@@ -112,6 +105,20 @@ export async function launch(
   } catch (error) {
     await cluster.stop()
     throw error
+  }
+}
+
+/** The security options under the names of their flags. */
+function securityFlags(
+  flags: StartFlags,
+  { security, properties = {} }: StartClusterOptions,
+): Parameters<typeof readStartVariables>[3] {
+  const { tls, users, acls } = security ?? {}
+  return {
+    tls: tls || undefined,
+    user: users,
+    acls: acls && (flags.acls ?? flags.config),
+    set: Object.fromEntries(Object.entries(properties).map(([k, v]) => [k, `${v}`])),
   }
 }
 

@@ -43,8 +43,7 @@ export function startOptions(
   const defaults: StartClusterOptions = {
     port: hasCommand ? 0 : PORT,
     storage: 'disk',
-    // The diagnosis of a failed command needs the requests.
-    requestLog: hasCommand || flags.controlPort !== undefined,
+    requestLog: flags.controlPort !== undefined,
     // External clients may still be connected when the cluster stops.
     leaks: 'ignore',
     ...(file.security === undefined && { security: { tls: false } }),
