@@ -50,6 +50,7 @@ export function composeCommand(): Command {
       new Option('--dry-run', 'print what would run, and exit').conflicts(['detach', 'readyFile']),
     )
     .option('--lenient', 'start as Kafka does if a security setting has no effect, with a warning')
+    .option('--trust-connectors', "let init scripts' connectors use hosts outside the project")
     .addOption(logLevelOption('warn'))
   return addServeOptions(addControlOptions(command)).addHelpText('after', EXAMPLES).action(compose)
 }

@@ -22,6 +22,7 @@ export interface ComposeFlags extends ServeFlags, LogFlags, ControlFlags {
   readonly protocol?: string
   readonly timeout?: number
   readonly lenient?: boolean
+  readonly trustConnectors?: boolean
   readonly trace?: true | string
   readonly dryRun?: boolean
 }

@@ -73,6 +73,7 @@ it('runs the scripts of a project in order, and names those that do not finish',
       `/docker-entrypoint.sh start &
       until (echo > /dev/tcp/localhost/8083); do sleep 5; done
       curl -X PUT localhost:8083/connectors/pulse/config --json '${JSON.stringify(connector)}'
+      curl -X PUT localhost:8083/connectors/far/config --json '{"connection.url":"http://a.invalid"}'
       sleep infinity`,
       {
         image: 'debezium/connect',
@@ -104,6 +105,7 @@ it('runs the scripts of a project in order, and names those that do not finish',
   const { stderr } = cli
   expect(stderr).toContain('broken | warning: command, line 2: Kafkette cannot run python3')
   expect(stderr).toContain('partial | the script had errors in its topics')
+  expect(stderr).toMatch(/far\/config returned 403.*--trust-connectors/)
   expect(stderr).toContain('no server listens at kafka:1')
   expect(stderr).toContain('blocked | warning: it did not run, because lost failed')
 })
@@ -144,6 +146,27 @@ it.each([
   expect(stderr).toMatch(
     /init: ACLs, users .*\n +(command, line 1: |(none|some) of its ACL)[^]*--skip init/,
   )
+})
+
+it("replaces Redpanda's superusers while it runs", async () => {
+  const port = await findFreePort()
+  const services = {
+    kafka: {
+      image: 'redpandadata/redpanda',
+      ports: [`${port}:${port}`],
+      command: `redpanda start --kafka-addr 0.0.0.0:${port} --advertise-kafka-addr localhost:${port}
+        --set redpanda.enable_sasl=true --set redpanda.superusers=[old]`,
+    },
+    init: scriptService(`export RPK_BROKERS=kafka:${port} RPK_PASS=secret
+      for user in old new; do rpk acl user create $user -p secret; done
+      rpk cluster config set superusers '["new"]'
+      for user in old new; do rpk topic create $user -X user=$user; done`),
+  }
+  const { admin } = await connect(compose(projectFolder({ 'compose.yaml': { services } })), {
+    sasl: { mechanism: 'scram-sha-256', username: 'new', password: 'secret' },
+  })
+
+  expect((await admin.listTopics()).filter((name) => !name.startsWith('_'))).toEqual(['new'])
 })
 
 it('creates the users that a broker needs before it starts', async () => {

@@ -84,16 +84,6 @@ describe('curl and wget', () => {
     expect(container.files.get('reply')).toContain('POST /400')
   })
 
-  it.each([
-    ['{"config":{"connector.class":"FileStreamSource","file":"/a"}}', '"file":"/read/a"'],
-    ['{"file":"/a","n":9007199254740993}', '{"file":"/write/a","n":"9007199254740993"}'],
-    ['{"connection.url":"jdbc:sqlite:/a?b=c"}', 'jdbc:sqlite:/write/a?b=c'],
-    ['{"password":"${file:/a:b}${env:C}"}', '${file:/read/a:b}${env:C}'],
-    ['{"file": }', '{"file": }'],
-  ])('gives a worker its own paths for %s', async (stdin, sent) => {
-    expect((await container.run('curl --json @- web/connectors', { stdin })).out).toContain(sent)
-  })
-
   it("reaches neither this machine's ports nor its files", async () => {
     expect((await container.run(`curl ${ownAddress}`)).exitCode).toBe(7)
     expect((await container.run(`curl -L web/302?http://${ownAddress}`)).exitCode).toBe(7)

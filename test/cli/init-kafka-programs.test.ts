@@ -13,10 +13,11 @@ let k: Cluster
 
 function attach(target: InitContainer, cluster: Cluster): void {
   const superUser = { properties: cluster.clientConfig('java'), network: new NodeNetwork() }
+  const access = { superUser, setSuperUsers: () => Promise.reject(new Error('not a project')) }
   target.serve('kafka:9092', 'broker', cluster.bootstrapServers)
-  target.destinations.set('zk:2181', { kind: 'zookeeper', superUser })
-  target.destinations.set('kafka:8082', { kind: 'redpanda-proxy', superUser })
-  target.destinations.set('kafka:9644', { kind: 'redpanda-admin', superUser })
+  target.destinations.set('zk:2181', { kind: 'zookeeper', ...access })
+  target.destinations.set('kafka:8082', { kind: 'redpanda-proxy', ...access })
+  target.destinations.set('kafka:9644', { kind: 'redpanda-admin', ...access })
 }
 
 /** Returns the output of a call that must succeed. */
@@ -281,8 +282,6 @@ describe('with TLS, SASL and ACLs', () => {
       'kafka-acls --authorizer-properties zookeeper.connect=zk --add --allow-principal User:bob --topic pay-1',
       `${rpk} --user root --password secret acl create --allow-principal ann --operation create,read --topic pay --resource-pattern-type prefixed`,
       `${rpk} -X user=ann -X pass=a,b topic create pay-1`,
-      'rpk cluster config set superusers ["bob"]',
-      `${rpk} -X user=bob -X pass=b topic create any`,
       'kcat -b kafka -t pay-1 -X security.protocol=sasl_ssl -X ssl.ca.location=/ca.pem -X sasl.mechanisms=SCRAM-SHA-512 -X sasl.username=bob -X sasl.password=b',
     ])
       await succeed(line, 'paid', secured)

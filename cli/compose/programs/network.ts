@@ -82,15 +82,15 @@ export function requireBroker(call: ProgramCall, servers: string): void {
 }
 
 /** Finds the cluster of the first address that is a ZooKeeper, or an admin API. */
-export function findSuperUser(
+export function findCluster(
   call: ProgramCall,
   kind: 'zookeeper' | 'redpanda-admin',
   addresses: readonly Address[],
-): SuperUser {
+): Extract<Destination, { superUser: SuperUser }> {
   let unknown: UnsupportedCall | null = null
   for (const address of addresses) {
     const destination = call.resolve(address)
-    if (destination.kind === kind) return destination.superUser
+    if (destination.kind === kind) return destination
     unknown ??= outOfReach(address, destination)
   }
 
@@ -100,7 +100,7 @@ export function findSuperUser(
 
 export function findZooKeeper(call: ProgramCall, servers: string): SuperUser {
   const addresses = servers.split(',').map((text) => parseAddress(text, 2181))
-  return findSuperUser(call, 'zookeeper', addresses)
+  return findCluster(call, 'zookeeper', addresses).superUser
 }
 
 /** TLS verifies the host name that the script used. Throws `UnsupportedCall`. */

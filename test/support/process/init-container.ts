@@ -22,8 +22,8 @@ export class InitContainer {
   /** Makes a server reachable as `name`, and at the address that it advertises. */
   serve(name: string, kind: 'broker' | 'connect' | 'registry', url: string): void {
     const { host, hostname, port } = new URL(url.includes('//') ? url : `tcp://${url}`)
-    const hostPath = (path: string, access: string): string => `/${access}${path}`
-    const destination = { kind, hostPath, address: { host: hostname, port: Number(port) } }
+    const translate = (_: string, body: Buffer): Buffer => body
+    const destination = { kind, translate, address: { host: hostname, port: Number(port) } }
     this.destinations.set(name, destination).set(host, destination)
   }
 

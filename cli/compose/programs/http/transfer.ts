@@ -8,13 +8,12 @@ import {
   type Destination,
   type ProgramCall,
 } from '../../../../fixture/compose/init/program.ts'
-import { messageOf, socketCodeOf } from '../../../../src/base/errors.ts'
+import { ConfigError, messageOf, socketCodeOf } from '../../../../src/base/errors.ts'
 import { splitPair } from '../flags.ts'
 import { assumeReady, openSocket, outOfReach, parseAddress } from '../network.ts'
 import { findFile } from '../files.ts'
 import { unsupported, type Outcome } from '../outcome.ts'
 import { serveRedpandaApi } from '../rpk/admin-api.ts'
-import { withWorkerPaths } from './connector-paths.ts'
 
 const MAX_RESPONSE_BYTES = 16 * 1024 * 1024
 const MAX_TIMEOUT_MS = 2 ** 31 - 1
@@ -79,14 +78,10 @@ export async function transfer(
   if (destination.kind === 'zookeeper')
     return { problem: 'closed', message: 'Empty reply from server' }
 
-  const body =
-    destination.kind === 'connect' && request.body !== undefined
-      ? withWorkerPaths(request.body, destination.hostPath, call.warn)
-      : request.body
   const result =
     'superUser' in destination
       ? jsonResponse(...(await serveRedpandaApi(call, destination, request)))
-      : await send(call, { ...request, body })
+      : await sendTo(call, destination, request)
   if (change !== undefined) outcome.failure = describeFailure(request, result)
   return result
 }
@@ -177,6 +172,22 @@ function jsonResponse(status: number, value?: unknown): Response {
     head: [`HTTP/1.1 ${status} ${reason}`, 'Content-Type: application/json'],
     headers: { 'content-type': 'application/json' },
     body: Buffer.from(value === undefined ? '' : JSON.stringify(value)),
+  }
+}
+
+async function sendTo(
+  call: ProgramCall,
+  destination: Destination,
+  request: Request,
+): Promise<Response | NoResponse> {
+  if (destination.kind !== 'connect' || request.body === undefined) return send(call, request)
+
+  try {
+    const body = destination.translate(request.method.toUpperCase(), request.body)
+    return await send(call, { ...request, body })
+  } catch (error) {
+    if (!(error instanceof ConfigError)) throw error
+    return jsonResponse(403, { error_code: 403, message: error.message })
   }
 }
 

@@ -14,7 +14,6 @@ import { hasAuthorizer } from '../kafka/clients.ts'
 import { unsupported } from '../outcome.ts'
 import { describeHealth } from './admin-api.ts'
 import { section, table, type RpkCall, type RpkCommand } from './rpk-call.ts'
-import { allowEverything } from './security-commands.ts'
 import { topicTable } from './topic-commands.ts'
 
 const WATCH_INTERVAL_MS = 2000
@@ -126,21 +125,22 @@ function setConfig(rpk: RpkCall): Promise<void> {
 
 /** Kafka's listeners and authorizer are fixed at start-up, so a new restriction cannot pass. */
 async function setSecurityProperty(
-  { call }: RpkCall,
+  rpk: RpkCall,
   admin: Admin,
   property: string,
   value: string,
 ): Promise<void> {
+  const { call } = rpk
   if (property.startsWith('admin_api_'))
     return call.warn(`ignoring ${property}: only init scripts reach the admin API`)
 
   const authorizes = await hasAuthorizer(admin)
   if (property === 'superusers') {
     if (!authorizes) return call.warn('ignoring superusers: authorization is off')
-    await allowEverything(admin, splitList(value.replaceAll(/[[\]"']/g, '')))
-    return call.warn(
-      'the new superusers get ACLs that allow everything; DENY ACLs still apply to them, and no superuser is removed',
-    )
+
+    const names = splitList(value.replaceAll(/[[\]"']/g, ''))
+    if (names.some((name) => /[;\n]/.test(name))) throw fixedProperty(property)
+    return rpk.findAdminApi().setSuperUsers(names)
   }
 
   if (property !== 'enable_sasl' && property !== 'kafka_enable_authorization')

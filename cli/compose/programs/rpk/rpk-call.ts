@@ -2,7 +2,7 @@ import type { Change, ProgramCall } from '../../../../fixture/compose/init/progr
 import { KafkaError, type Admin, type Client } from '../../../../src/client/index.ts'
 import type { Flags } from '../flags.ts'
 import { asSuperUser, withClient } from '../kafka/clients.ts'
-import { findSuperUser, parseAddress } from '../network.ts'
+import { findCluster, parseAddress } from '../network.ts'
 import { unsupported, type Outcome } from '../outcome.ts'
 import { readSettings, type Settings } from './profiles.ts'
 
@@ -66,8 +66,12 @@ export class RpkCall {
   }
 
   withAdminApi(run: (admin: Admin) => Promise<void>): Promise<void> {
+    return asSuperUser(this.call, this.findAdminApi().superUser, run)
+  }
+
+  findAdminApi(): ReturnType<typeof findCluster> {
     const addresses = this.hosts('admin.hosts', 9644).map((text) => parseAddress(text, 9644))
-    return asSuperUser(this.call, findSuperUser(this.call, 'redpanda-admin', addresses), run)
+    return findCluster(this.call, 'redpanda-admin', addresses)
   }
 
   print(line: string): void {

@@ -140,23 +140,6 @@ function createAcls(rpk: RpkCall): Promise<void> {
   })
 }
 
-export async function allowEverything(admin: Admin, users: readonly string[]): Promise<void> {
-  const { TOPIC, GROUP, CLUSTER, TRANSACTIONAL_ID } = AclResourceType
-  for (const user of users) {
-    await admin.acls.create(
-      [TOPIC, GROUP, CLUSTER, TRANSACTIONAL_ID].map((resourceType) => ({
-        resourceType,
-        resourceName: resourceType === CLUSTER ? CLUSTER_RESOURCE : '*',
-        patternType: AclPatternType.LITERAL,
-        principal: `User:${user}`,
-        host: '*',
-        operation: AclOperation.ALL,
-        permissionType: AclPermissionType.ALLOW,
-      })),
-    )
-  }
-}
-
 function listAcls(rpk: RpkCall): Promise<void> {
   const { flags } = rpk
   const patternType = codeOf(flags, AclPatternType, flags.value('resource-pattern-type') ?? 'any')
