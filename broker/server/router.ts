@@ -119,8 +119,6 @@ export class Router implements FrameRoute {
       // An interceptor may hold a response or read its records.
       zeroCopy: this.#interceptor === null ? origin.zeroCopy : undefined,
       onDeferred: origin.onDeferred,
-      // An interceptor's copy of the context is much faster if it adds no field.
-      onAppend: undefined,
       onAppended: audit?.onAppended.bind(audit, origin),
       whenDisconnected: origin.whenDisconnected ?? (() => undefined),
       isDisconnected: origin.isDisconnected,
