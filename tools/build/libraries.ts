@@ -5,8 +5,9 @@ import { createRequire } from 'node:module'
 import { join } from 'node:path'
 import { build, type OutputChunk } from 'rolldown'
 import { filterBundlerLog } from './bundler-log.ts'
+import { removeIndentation } from './indentation.ts'
 import { DIST, isExternal, manifest, ROOT, writeOutput } from './manifest.ts'
-import type { SourceMapWriter } from './source-maps.ts'
+import { mapEdits, type SourceMapWriter } from './source-maps.ts'
 
 const LIBRARIES = join(DIST, 'libraries')
 const LAZY_PACKAGE_CALL = /\blazyPackage(?:\$\d+)?\("([^"]+)"\)/g
@@ -55,8 +56,9 @@ export async function writeLibraries(
 
   const libraries = output.filter((file) => file.type === 'chunk')
   for (const library of libraries) {
-    writeOutput(join(LIBRARIES, library.fileName), library.code)
-    maps?.write(`libraries/${library.fileName}`, library)
+    const text = removeIndentation(library.fileName, library.code)
+    writeOutput(join(LIBRARIES, library.fileName), text.toString())
+    maps?.write(`libraries/${library.fileName}`, library, [mapEdits(text)])
   }
 
   writeFileSync(join(LIBRARIES, 'package.json'), '{ "type": "commonjs" }\n')

@@ -8,6 +8,7 @@ import { makeCacheable } from './cacheable-chunk.ts'
 import { Chunk } from './chunk.ts'
 import { addCompileHints, findCalledFunctions } from './compile-hints.ts'
 import { removeFacades } from './facades.ts'
+import { removeIndentation } from './indentation.ts'
 import { DIST, ROOT, sourcePath, writeOutput } from './manifest.ts'
 import { OPTIONAL_CODE } from './optional-code.ts'
 import { markSourceFiles, splitOptionalCode, type FeatureOf } from './optional-scripts.ts'
@@ -40,7 +41,15 @@ export async function writeOptimizedBundle(
 
 /** Runs our own passes on the bundler's chunks, and writes the result. */
 function writeChunks(bundled: readonly OutputChunk[], maps: SourceMapWriter | undefined): void {
-  const chunks = new Map(bundled.map(({ fileName, code }) => [fileName, new Chunk(fileName, code)]))
+  const chunks = new Map<string, Chunk>()
+  const firstEdits = new Map<string, string>()
+  for (const { name, fileName, code } of bundled) {
+    // Users step through the start-up chunks when they debug a test, so those stay readable.
+    const text = SPLIT_CHUNKS.has(name) ? new MagicString(code) : removeIndentation(fileName, code)
+    chunks.set(fileName, new Chunk(fileName, text.toString()))
+    if (maps !== undefined) firstEdits.set(fileName, mapEdits(text))
+  }
+
   const filesOf = (test: (chunk: OutputChunk) => boolean): readonly string[] =>
     bundled
       .filter(test)
@@ -70,7 +79,7 @@ function writeChunks(bundled: readonly OutputChunk[], maps: SourceMapWriter | un
   const origins = new Map(bundled.map((chunk) => [chunk.fileName, chunk]))
   for (const { file, chunk, text } of [...optional, ...cached, ...modules]) {
     writeOutput(join(DIST, file), text.toString())
-    maps?.write(file, origins.get(chunk.file)!, [mapEdits(text)])
+    maps?.write(file, origins.get(chunk.file)!, [firstEdits.get(chunk.file)!, mapEdits(text)])
   }
 }
 
