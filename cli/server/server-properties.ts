@@ -9,6 +9,7 @@ import { readConfigText } from '../../src/real/properties-file.ts'
 import { ownService, printNotes } from '../own-service.ts'
 import { warnOfUnreadVariables } from '../unread-variables.ts'
 import type { Warn } from './kafka-variables.ts'
+import { createsOnlyUsers } from '../../fixture/compose/images/command.ts'
 
 export interface PropertySources {
   readonly file: string | null
@@ -44,14 +45,22 @@ export async function loadServerSettings(
   const yaml = container === null ? null : await import('../../src/real/yaml-file.ts')
   const readYaml = (path: string): unknown =>
     yaml === null || service.readFile(path) === null ? null : yaml.readYamlFile(path)
-  const translated = translateBroker(
-    { ...service, command: container ?? [], readYaml },
+
+  const definition = { ...service, command: container ?? [], readYaml }
+  const runsCommand = createsOnlyUsers(definition)
+  const script = runsCommand ? await import('../../fixture/compose/init/container-users.ts') : null
+  const users = (await script?.runForUsers(definition, warn)) ?? []
+
+  const own = translateBroker(
+    { ...definition, runsCommand },
     {
       file: file === null ? undefined : parsePropertyEntries(readConfigText(file)),
       overrides: overrides.map(parseOverride),
       readsMounts: container !== null,
     },
   )
+  const translated = { ...own, users: [...own.users, ...users] }
+
   rejectZooKeeperMode(translated.properties)
   const origin = translated.membership?.style ?? null
   const broker = origin === null ? translated : await runAlone(translated)

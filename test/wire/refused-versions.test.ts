@@ -14,15 +14,17 @@ function captureWarnings(): () => readonly string[] {
   return () => spy.mock.calls.map(([warning]) => String(warning))
 }
 
-it('warns once of a removed version, and repeats the warning in timeouts', async () => {
+it('warns once of a removed version, and names it as the cause of timeouts', async () => {
   const warnings = captureWarnings()
   await using k = await startCluster({ brokers: 2, topics: { t: {} } })
   for (const id of [1, 1, 2]) await sendHeader(k.broker(id), 8, 1)
 
   const warning = /Client "a" sent OffsetCommit v1.* 3\.9 is the last release/
   expect(warnings()).toEqual([expect.stringMatching(warning)])
-  await expect(k.until.lag('g', 0, { timeoutMs: 1 })).rejects.toThrow(warning)
-  await expect(k.read('t', { count: 1, timeoutMs: 50 })).rejects.toThrow(warning)
+
+  const cause = /likely cause: client "a" sent OffsetCommit v1.*\n.* 3\.9 is the last release/
+  await expect(k.until.lag('g', 0, { timeoutMs: 1 })).rejects.toThrow(cause)
+  await expect(k.read('t', { count: 1, timeoutMs: 50 })).rejects.toThrow(cause)
   expect(await k.requests({ api: 'OffsetCommit', broker: 2 })).toMatchObject([
     { version: 1, clientId: 'a', outcome: 'closed', errors: ['UNSUPPORTED_VERSION'] },
   ])

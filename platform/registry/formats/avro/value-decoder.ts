@@ -6,7 +6,7 @@ import { branchName, decimalOf, type AvroType, type UnionType } from './avro-typ
 import type { BinaryReader } from './binary-reader.ts'
 import { decodeDecimal } from './decimals.ts'
 import { printDouble, quote } from './java-json.ts'
-import { sourceBranches } from './source-branch.ts'
+import { sourceBranches } from '../source-branch.ts'
 import { within } from './value-error.ts'
 
 /** Reads a plain JavaScript value. Throws `InvalidDataError`. */

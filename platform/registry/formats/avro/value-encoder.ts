@@ -18,7 +18,7 @@ import {
 import { BinaryWriter } from './binary-writer.ts'
 import { encodeDecimal, signExtend } from './decimals.ts'
 import { floatingValue } from './java-json.ts'
-import { sourceBranches } from './source-branch.ts'
+import { sourceBranches } from '../source-branch.ts'
 import { mismatch, ValueError, within } from './value-error.ts'
 
 /**

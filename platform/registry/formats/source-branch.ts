@@ -1,4 +1,4 @@
-/** The union branch that each object was read from. Its fields may fit another branch as well. */
+/** The Avro union branch that each object was read from. Its fields may fit another branch as well. */
 export const sourceBranches: WeakMap<object, string> = new WeakMap()
 
 /** Makes the copy of an object take the same branch when it is written. */
