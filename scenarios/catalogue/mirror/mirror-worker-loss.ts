@@ -106,9 +106,11 @@ function loseWorker(target: Target, isExactlyOnce: boolean): CustomFault {
   }
 }
 
-/** Drops the next EndTxn request, so that the worker dies with an open transaction. */
+/** Drops the source task's next EndTxn request, so that its worker dies with an open transaction. */
 async function stallCommit({ k }: OrderSite): Promise<void> {
-  const fault = k.fault({ api: 'EndTxn', silence: true })
+  // The other worker's tasks commit too, and an open transaction of theirs would block the takeover.
+  const clientId = `connector-producer-${SOURCE_CONNECTOR}-0`
+  const fault = k.fault({ api: 'EndTxn', clientId, silence: true })
   await until({ what: 'the source task to commit', ...TIMEOUT }, () => fault.hits > 0)
 }
 
