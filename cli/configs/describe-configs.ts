@@ -25,7 +25,7 @@ const RESOURCES: ReadonlyMap<string, { readonly type: number; readonly source: n
 const BROKER_DEFAULT_SOURCE = 3
 
 /** Indexed by the config source in a DescribeConfigs response. */
-const SOURCES = [
+export const CONFIG_SOURCES = [
   'UNKNOWN',
   'DYNAMIC_TOPIC_CONFIG',
   'DYNAMIC_BROKER_CONFIG',
@@ -91,7 +91,8 @@ export async function describeEntity(
 
 export function configRow(config: DescribedConfig): string {
   const synonyms = config.synonyms.map(
-    ({ name, value, source }) => `${SOURCES[source] ?? 'UNKNOWN'}:${name}=${value ?? 'null'}`,
+    ({ name, value, source }) =>
+      `${CONFIG_SOURCES[source] ?? 'UNKNOWN'}:${name}=${value ?? 'null'}`,
   )
   return (
     `  ${config.name}=${config.value ?? 'null'} sensitive=${config.isSensitive} ` +

@@ -159,7 +159,5 @@ async function printDiagnosis(
     (diagnosis) => diagnosis.text,
     (error: unknown) => `Kafkette diagnosis: unavailable (${messageOf(error)})`,
   )
-  if (text !== undefined)
-    process.stderr.write(`${text}
-`)
+  if (text !== undefined) process.stderr.write(`${text}\n`)
 }

@@ -5,6 +5,7 @@ import {
   type Admin,
 } from '../../../../src/client/index.ts'
 import type { TopicMetadata } from '../../../../src/client/network/metadata.ts'
+import { CONFIG_SOURCES } from '../../../configs/describe-configs.ts'
 import { compilePatternOption } from '../../../console/pattern-option.ts'
 import { consumeForever } from '../kafka/kafka-tools.ts'
 import { ProgramExit, unsupported } from '../outcome.ts'
@@ -22,14 +23,6 @@ type Topic = Pick<TopicMetadata, 'name' | 'partitions'>
 
 const REDPANDA_ONLY =
   /^(redpanda\.|confluent\.|(initial\.)?retention\.local\.|write\.caching$|flush\.bytes$|compaction\.strategy$)/
-const SOURCES = [
-  'UNKNOWN',
-  'DYNAMIC_TOPIC_CONFIG',
-  'DYNAMIC_BROKER_CONFIG',
-  'DYNAMIC_DEFAULT_BROKER_CONFIG',
-  'STATIC_BROKER_CONFIG',
-  'DEFAULT_CONFIG',
-]
 
 export const TOPIC_COMMANDS: Readonly<Record<string, RpkCommand>> = {
   'topic create': {
@@ -254,7 +247,7 @@ async function configTable(admin: Admin, topic: string): Promise<string> {
   })
   const rows = configs
     .toSorted((a, b) => (a.name < b.name ? -1 : 1))
-    .map(({ name, value, source }) => [name, value ?? '', SOURCES[source] ?? 'UNKNOWN'])
+    .map(({ name, value, source }) => [name, value ?? '', CONFIG_SOURCES[source] ?? 'UNKNOWN'])
   return table([['KEY', 'VALUE', 'SOURCE'], ...rows])
 }
 
