@@ -12,6 +12,8 @@ const MIN_SHOWN_MS = 110
 const MIN_EXACT_MS = 20
 /** The real duration of a stretched flight. It shrinks while many flights are waiting. */
 const [STRETCHED_MS, MAX_HURRY] = [600, 2.5]
+/** The most real time that counts between two paints, so that a stalled page skips no flight. */
+const MAX_STEP_MS = 100
 /** The longest wait for a stretched flight, in flights. */
 const MAX_BACKLOG = 10
 const MAX_SCHEDULED = 60
@@ -85,7 +87,8 @@ export class FlightSchedule {
     const { frame, playhead, nowMs, isShown } = moment
     const last = this.#last ?? moment
     const backlog = Math.max(0, ...this.#stretched.map(({ end }) => end - this.#clock))
-    this.#clock += ((nowMs - last.nowMs) / STRETCHED_MS) * clamp(backlog / 3, 1, MAX_HURRY)
+    const stepMs = Math.min(nowMs - last.nowMs, MAX_STEP_MS)
+    this.#clock += (stepMs / STRETCHED_MS) * clamp(backlog / 3, 1, MAX_HURRY)
     // A paused playground shows the cluster exactly as it is.
     const isReset = frame.atMs < last.frame.atMs || playhead?.isPaused === true
     this.#stretched = this.#stretched.filter(

@@ -67,6 +67,17 @@ it('stretches instant flights once, each after its cause', () => {
   expect(schedule.isMoving).toBe(false)
 })
 
+it('draws every stretched flight, however rarely the page is painted', () => {
+  const { schedule, look } = viewer()
+  const ids = range(1, 11)
+  const messages = ids.map((id) => (id % 2 ? message(id, 1, 2) : message(id, 2, 1)))
+
+  const drawn = range(0, 100).flatMap((tick) => look(tick * 2000, 250, messages, null))
+
+  expect([...new Set(drawn.map(([id]) => id))]).toEqual(ids)
+  expect(schedule.isMoving).toBe(false)
+})
+
 it('stretches a flight that is blocked only after the network partition has ended', () => {
   const { look } = viewer()
   expect(look(0, 10, [message(1, 'shop', 1, { status: 'blocked' })], null)).toEqual([[1, 1]])
