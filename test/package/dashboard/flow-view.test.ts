@@ -26,6 +26,10 @@ it('draws clients, records, transactions, offsets, messages and a killed broker'
   await page.evaluate(`window.tokens = new Set(), new MutationObserver(() => {
     for (const token of document.querySelectorAll('.token')) tokens.add(token.textContent)
   }).observe(document.querySelector('main'), { childList: true, subtree: true })`)
+  // The first frame does not wait for a broker that is slow to start sampling.
+  await expect
+    .poll(async () => (await fetch(`${url}/api/message?id=1`)).json())
+    .toHaveProperty('detail.decoded')
   await shop.send(record('alice', MARKUP))
   await expect
     .poll(() => page.evaluate('[...tokens]'))
