@@ -1,5 +1,5 @@
 import type { JSX } from 'preact'
-import { useEffect, useLayoutEffect, useState } from 'preact/hooks'
+import { useLayoutEffect, useState } from 'preact/hooks'
 import { Problem } from '../components/problem.tsx'
 import { formatNumber } from '../format.ts'
 import { CopyLink } from '../playground/copy-link.tsx'
@@ -26,18 +26,23 @@ export function StepLink({ player, lastStep }: StepLinkProps): JSX.Element {
     query.set('step', String(step + 1))
     return new URL(`#${view || openingView(trace)}?${query.toString()}`, location.href).href
   }
-  useEffect(() => {
-    const read = (): void => {
-      const text = parseFragment(location.hash).query.get('step')
+
+  useLayoutEffect(() => {
+    const read = (href: string): void => {
+      const text = parseFragment(new URL(href).hash).query.get('step')
       const isValid = text !== null && /^[1-9]\d*$/.test(text) && Number(text) <= lastStep + 1
       if (isValid) seek(Number(text) - 1)
       const range = `The link's step must be a number from 1 to ${formatNumber(lastStep + 1)}.`
       setProblem(isValid || text === null ? null : range)
     }
-    read()
-    addEventListener('hashchange', read)
-    return () => removeEventListener('hashchange', read)
+    // The event is queued, so the timer below may have written the old step to `location` by then.
+    const onHashChange = ({ newURL }: HashChangeEvent): void => read(newURL)
+
+    read(location.href)
+    addEventListener('hashchange', onHashChange)
+    return () => removeEventListener('hashchange', onHashChange)
   }, [lastStep])
+
   // A deferred cleanup could let the old step into the URL of a link that also seeks.
   useLayoutEffect(() => {
     const isUntouched = step === firstStep && !parseFragment(location.hash).query.has('step')
@@ -45,6 +50,7 @@ export function StepLink({ player, lastStep }: StepLinkProps): JSX.Element {
     const timer = setTimeout(() => history.replaceState(null, '', url()), WRITE_DELAY_MS)
     return () => clearTimeout(timer)
   }, [step, isPlaying])
+
   return (
     <>
       <CopyLink addressBar={{ url }} />

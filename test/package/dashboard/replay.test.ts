@@ -87,6 +87,18 @@ async function expectStep(page: Page, step: number) {
   await expect.poll(() => stepOf(page)).toBe(step)
 }
 
+/** Takes a step, and follows a link just before the page's overdue timer writes that step to the URL. */
+function followLinkDuringStall(page: Page, fragment: string) {
+  return page.evaluate(`(async () => {
+    dispatchEvent(new KeyboardEvent('keydown', { key: 'ArrowLeft' }))
+    await null
+
+    setTimeout(() => (location.hash = '${fragment}'), 50)
+    const untilMs = performance.now() + 500
+    while (performance.now() < untilMs);
+  })()`)
+}
+
 async function waitForUrl(command: { readonly output: string }) {
   await expect.poll(() => command.output).toMatch(/dashboard at \S+\n/)
   return /dashboard at (\S+)/.exec(command.output)![1]!
@@ -177,7 +189,10 @@ describe('a replay', () => {
     await page.waitForURL(new RegExp(`step=${truncation + 1}$`))
     await page.reload()
     await expectStep(page, truncation)
-    await page.evaluate(`location.hash = '#flow?step=0'`)
+    await followLinkDuringStall(page, '#flow?step=3')
+    await expectStep(page, 2)
+    await page.waitForURL(/step=3$/)
+    await followLinkDuringStall(page, '#flow?step=0')
     await page.getByText("The link's step must be a number from 1 to").waitFor()
     await page.keyboard.press('+')
     await expect.poll(() => page.getByLabel('Speed').inputValue()).toBe('2')
@@ -205,6 +220,8 @@ describe('a replay', () => {
 
     await page.keyboard.press('Home')
     await expectStep(page, 0)
+    // A faster replay could reach its end before the test pauses it.
+    await page.getByLabel('Speed').selectOption('0.1')
     await page.keyboard.press('Space')
     await expect.poll(() => stepOf(page)).toBeGreaterThan(1)
     await button(page, /^Pause$/).click()
@@ -281,15 +298,37 @@ describe('--dashboard', () => {
     await using command = project.start(
       'kafkette scenario zombie-leader --mode real --dashboard --dashboard-wait',
     )
-    const page = await openPage(await waitForUrl(command))
-    await region(page, 'Active faults').getByText('was paused').waitFor()
-    expect(await page.getByRole('article', { name: 't-0' }).textContent()).not.toContain('unknown')
-    await page.getByText('Messages', { exact: true }).click()
-    await button(page, /Produce/)
-      .first()
-      .click()
-    await region(page, 'Message').getByText('correlationId').waitFor()
+    const url = await waitForUrl(command)
+    const page = await openPage(url)
+    const partition = page.getByRole('article', { name: 't-0' })
+
+    // This run does not wait for the test, so the page must not follow it to the replay yet.
+    await page.getByText('Live', { exact: true }).waitFor()
+    await page.route('**/api/run', (route) => route.abort())
+    await expect
+      .poll(async () => (await fetch(`${url}/api/message?id=1`)).json())
+      .toHaveProperty('detail.decoded')
+    await region(page, 'Events').getByText('was paused').first().waitFor()
+    expect(await partition.textContent()).not.toContain('unknown')
     expect(await button(page, /Kill|Undo/).count()).toBe(0)
-    await region(page, 'Verdict').getByText('Verdict: pass').waitFor()
+
+    // The replay has the frames of the same source, and stays at a step for as long as necessary.
+    await page.unroute('**/api/run')
+    expect(await region(page, 'Verdict').textContent()).toContain('Verdict: pass')
+    await button(page, /^Fault at/).click()
+    await region(page, 'Active faults').getByText('was paused').waitFor()
+    expect(await partition.textContent()).not.toContain('unknown')
+
+    // A step keeps only a few messages.
+    const produce = button(page, /Produce/).first()
+    await page.getByText('Messages', { exact: true }).click()
+    await expect
+      .poll(async () => {
+        await page.keyboard.press('ArrowLeft')
+        return produce.isVisible()
+      })
+      .toBe(true)
+    await produce.click()
+    await region(page, 'Message').getByText('correlationId').waitFor()
   })
 })
