@@ -1,4 +1,4 @@
-import { useCallback, useEffect, useMemo, useRef, useState } from 'preact/hooks'
+import { useCallback, useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks'
 import type { Frame } from '../../../fixture/observer/model/frame.ts'
 import type { MessageDetail, MessageState } from '../../../fixture/observer/model/traffic.ts'
 import { messageOf } from '../format.ts'
@@ -39,7 +39,7 @@ export function useInspector(
     },
     [known, load],
   )
-  useEffect(() => {
+  useLayoutEffect(() => {
     const onKeyDown = ({ key }: KeyboardEvent): void => {
       if (key === 'Escape') select(null)
     }

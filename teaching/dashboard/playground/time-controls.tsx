@@ -1,5 +1,5 @@
 import type { JSX } from 'preact'
-import { useEffect, useState } from 'preact/hooks'
+import { useEffect, useLayoutEffect, useState } from 'preact/hooks'
 import { awaitsResult, type PlayerState, type Run } from './player.ts'
 import { SpeedSelect } from './speed-select.tsx'
 import { formatPlayhead, nextSpeed, SPEEDS } from './speed.ts'
@@ -16,7 +16,7 @@ interface TimeControlsProps {
 export function TimeControls({ state, controls }: TimeControlsProps): JSX.Element {
   const { player, attempt } = controls
   const { run, mode, speed, showsRoutine } = state
-  useEffect(() => {
+  useLayoutEffect(() => {
     const onKeyDown = (event: KeyboardEvent): void => handleKey(event, controls)
     addEventListener('keydown', onKeyDown)
     return () => removeEventListener('keydown', onKeyDown)

@@ -23,7 +23,7 @@ export function usePrefersReducedMotion(): boolean {
   const [query] = useState(() => matchMedia('(prefers-reduced-motion: reduce)'))
   // Chromium may omit the change event if every render reads `matches`.
   const [matches, setMatches] = useState(() => query.matches)
-  useEffect(() => {
+  useLayoutEffect(() => {
     const update = (): void => setMatches(query.matches)
     query.addEventListener('change', update)
     return () => query.removeEventListener('change', update)
