@@ -1,6 +1,6 @@
 // The flow view of the installed package, on a live cluster with kafkajs clients, in Chromium.
 import { expect, it, onTestFinished } from 'vitest'
-import { checkPage, MARKUP, openPage } from '../support/browser.ts'
+import { checkPage, collectTexts, MARKUP, openPage } from '../support/browser.ts'
 import { startDashboard } from '../support/dashboard.ts'
 
 it('draws clients, records, transactions, offsets, messages and a killed broker', async () => {
@@ -22,18 +22,13 @@ it('draws clients, records, transactions, offsets, messages and a killed broker'
     topic: 'orders',
     messages: [{ partition: 0, key, value }],
   })
-  // A poll could miss a message, which is in sight only for a moment.
-  await page.evaluate(`window.tokens = new Set(), new MutationObserver(() => {
-    for (const token of document.querySelectorAll('.token')) tokens.add(token.textContent)
-  }).observe(document.querySelector('main'), { childList: true, subtree: true })`)
+  const tokens = await collectTexts(page, '.token')
   // The first frame does not wait for a broker that is slow to start sampling.
   await expect
     .poll(async () => (await fetch(`${url}/api/message?id=1`)).json())
     .toHaveProperty('detail.decoded')
   await shop.send(record('alice', MARKUP))
-  await expect
-    .poll(() => page.evaluate('[...tokens]'))
-    .toEqual(expect.arrayContaining(['alice', 'alice @0', '✓ ack @0']))
+  await expect.poll(tokens).toEqual(expect.arrayContaining(['alice', 'alice @0', '✓ ack @0']))
   const transaction = await till.transaction()
   await transaction.send(record('bob', 'tea'))
   await shop.send(record('alice', null))

@@ -7,7 +7,7 @@ import type { Page } from 'playwright-core'
 import { expect, it, onTestFinished } from 'vitest'
 import { encodeLink } from '../../../teaching/playground/link.ts'
 import { performAction } from '../../support/playground/sandbox-panel.ts'
-import { checkPage, MARKUP, openPage } from '../support/browser.ts'
+import { checkPage, collectTexts, MARKUP, openPage } from '../support/browser.ts'
 import {
   button,
   choose,
@@ -26,6 +26,8 @@ import {
 const SANDBOX = encodeLink({ setup: { kind: 'sandbox' }, seed: 1, actions: [] })
 /** The sandbox, paused when its clients have been at work for a while. */
 const BUSY = `#flow?run=${SANDBOX}&at=12000`
+/** A run at this speed cannot end before the test skips to its result. */
+const SLOWEST_SPEED = 0.0005
 
 const inspector = (page: Page) => page.getByRole('region', { name: 'Message', exact: true })
 const notice = (page: Page) => page.locator('.notice p')
@@ -110,8 +112,9 @@ it('keeps the run in its URL across views, a reload and the back button', async 
   await step(page, 'ArrowRight')
   const killed = await readTrace(page)
   expect(killed.url).toMatch(/#groups\?run=[\w-]+&at=[\d.]+$/)
+  const labels = await collectTexts(page, '.copy-link')
   await button(page, 'Copy link').click()
-  await button(page, 'Copied').waitFor()
+  await expect.poll(labels).toContain('Copied')
   expect(await page.evaluate('navigator.clipboard.readText()')).toBe(killed.url)
 
   await page.reload()
@@ -142,6 +145,7 @@ it('runs a scenario to its verdict, from the catalogue and from a short link', a
   await page.getByLabel('Search').fill('lose')
   await checkPage(page, 'playground-catalogue')
   await button(page, 'Close').click()
+  await setSpeed(page, SLOWEST_SPEED)
   await choose(page, 'scenario', 'zombie-leader')
   await whenStatus(page, 'Running')
   await button(page, 'Skip to the result').click()
@@ -158,6 +162,7 @@ it('runs a lesson again with a changed setting, which the link keeps', async () 
   await setting.selectOption('0')
   await button(page, 'Run again with these settings').click()
   await page.locator('.lessons .step').getByText('acks=0').waitFor()
+  await setSpeed(page, SLOWEST_SPEED)
   await page.getByRole('radio').first().check()
   await page.locator('.lessons form .primary').click()
   await whenStatus(page, 'Running')

@@ -39,6 +39,25 @@ export async function openPage(url: string, options: BrowserContextOptions = {})
 }
 
 /**
+ * Collects every text that the selected elements have from now on, and returns a function that
+ * lists them. A locator polls, so it can miss a text that is shown only for a moment.
+ */
+export async function collectTexts(page: Page, selector: string) {
+  const texts = await page.evaluateHandle<Set<string>>(`(() => {
+    const texts = new Set()
+    const observer = new MutationObserver(() => {
+      for (const element of document.querySelectorAll(${JSON.stringify(selector)})) {
+        texts.add(element.textContent)
+      }
+    })
+    observer.observe(document.body, { childList: true, characterData: true, subtree: true })
+    return texts
+  })()`)
+
+  return () => texts.evaluate((all) => [...all])
+}
+
+/**
  * Runs axe in both themes, and checks that the page needs no horizontal scrolling and has no element
  * from `MARKUP`. If SCREENSHOTS names a directory, it also saves a screenshot of each theme there.
  */
