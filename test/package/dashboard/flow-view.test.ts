@@ -1,7 +1,7 @@
 // The flow view of the installed package, on a live cluster with kafkajs clients, in Chromium.
 import { expect, it, onTestFinished } from 'vitest'
 import { checkPage, collectTexts, MARKUP, openPage } from '../support/browser.ts'
-import { startDashboard } from '../support/dashboard.ts'
+import { startDashboard, waitForFirstMessage } from '../support/dashboard.ts'
 
 it('draws clients, records, transactions, offsets, messages and a killed broker', async () => {
   const { url, control, kafka } = await startDashboard('--brokers 3')
@@ -24,9 +24,7 @@ it('draws clients, records, transactions, offsets, messages and a killed broker'
   })
   const tokens = await collectTexts(page, '.token')
   // The first frame does not wait for a broker that is slow to start sampling.
-  await expect
-    .poll(async () => (await fetch(`${url}/api/message?id=1`)).json())
-    .toHaveProperty('detail.decoded')
+  await waitForFirstMessage(url)
   await shop.send(record('alice', MARKUP))
   await expect.poll(tokens).toEqual(expect.arrayContaining(['alice', 'alice @0', '✓ ack @0']))
   const transaction = await till.transaction()

@@ -4,6 +4,7 @@ import { pathToFileURL } from 'node:url'
 import type { Page } from 'playwright-core'
 import { describe, expect, it } from 'vitest'
 import { checkPage, MARKUP, openPage } from '../support/browser.ts'
+import { waitForFirstMessage } from '../support/dashboard.ts'
 import { UserProject } from '../support/user-project.ts'
 
 /** An application with markup in its names and records, which writes each record twice. */
@@ -102,6 +103,14 @@ function followLinkDuringStall(page: Page, fragment: string) {
 async function waitForUrl(command: { readonly output: string }) {
   await expect.poll(() => command.output).toMatch(/dashboard at \S+\n/)
   return /dashboard at (\S+)/.exec(command.output)![1]!
+}
+
+/** Opens a page that stays on the run after it has ended, until the test removes the page's routes. */
+async function openLiveRun(url: string) {
+  const page = await openPage(url)
+  await page.getByText('Live', { exact: true }).waitFor()
+  await page.route('**/api/run', (route) => route.abort())
+  return page
 }
 
 describe('a trace', () => {
@@ -299,21 +308,17 @@ describe('--dashboard', () => {
       'kafkette scenario zombie-leader --mode real --dashboard --dashboard-wait',
     )
     const url = await waitForUrl(command)
-    const page = await openPage(url)
-    const partition = page.getByRole('article', { name: 't-0' })
 
-    // This run does not wait for the test, so the page must not follow it to the replay yet.
-    await page.getByText('Live', { exact: true }).waitFor()
-    await page.route('**/api/run', (route) => route.abort())
-    await expect
-      .poll(async () => (await fetch(`${url}/api/message?id=1`)).json())
-      .toHaveProperty('detail.decoded')
+    // The server keeps only the latest messages, so this check must not wait for the browser.
+    const [page] = await Promise.all([openLiveRun(url), waitForFirstMessage(url)])
+
+    const partition = page.getByRole('article', { name: 't-0' })
     await region(page, 'Events').getByText('was paused').first().waitFor()
     expect(await partition.textContent()).not.toContain('unknown')
     expect(await button(page, /Kill|Undo/).count()).toBe(0)
 
     // The replay has the frames of the same source, and stays at a step for as long as necessary.
-    await page.unroute('**/api/run')
+    await page.unrouteAll()
     expect(await region(page, 'Verdict').textContent()).toContain('Verdict: pass')
     await button(page, /^Fault at/).click()
     await region(page, 'Active faults').getByText('was paused').waitFor()

@@ -30,3 +30,10 @@ export async function startDashboard(flags: string, files: Record<string, string
   const kafka = (clientId: string) => kafkaOf({ bootstrapServers }, { clientId })
   return { url, project, control, kafka }
 }
+
+/** Waits until the dashboard at `url` has sampled and decoded a message. */
+export async function waitForFirstMessage(url: string) {
+  await expect
+    .poll(async () => (await fetch(`${url}/api/message?id=1`)).json())
+    .toHaveProperty('detail.decoded')
+}
