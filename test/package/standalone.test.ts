@@ -1,11 +1,11 @@
-import { cpSync, existsSync, globSync, readFileSync, statSync } from 'node:fs'
+import { globSync, readFileSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { beforeAll, describe, expect, it } from 'vitest'
 import { ROOT } from '../../tools/build/manifest.ts'
 import { readSbom } from '../../tools/build/sbom.ts'
 import { checkBinaries } from '../../tools/standalone/binaries.ts'
 import { HOST_TARGET, TARGETS } from '../../tools/standalone/targets.ts'
-import { pathWithoutNode, standaloneDirectory } from './support/standalone.ts'
+import { copyStandalone, pathWithoutNode } from './support/standalone.ts'
 import { UserProject } from './support/user-project.ts'
 
 const START = 'kafkette start --port 0 --control-port 0'
@@ -21,9 +21,8 @@ const run = (script: string) =>
 
 beforeAll(async () => {
   project = await UserProject.empty()
-  directory = join(project.path, 'my tools/kafkette (1)')
+  directory = await copyStandalone(join(project.path, 'my tools/kafkette (1)'))
   path = await pathWithoutNode()
-  cpSync(await standaloneDirectory(), directory, { recursive: true })
   project.copy('test/package/programs')
   await project.run(`rm package.json; mkdir bin
     ln -s '${directory}/kafkette' link
@@ -35,10 +34,10 @@ describe('the self-contained build', () => {
     const written = join(directory, 'package/node_modules/.cache')
     await run(`${START} -- true`)
     await run(`${START} --isolation process -- true`)
-    expect(existsSync(written)).toBe(false)
+    expect(globSync('**', { cwd: written })).toEqual([])
     // A cache is written if the shipped one is unusable, which shows that the check above can fail.
     await run(`NODE_OPTIONS=--jitless ${START} -- true`)
-    expect(existsSync(written)).toBe(true)
+    expect(globSync('**', { cwd: written })).not.toEqual([])
   })
 
   it('runs a command, and keeps its own Node off the PATH', async () => {
@@ -118,7 +117,7 @@ describe('the self-contained build', () => {
   })
 
   it('stays quick to unpack', async () => {
-    const root = await standaloneDirectory()
+    const root = await copyStandalone(join(project.path, 'unused'))
     const files = globSync('package/**', { cwd: root })
       .map((file) => statSync(join(root, file)))
       .filter((file) => file.isFile())

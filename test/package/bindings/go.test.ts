@@ -5,7 +5,7 @@ import { beforeAll, expect, it } from 'vitest'
 import { ROOT } from '../../../tools/build/manifest.ts'
 import { copyGoModule } from '../../../tools/release/artifacts.ts'
 import { readExample, writeFiles } from '../support/guide.ts'
-import { pathWithoutNode, standaloneDirectory } from '../support/standalone.ts'
+import { copyStandalone, pathWithoutNode } from '../support/standalone.ts'
 import { UserProject } from '../support/user-project.ts'
 import { ValidatingEngine } from './support/validating-engine.ts'
 
@@ -48,7 +48,7 @@ beforeAll(async () => {
 it('runs the example and the guide without Node', async () => {
   const output = await project.run(`
     export PATH='${await pathWithoutNode()}'
-    export KAFKETTE_EXECUTABLE='${await standaloneDirectory()}/kafkette'
+    export KAFKETTE_EXECUTABLE='${await copyStandalone(project.path)}/kafkette'
     if command -v node; then exit 1; fi
     go test -C kafkette/examples/go -race -v
     go test -C guide -race -v`)

@@ -1,13 +1,13 @@
 // Builds the jar and tests it outside the checkout. Needs Java 17 and Maven.
 import { mkdirSync, readdirSync, readFileSync, symlinkSync } from 'node:fs'
 import { homedir } from 'node:os'
-import { dirname, join } from 'node:path'
+import { join } from 'node:path'
 import { beforeAll, expect, it } from 'vitest'
 import { manifest, ROOT } from '../../../tools/build/manifest.ts'
 import { buildJar } from '../../../tools/release/artifacts.ts'
 import { directoryName, HOST_TARGET } from '../../../tools/standalone/targets.ts'
 import { readExample, writeFiles } from '../support/guide.ts'
-import { standaloneDirectory } from '../support/standalone.ts'
+import { copyStandalone } from '../support/standalone.ts'
 import { UserProject } from '../support/user-project.ts'
 import { ValidatingEngine } from './support/validating-engine.ts'
 
@@ -79,7 +79,7 @@ function linkRepository(repository: string) {
 beforeAll(async () => {
   project = await UserProject.shared()
   linkRepository(join(project.path, 'repository'))
-  symlinkSync(dirname(await standaloneDirectory()), join(project.path, 'build'))
+  await copyStandalone(join(project.path, 'build'))
   await project.run(`mkdir bin; ln -s $(command -v ${TOOLS}) bin`)
   await buildJar(join(project.path, 'build'), join(project.path, 'bindings/java'), [
     `-Dmaven.repo.local=${project.path}/repository`,

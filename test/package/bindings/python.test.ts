@@ -5,7 +5,7 @@ import { beforeAll, expect, it } from 'vitest'
 import { manifest, ROOT } from '../../../tools/build/manifest.ts'
 import { buildWheel } from '../../../tools/release/artifacts.ts'
 import { readExample, writeFiles } from '../support/guide.ts'
-import { standaloneDirectory } from '../support/standalone.ts'
+import { copyStandalone } from '../support/standalone.ts'
 import { UserProject } from '../support/user-project.ts'
 import { ValidatingEngine } from './support/validating-engine.ts'
 
@@ -34,7 +34,7 @@ const inVenv = (script: string) => project.run(`export PATH="$PWD/venv/bin"\n${s
 
 beforeAll(async () => {
   project = await UserProject.shared()
-  const build = await standaloneDirectory()
+  const build = await copyStandalone(join(project.path, 'build'))
   await project.run(`
     python3 -m venv venv
     venv/bin/pip install --quiet --no-compile --requirement '${SOURCE}/requirements-dev.txt'`)

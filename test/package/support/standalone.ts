@@ -1,4 +1,4 @@
-import { existsSync, mkdirSync, readdirSync, renameSync, symlinkSync } from 'node:fs'
+import { cpSync, existsSync, mkdirSync, readdirSync, renameSync, symlinkSync } from 'node:fs'
 import { delimiter, join } from 'node:path'
 import { vi } from 'vitest'
 import { tryLockFile } from '../../../src/real/file-lock.ts'
@@ -9,12 +9,13 @@ import { workspace } from './workspace.ts'
 const NODE_PROGRAMS = new Set(['node', 'nodejs', 'npm', 'npx', 'corepack', 'kafkette'])
 
 /**
- * The self-contained build for this machine, with `node`, `kafkette` and `package/`. It is built
- * once per run, so a test must copy it before changing it.
+ * Copies the self-contained build for this machine into `parent`, and returns the directory with
+ * `node`, `kafkette` and `package/`. Tests cannot share a copy, because running it writes caches.
  */
-export async function standaloneDirectory() {
+export async function copyStandalone(parent: string) {
   const out = await createOnce('standalone', (staging) => buildStandalone([HOST_TARGET], staging))
-  return join(out, directoryName(HOST_TARGET))
+  cpSync(out, parent, { recursive: true })
+  return join(parent, directoryName(HOST_TARGET))
 }
 
 /** This process's PATH, with every program except Node, its package managers and Kafkette. */
