@@ -9,7 +9,7 @@ import { Badge } from '../components/badge.tsx'
 import { TextField } from '../components/fields.tsx'
 import { linkToRun } from './address-bar.ts'
 import type { Completed } from './completed.ts'
-import { Dialog } from './dialog.tsx'
+import { Dialog } from '../components/dialog.tsx'
 import { DEFAULT_SEED } from './run-request.ts'
 
 export const SANDBOX: CatalogueEntry = {

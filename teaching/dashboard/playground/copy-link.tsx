@@ -1,7 +1,7 @@
 import type { JSX } from 'preact'
 import { useEffect, useState } from 'preact/hooks'
 import type { AddressBar } from './address-bar.ts'
-import { Dialog } from './dialog.tsx'
+import { Dialog } from '../components/dialog.tsx'
 
 const CONFIRMATION_MS = 2000
 

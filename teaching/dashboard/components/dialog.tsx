@@ -3,7 +3,7 @@ import { useId, useLayoutEffect, useRef } from 'preact/hooks'
 
 interface DialogProps {
   readonly title: string
-  readonly class: string
+  readonly class?: string
   readonly onClose: () => void
   readonly children: ComponentChildren
 }
