@@ -4,6 +4,7 @@ import { followRuns, WaitingPage } from './replay/follow-runs.tsx'
 import { ReplayApp } from './replay/replay-app.tsx'
 import { unpackRecording } from './replay/unpack-recording.ts'
 import { Badge } from './components/badge.tsx'
+import { applyTheme } from './components/theme-toggle.tsx'
 import { DemoApp } from './lessons/demo-app.tsx'
 import { PlaygroundApp } from './playground/playground-app.tsx'
 import { Shell } from './shell.tsx'
@@ -22,6 +23,7 @@ function App(): JSX.Element {
   return page.runId === NO_RUN ? <WaitingPage /> : <LiveApp page={page} />
 }
 
+applyTheme()
 render(<App />, document.getElementById('app') ?? document.body)
 if (page.runId !== undefined) void followRuns(page.runId)
 

@@ -9,13 +9,15 @@ import { bundleWorker } from './page-worker.ts'
 import type { SourceMapWriter } from './source-maps.ts'
 
 const CHART_STYLE = 'node_modules/uplot/dist/uPlot.min.css'
+/** The shared sheets come first. */
+const STYLES = ['teaching/dashboard/styles/*.css', 'teaching/dashboard/**/*.css']
 
 /** Writes the scripts, styles and notices that the pages inline. Returns the bundled modules. */
 export async function writeDashboard(maps?: SourceMapWriter): Promise<readonly string[]> {
   const [app, worker] = await Promise.all([bundleApplication(maps), bundleWorker(maps)])
   if (/<\/script|<!--/i.test(app.code)) throw new Error('The script cannot be inlined in HTML')
   const read = (file: string): string => readFileSync(join(ROOT, file), 'utf8')
-  const sheets = globSync('teaching/dashboard/**/*.css', { cwd: ROOT }).sort()
+  const sheets = new Set(STYLES.flatMap((pattern) => globSync(pattern, { cwd: ROOT }).sort()))
   const modules = [...app.moduleIds, ...worker.moduleIds, KAFKAJS_ENTRY]
   const assets = {
     'app.js': app.code,

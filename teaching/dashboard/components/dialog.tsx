@@ -1,5 +1,6 @@
 import type { ComponentChildren, JSX } from 'preact'
 import { useId, useLayoutEffect, useRef } from 'preact/hooks'
+import { IconButton } from './icon-button.tsx'
 
 interface DialogProps {
   readonly title: string
@@ -8,21 +9,45 @@ interface DialogProps {
   readonly children: ComponentChildren
 }
 
-/** A modal dialog. Following a link in it, or clicking beside it, closes it. */
+/**
+ * A modal dialog. A link or a `.closes` element in it closes it. So does a click beside it, unless
+ * the viewer has entered something.
+ */
 export function Dialog({ title, class: name, onClose, children }: DialogProps): JSX.Element {
   const id = useId()
   const dialog = useRef<HTMLDialogElement>(null)
-  useLayoutEffect(() => dialog.current?.showModal(), [])
+  const hasInput = useRef(false)
+
+  useLayoutEffect(() => {
+    const opener = document.activeElement as HTMLElement | null
+    dialog.current?.showModal()
+
+    // The browser restores the focus when a dialog closes, but not when it is removed.
+    return () =>
+      queueMicrotask(() => {
+        if (document.activeElement === document.body) opener?.focus()
+      })
+  }, [])
+
   const close = (): void => dialog.current?.close()
   const onClick = ({ target }: MouseEvent): void => {
-    if (target === dialog.current || (target as Element).closest('a, .closes') !== null) close()
+    const isBeside = target === dialog.current
+    if (isBeside ? !hasInput.current : (target as Element).closest('a, .closes') !== null) close()
   }
+
   return (
-    <dialog ref={dialog} class={name} aria-labelledby={id} onClose={onClose} onClick={onClick}>
+    <dialog
+      ref={dialog}
+      class={name}
+      aria-labelledby={id}
+      onClose={onClose}
+      onClick={onClick}
+      onInput={() => (hasInput.current = true)}
+    >
       <div>
         <div class="heading">
           <h2 id={id}>{title}</h2>
-          <button class="closes">Close</button>
+          <IconButton icon="close" label="Close" onClick={close} />
         </div>
         {children}
       </div>

@@ -1,6 +1,6 @@
 import type { ComponentChildren, JSX } from 'preact'
-import { useId } from 'preact/hooks'
-import { useAction } from '../state/requests.ts'
+import { useId, useState } from 'preact/hooks'
+import { messageOf } from '../format.ts'
 
 /** Reads the text of a form's field; empty if the form has no such field. */
 export type FormValues = (name: string) => string
@@ -23,17 +23,43 @@ interface FormProps {
 
 /** The fields keep their own values, so that new frames cannot disturb the viewer's typing. */
 export function Form({ label, onSubmit, children }: FormProps): JSX.Element {
-  const run = useAction()
-  const submit = (event: Event): void => {
+  const [error, setError] = useState<string | null>(null)
+  const [isBusy, setIsBusy] = useState(false)
+
+  const submit = async (event: Event): Promise<void> => {
     event.preventDefault()
+    if (isBusy) return
+
     const data = new FormData(event.currentTarget as HTMLFormElement)
-    void run(() => onSubmit((name) => (data.get(name) as string | null) ?? ''))
+    setError(null)
+    setIsBusy(true)
+    try {
+      await onSubmit((name) => (data.get(name) as string | null) ?? '')
+    } catch (failure) {
+      setError(messageOf(failure))
+    }
+    setIsBusy(false)
   }
+
   return (
-    <form class="fields" aria-label={label} onSubmit={submit}>
+    <form
+      class="fields"
+      aria-label={label}
+      aria-busy={isBusy}
+      onSubmit={(event) => void submit(event)}
+    >
       {children}
+      {error !== null && (
+        <p class="callout bad" role="alert" ref={reveal}>
+          {error}
+        </p>
+      )}
     </form>
   )
+}
+
+function reveal(element: Element | null): void {
+  element?.scrollIntoView({ block: 'nearest' })
 }
 
 const INPUTS = {

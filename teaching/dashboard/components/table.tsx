@@ -6,6 +6,8 @@ export interface Column<Row> {
   readonly cell: (row: Row) => ComponentChildren
   /** `number` is right-aligned, and `text` is user text that may wrap anywhere. */
   readonly kind?: 'number' | 'text'
+  /** A phone does not show the column. */
+  readonly isSecondary?: boolean
 }
 
 interface TableProps<Row> {
@@ -29,9 +31,9 @@ export function Table<Row>(props: TableProps<Row>): JSX.Element {
         <table aria-label={noun}>
           <thead>
             <tr>
-              {columns.map(({ title, kind }) => (
-                <th key={title} scope="col" class={kind === 'number' ? kind : undefined}>
-                  {title}
+              {columns.map((column) => (
+                <th key={column.title} scope="col" class={classOf(column)}>
+                  {column.title}
                 </th>
               ))}
             </tr>
@@ -39,9 +41,9 @@ export function Table<Row>(props: TableProps<Row>): JSX.Element {
           <tbody>
             {items.map((row, index) => (
               <tr key={keyOf?.(row) ?? index}>
-                {columns.map(({ title, kind, cell }) => (
-                  <td key={title} class={kind}>
-                    {cell(row)}
+                {columns.map((column) => (
+                  <td key={column.title} class={classOf(column)}>
+                    {column.cell(row)}
                   </td>
                 ))}
               </tr>
@@ -52,4 +54,8 @@ export function Table<Row>(props: TableProps<Row>): JSX.Element {
       {pager}
     </>
   )
+}
+
+function classOf<Row>({ kind, isSecondary }: Column<Row>): string | undefined {
+  return isSecondary === true ? `wide-only ${kind ?? ''}` : kind
 }

@@ -1,5 +1,7 @@
 import type { JSX } from 'preact'
 import { NO_RUN } from '../../../fixture/observer/model/page-data.ts'
+import { Brand } from '../components/brand.tsx'
+import { EmptyState } from '../components/empty-state.tsx'
 import { ThemeToggle } from '../components/theme-toggle.tsx'
 import { request } from '../state/requests.ts'
 
@@ -20,11 +22,15 @@ export function WaitingPage(): JSX.Element {
   return (
     <>
       <header class="top waiting">
-        <h1>Kafkette</h1>
+        <Brand />
         <ThemeToggle />
       </header>
-      <main class="columns">
-        <p role="status">The cluster is starting. This page shows the run as soon as it begins.</p>
+      <main>
+        <div role="status">
+          <EmptyState title="The cluster is starting.">
+            This page shows the run as soon as it begins.
+          </EmptyState>
+        </div>
       </main>
     </>
   )

@@ -9,7 +9,7 @@ interface OutcomePanelProps {
   readonly onSelect: (atMs: number) => void
 }
 
-/** The verdict and its explanation. The details start closed for a run that passed. */
+/** The verdict and its explanation. */
 export function OutcomePanel({ recording, onSelect }: OutcomePanelProps): JSX.Element {
   const { verdict, summary, details, timeline, violationMs } = recording.outcome
   const [headline, ...rest] = summary.split('\n')
@@ -25,7 +25,7 @@ export function OutcomePanel({ recording, onSelect }: OutcomePanelProps): JSX.El
       </div>
       {recording.notes.length > 0 && <p class="muted">{recording.notes.join(' ')}</p>}
       {paragraphs.length + timeline.length > 0 && (
-        <details open={verdict !== 'pass'}>
+        <details open>
           <summary>Explanation</summary>
           <div class="explanation" role="group" aria-label="Explanation" tabIndex={0}>
             {timeline.length > 0 && (

@@ -30,23 +30,22 @@ export function ReplayApp({ page, recording, guide }: ReplayAppProps): JSX.Eleme
   )
   const inspection = useInspector(state.frame, load)
   const playback = { isContinuous: false, speed: player.speed, isPaused: !player.isPlaying }
-  const toolbar = (
-    <>
-      {trace !== undefined && (
-        <FailurePanel
-          recording={recording}
-          trace={trace}
-          onFollow={() => player.seek(replay.lastStep)}
-        />
-      )}
-      {guide === undefined && trace === undefined && (
-        <OutcomePanel recording={recording} onSelect={(atMs) => player.seek(replay.stepAt(atMs))} />
-      )}
-      {recording.steps.length > 0 && (
-        <Timeline replay={replay} player={player} hasLink={guide === undefined} />
-      )}
-    </>
-  )
+
+  const outcome =
+    trace === undefined ? (
+      <OutcomePanel recording={recording} onSelect={(atMs) => player.seek(replay.stepAt(atMs))} />
+    ) : (
+      <FailurePanel
+        recording={recording}
+        trace={trace}
+        onFollow={() => player.seek(replay.lastStep)}
+      />
+    )
+  const toolbar =
+    recording.steps.length === 0 ? undefined : (
+      <Timeline replay={replay} player={player} isStandalone={guide === undefined} />
+    )
+
   return (
     <Shell
       page={page}
@@ -57,7 +56,7 @@ export function ReplayApp({ page, recording, guide }: ReplayAppProps): JSX.Eleme
       showsRoutine={false}
       status={<Badge>{trace === undefined ? 'Replay' : 'Trace'}</Badge>}
       toolbar={toolbar}
-      guide={guide}
+      guide={guide ?? outcome}
     />
   )
 }

@@ -1,8 +1,8 @@
 import type { JSX } from 'preact'
 import { useLayoutEffect, useState } from 'preact/hooks'
+import { CopyButton } from '../components/copy-button.tsx'
 import { Problem } from '../components/problem.tsx'
 import { formatNumber } from '../format.ts'
-import { CopyLink } from '../playground/copy-link.tsx'
 import { useDashboard } from '../state/context.ts'
 import { openingView, parseFragment } from '../state/location.ts'
 import type { Player } from './player.ts'
@@ -53,7 +53,7 @@ export function StepLink({ player, lastStep }: StepLinkProps): JSX.Element {
 
   return (
     <>
-      <CopyLink addressBar={{ url }} />
+      <CopyButton label="Copy link" text={url} />
       <Problem error={problem} />
     </>
   )

@@ -1,4 +1,4 @@
-import { useEffect, useMemo, useState } from 'preact/hooks'
+import { useLayoutEffect, useMemo, useState } from 'preact/hooks'
 import type { Trace } from '../../../fixture/observer/model/trace.ts'
 
 export type ViewName =
@@ -14,8 +14,7 @@ export type ViewName =
   | 'requests'
 
 /** The URL fragment: `#groups?id=billing`. `id` selects an item of the view. */
-export interface Location {
-  readonly view: string
+export interface Location extends Fragment {
   readonly id: string | null
 }
 
@@ -28,20 +27,25 @@ export function openingView(trace: Trace | undefined): ViewName {
   return trace === undefined ? 'flow' : 'topics'
 }
 
-export function linkTo(view: ViewName, id?: string): string {
-  return id === undefined ? `#${view}` : `#${view}?${new URLSearchParams({ id }).toString()}`
+export function linkTo(
+  view: ViewName,
+  id?: string,
+  query: Readonly<Record<string, string>> = {},
+): string {
+  const text = new URLSearchParams(id === undefined ? query : { id, ...query }).toString()
+  return text === '' ? `#${view}` : `#${view}?${text}`
 }
 
 export function useLocation(): Location {
   const [hash, setHash] = useState(location.hash)
-  useEffect(() => {
+  useLayoutEffect(() => {
     const update = (): void => setHash(location.hash)
     update()
     addEventListener('hashchange', update)
     return () => removeEventListener('hashchange', update)
   }, [])
   const { view, query } = useMemo(() => parseFragment(hash), [hash])
-  return { view, id: query.get('id') }
+  return { view, query, id: query.get('id') }
 }
 
 export function parseFragment(hash: string): Fragment {

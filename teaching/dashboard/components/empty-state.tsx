@@ -1,0 +1,16 @@
+import type { ComponentChildren, JSX } from 'preact'
+
+interface EmptyStateProps {
+  readonly title: string
+  /** What the viewer can do about it. */
+  readonly children?: ComponentChildren
+}
+
+export function EmptyState({ title, children }: EmptyStateProps): JSX.Element {
+  return (
+    <div class="empty-state">
+      <strong>{title}</strong>
+      {children}
+    </div>
+  )
+}

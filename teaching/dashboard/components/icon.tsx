@@ -1,0 +1,30 @@
+import type { JSX } from 'preact'
+
+/** Strokes on a grid of 16 by 16. */
+const PATHS = {
+  activity: 'M1 8h3l2.5-5.5 3 11L12 8h3',
+  back: 'M10 3 5 8l5 5',
+  check: 'm3 8.5 3.5 3.5L13 4.5',
+  close: 'm3.5 3.5 9 9m0-9-9 9',
+  copy: 'M5.5 5.5h8v8h-8zm-3 5v-8h8',
+  down: 'm4 6 4 4 4-4',
+  first: 'M3.5 3v10M12.5 3.5 6.5 8l6 4.5z',
+  forward: 'm6 3 5 5-5 5',
+  last: 'M12.5 3v10M3.5 3.5l6 4.5-6 4.5z',
+  moon: 'M13.5 9.5a6 6 0 1 1-7-7 5 5 0 0 0 7 7',
+  more: 'M2.5 7.6h.8v.8h-.8zm5.1 0h.8v.8h-.8zm5.1 0h.8v.8h-.8z',
+  pause: 'M4.5 3h1v10h-1zm6 0h1v10h-1z',
+  play: 'M4.5 2.5 13 8l-8.5 5.5z',
+  sun: 'M8 5a3 3 0 1 0 0 6 3 3 0 0 0 0-6m0-4v1m0 12v1M1 8h1m12 0h1M3 3l.8.8m8.4 8.4.8.8M3 13l.8-.8m8.4-8.4L13 3',
+} as const
+
+export type IconName = keyof typeof PATHS
+
+/** An icon is decorative: the control that contains it needs a name of its own. */
+export function Icon({ name }: { readonly name: IconName }): JSX.Element {
+  return (
+    <svg class="icon" viewBox="0 0 16 16" aria-hidden="true">
+      <path d={PATHS[name]} />
+    </svg>
+  )
+}
