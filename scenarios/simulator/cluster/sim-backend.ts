@@ -106,6 +106,11 @@ export class SimBackend implements Backend {
     return this.#context.plan
   }
 
+  /** Other code that cuts links must use these, or healing its cut would also heal a fault's. */
+  get holds(): Holds {
+    return this.#context.holds
+  }
+
   get history(): History {
     return this.#context.history
   }

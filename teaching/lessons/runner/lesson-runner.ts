@@ -25,6 +25,8 @@ export interface Venue {
   ): Promise<T>
   /** The active faults, whether the lesson or the student has caused them. */
   faults(): readonly FaultState[]
+  /** Describes the student's faults in this attempt, if the venue knows who caused each fault. */
+  studentFaults?(): readonly string[]
   /** Called once, when the attempt ends. */
   close(): void
 }
@@ -170,7 +172,7 @@ export class LessonRunner {
     const own = venue.faults().filter(({ id }) => !others.some((fault) => fault.id === id))
     attempt.ownFaults = new Set(own.map(({ id }) => id))
     if (round === attempt.rounds.at(-1)) this.#completed.add(attempt.lesson.name)
-    const otherFaults = others.map(({ text }) => text)
+    const otherFaults = venue.studentFaults?.() ?? others.map(({ text }) => text)
     const { answer, facts } = observation
     const result = { answer, facts: [...facts], explanation: round.explanation, otherFaults }
     this.#update(attempt, { phase: 'observed', waitingFor: null, result })

@@ -12,6 +12,7 @@ import type { Activity, Stage } from '../activity.ts'
 import { playRecording } from './recorded-lesson.ts'
 import { RECORDINGS } from './recordings.ts'
 import { SimLessonHost } from './sim-host.ts'
+import { StudentFaults } from './student-faults.ts'
 
 /** Long enough for a record that was just sent to be replicated and consumed. */
 const SETTLE_MS = 600
@@ -47,6 +48,8 @@ class LessonActivity implements Activity {
   readonly stage: Stage
   onStep: (() => void) | null = null
   readonly #runner: LessonRunner
+  /** Null for a recording. */
+  readonly #faults: StudentFaults | null
   readonly #summaries: readonly LessonSummary[]
   #exhibits: readonly Exhibit[] = []
 
@@ -61,8 +64,9 @@ class LessonActivity implements Activity {
     if (isRecorded(name)) {
       this.stage.observer.amend = ({ atMs }) => ({ ...EMPTY_FRAME, atMs, exhibits: this.#exhibits })
     }
+    this.#faults = isRecorded(name) ? null : new StudentFaults(this.stage.backend)
     this.#summaries = listPageLessons(teachers)
-    this.#runner = new LessonRunner([lesson], () => venueOf(host, isRecorded(name)))
+    this.#runner = new LessonRunner([lesson], () => venueOf(host, isRecorded(name), this.#faults))
     this.#runner.start(name, settings)
   }
 
@@ -82,7 +86,11 @@ class LessonActivity implements Activity {
       if (phase !== 'observed') throw new ConfigError('The round has no result yet')
       if (round?.number === round?.count) throw new ConfigError('The lesson has no further round')
       this.#runner.advance(step)
-    } else throw new ConfigError('A lesson accepts only predictions and "next-round"')
+    } else if (this.#faults === null) {
+      throw new ConfigError('A recorded lesson accepts only predictions and "next-round"')
+    } else {
+      this.#faults.apply(action)
+    }
   }
 
   state(): ActivityState {
@@ -90,8 +98,8 @@ class LessonActivity implements Activity {
   }
 }
 
-/** The student cannot break the cluster of a page's lesson, and each attempt has a new one. */
-function venueOf(host: SimLessonHost, isRecording: boolean): Venue {
+/** Each attempt at a page's lesson has a new cluster. */
+function venueOf(host: SimLessonHost, isRecording: boolean, faults: StudentFaults | null): Venue {
   return {
     host,
     open: async (env) => {
@@ -102,7 +110,8 @@ function venueOf(host: SimLessonHost, isRecording: boolean): Venue {
       if (!isRecording) await env.sleep(SETTLE_MS)
       return result
     },
-    faults: () => [],
+    faults: () => faults?.active() ?? [],
+    studentFaults: () => faults?.describeAll() ?? [],
     close: () => undefined,
   }
 }

@@ -15,7 +15,7 @@ import type { LessonCluster } from '../../lessons/index.ts'
 import { ClusterObserver } from '../../../fixture/observer/cluster-observer.ts'
 import type { FaultState, Frame, WorkerState } from '../../../fixture/observer/model/frame.ts'
 import type { ClientState, Endpoint } from '../../../fixture/observer/model/traffic.ts'
-import { Holds } from '../../../scenarios/simulator/cluster/holds.ts'
+import type { Holds } from '../../../scenarios/simulator/cluster/holds.ts'
 import { nodeIdIn, processOf } from '../../../scenarios/simulator/replay/sim-nodes.ts'
 import { bootstrapServers } from '../../../scenarios/simulator/workload/client-link.ts'
 import { ConfigError } from '../../../src/base/errors.ts'
@@ -69,7 +69,7 @@ export class SimLessonHost implements LessonHost {
     harness.mayAwait = true
     this.clock = harness.ports.clock
     this.#workerCount = connectWorkers
-    this.#holds = new Holds(world)
+    this.#holds = this.stage.backend.holds
     this.#connect = connectWorkers === 0 ? null : this.#startConnect(connectWorkers)
     this.stage.observer.amend = (frame) => this.#amend(frame)
     world.onEvent((event) => this.#keepEvent(event))

@@ -61,4 +61,5 @@ export const SANDBOX_ACTIONS = [
   ...actions(['send'], { target: name, key: v.nullable(text), value: text }),
   ...actions([...MACHINE_ACTIONS, 'remove'], { target: name }),
   ...actions(['cut'], { target: name, from: name }),
+  ...actions(['heal'], { target: name, from: v.optional(name) }),
 ] as const

@@ -2,6 +2,7 @@ import type { ProcessState } from '../../../fixture/observer/model/frame.ts'
 import { CUT_PEERS, type MachineAction } from '../../../fixture/observer/model/sandbox.ts'
 import type { SimBackend } from '../../../scenarios/simulator/cluster/sim-backend.ts'
 import type { Fault, FaultKind } from '../../../scenarios/simulator/plan/fault.ts'
+import { splitTargets } from '../../../scenarios/simulator/plan/target.ts'
 import { ConfigError } from '../../../src/base/errors.ts'
 
 const PAUSES: readonly FaultKind[] = ['pause', 'client-pause']
@@ -33,9 +34,7 @@ export class SandboxFaults {
   }
 
   cutsOf(name: string): readonly string[] {
-    return this.#active(name, NETWORK_PARTITIONS).map(({ params }) =>
-      params !== undefined && 'peers' in params ? (params.peers ?? 'all') : 'all',
-    )
+    return this.#active(name, NETWORK_PARTITIONS).map(peersOf)
   }
 
   /** Throws `ConfigError` if the action does not apply to the machine as it is now. */
@@ -43,7 +42,6 @@ export class SandboxFaults {
     const isNode = this.#assertMachine(target)
     const at = { target, atMs: 0 }
     if (action === 'start') return this.#start(target, isNode)
-    if (action === 'heal') return this.#heal(target)
     if (!isNode && action !== 'kill' && action !== 'pause') {
       throw new ConfigError(`"${action}" applies only to brokers and controllers`)
     }
@@ -71,21 +69,28 @@ export class SandboxFaults {
   }
 
   cut(target: string, peers: string): void {
-    this.#assertMachine(target)
-    const { cluster, clients } = this.#backend
-    if (!CUT_PEERS.some((each) => each === peers)) this.#assertMachine(peers)
+    this.#assertEnds(target, peers)
     if (this.cutsOf(target).includes(peers)) {
       throw new ConfigError(`${target} is already cut off from ${peers}`)
     }
-    const groups: ReadonlyMap<string, readonly string[]> = new Map([
-      ['clients', clients],
-      ['brokers', cluster.nodes.filter((node) => node.isBroker).map(({ name }) => name)],
-      ['controllers', cluster.nodes.filter((node) => node.isController).map(({ name }) => name)],
-    ])
-    if ((groups.get(peers) ?? [peers]).every((name) => name === target)) {
+    if (this.#resolve(peers).every((name) => name === target)) {
       throw new ConfigError(`There is no other machine to cut ${target} off from`)
     }
+
     this.#inject({ kind: 'cut', target, atMs: 0, params: { peers } })
+  }
+
+  /** Ends each cut between `target` and `peers` entirely, even if it also affects other links. */
+  heal(target: string, peers?: string): void {
+    this.#assertEnds(target, peers ?? 'all')
+
+    const cuts =
+      peers === undefined
+        ? this.#active(target, NETWORK_PARTITIONS)
+        : this.#cutsBetween(target, peers)
+    if (cuts.length === 0) throw new ConfigError(this.#explainNoCut(target, peers))
+
+    for (const cut of cuts) this.#backend.undo(cut)
   }
 
   /** Ends every fault, and starts every node that is down. */
@@ -102,13 +107,50 @@ export class SandboxFaults {
       if (!isNode) throw new ConfigError(`Only the scenario can start ${name} again`)
     }
     this.#undo(name, faults)
-    // A node that has exited by itself has no fault to undo.
-    if (isNode) this.#backend.cluster.restart(name)
+    if (!isNode) return
+
+    // A node that has exited by itself, or that a lesson has killed or paused, has no fault to undo.
+    if (this.processOf(name) === 'paused') this.#backend.world.node(name).resume()
+    this.#backend.cluster.restart(name)
   }
 
-  #heal(name: string): void {
-    if (this.cutsOf(name).length === 0) throw new ConfigError(`${name} has not been cut off`)
-    this.#undo(name, NETWORK_PARTITIONS)
+  #cutsBetween(target: string, peers: string): readonly Fault[] {
+    const others = this.#resolve(peers).filter((name) => name !== target)
+
+    return this.#backend.activeFaults
+      .filter(({ row, node }) => {
+        if (!NETWORK_PARTITIONS.includes(row.kind)) return false
+        const ends = splitTargets(peersOf(row)).flatMap((part) => this.#resolve(part))
+        if (node === target) return others.some((name) => ends.includes(name))
+        return others.includes(node) && ends.includes(target)
+      })
+      .map(({ row }) => row)
+  }
+
+  #explainNoCut(target: string, peers: string | undefined): string {
+    if (peers === undefined) return `${target} has not been cut off`
+
+    const others = this.#resolve(peers).filter((name) => name !== target)
+    const isCut = this.#backend.world.network
+      .cuts()
+      .some((ends) => ends.includes(target) && others.some((name) => ends.includes(name)))
+
+    return isCut
+      ? 'This cut is part of the lesson or scenario, so you cannot heal it'
+      : `${target} is not cut off from ${peers}`
+  }
+
+  /** A scenario's selector, such as `controller`, may have meant any machine when its fault fired. */
+  #resolve(peers: string): readonly string[] {
+    const { cluster, clients } = this.#backend
+    if (peers === 'clients') return clients
+    if (cluster.has(peers) || clients.includes(peers) || this.#backend.isRemoved(peers))
+      return [peers]
+
+    const nodes = cluster.nodes.map(({ name }) => name)
+    if (peers === 'brokers') return nodes.filter((name) => cluster.planned(name).isBroker)
+    if (peers === 'controllers') return nodes.filter((name) => cluster.planned(name).isController)
+    return peers === 'nodes' ? nodes : [...nodes, ...clients]
   }
 
   #wipe(name: string): void {
@@ -139,10 +181,19 @@ export class SandboxFaults {
       .map(({ row }) => row)
   }
 
+  #assertEnds(target: string, peers: string): void {
+    this.#assertMachine(target)
+    if (!CUT_PEERS.some((each) => each === peers)) this.#assertMachine(peers)
+  }
+
   /** Returns whether the machine is a node. */
   #assertMachine(name: string): boolean {
     if (this.#backend.cluster.has(name)) return true
     if (this.#backend.clients.includes(name)) return false
     throw new ConfigError(`There is no broker, controller or client "${name}"`)
   }
+}
+
+function peersOf({ params }: Fault): string {
+  return params !== undefined && 'peers' in params ? (params.peers ?? 'all') : 'all'
 }

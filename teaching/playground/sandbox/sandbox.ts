@@ -128,6 +128,8 @@ export class Sandbox {
         return this.#remove(action.target)
       case 'cut':
         return this.#faults.cut(this.#present(action.target), this.#present(action.from))
+      case 'heal':
+        return this.#faults.heal(this.#present(action.target), action.from)
       case 'repair':
         return this.#faults.repair()
       case 'kill':
@@ -137,7 +139,6 @@ export class Sandbox {
       case 'power-cut':
       case 'wipe':
       case 'lose-responses':
-      case 'heal':
         return this.#faults.apply(action.kind, this.#present(action.target))
       default:
         throw new ConfigError(`This run has no action "${action.kind}"`)
