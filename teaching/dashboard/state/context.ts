@@ -16,6 +16,8 @@ export interface Dashboard {
   readonly lagHistory: LagHistory
   /** Set in the trace of a test. It covers all steps. */
   readonly trace?: Trace
+  /** See `StreamMessage.isBusy`. */
+  readonly isBusy?: boolean
   /** Omitted on a live page. */
   readonly playback?: Playback
   /** The `id` of the message that the inspector shows. */
@@ -28,6 +30,8 @@ export interface Dashboard {
   readonly taught?: readonly Concept[]
   /** Shows why an action failed. Null removes the message. */
   readonly reportError: (message: string | null) => void
+  /** Confirms an action for a few seconds, even if the view changes. */
+  readonly reportSuccess: (message: string) => void
 }
 
 export interface Playback {

@@ -7,7 +7,7 @@ import { LagHistory } from './lag-history.ts'
 
 const RECONNECT_MS = 1000
 
-interface StreamState extends Pick<Dashboard, 'frame' | 'feed' | 'lagHistory'> {
+interface StreamState extends Pick<Dashboard, 'frame' | 'feed' | 'lagHistory' | 'isBusy'> {
   readonly connection: 'connecting' | 'live' | 'lost'
 }
 
@@ -33,14 +33,16 @@ export function useStream(): StreamState {
     const connect = (): void => {
       disconnect()
       if (document.hidden) return
-      let [frame, feed]: [StreamState['frame'], StreamState['feed']] = [EMPTY_FRAME, []]
+
+      let frame = EMPTY_FRAME
+      let feed: readonly FeedItem[] = []
       source = new EventSource('api/stream')
       source.onmessage = ({ data }: MessageEvent<string>) => {
         const message = JSON.parse(data) as StreamMessage
         frame = applyPatch(frame, message.patch)
         feed = mergeFeed(feed, message.feed)
         lagHistory.add(frame)
-        setState({ connection: 'live', frame, feed, lagHistory })
+        setState({ connection: 'live', frame, feed, lagHistory, isBusy: message.isBusy })
       }
       // The browser's own reconnection would keep the old frame, but a new stream starts empty.
       source.onerror = () => {
