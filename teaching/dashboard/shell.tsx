@@ -4,12 +4,13 @@ import { Brand } from './components/brand.tsx'
 import { Menu } from './components/menu.tsx'
 import { Tabs } from './components/tabs.tsx'
 import { ThemeToggle } from './components/theme-toggle.tsx'
-import { Drawer, DrawerButton } from './panels/drawer.tsx'
+import { Toasts, type Toast } from './components/toasts.tsx'
+import { Drawer, DrawerButton, useDrawer } from './panels/drawer.tsx'
 import { DashboardContext, isTaught, type Dashboard } from './state/context.ts'
 import { linkTo, openingView, useLocation } from './state/location.ts'
 import { FLOW, VIEWS, type View } from './views/view-list.ts'
 
-export interface ShellProps extends Omit<Dashboard, 'reportError'> {
+export interface ShellProps extends Omit<Dashboard, 'reportError' | 'reportSuccess'> {
   /** Shown in the header, and announced when it changes. */
   readonly status: ComponentChildren
   /** Controls in the header. */
@@ -28,8 +29,13 @@ export interface ShellProps extends Omit<Dashboard, 'reportError'> {
 export function Shell(props: ShellProps): JSX.Element {
   const { status, tools, toolbar, guide, inspector, isBare = false, ...state } = props
   const { page, trace, taught } = state
-  const [error, reportError] = useState<string | null>(null)
-  const [isDrawerOpen, setIsDrawerOpen] = useState(false)
+
+  const [toast, setToast] = useState<Toast | null>(null)
+  const reportError = (text: string | null): void =>
+    setToast(text === null ? null : { text, isError: true })
+  const reportSuccess = (text: string): void => setToast({ text, isError: false })
+
+  const [isDrawerOpen, setIsDrawerOpen] = useDrawer()
   const hasDrawer = isTaught(taught, 'fault')
 
   const location = useLocation()
@@ -44,7 +50,7 @@ export function Shell(props: ShellProps): JSX.Element {
   useLayoutEffect(() => () => main.current?.scrollTo(0, 0), [current, location.id])
 
   return (
-    <DashboardContext.Provider value={{ ...state, reportError }}>
+    <DashboardContext.Provider value={{ ...state, reportError, reportSuccess }}>
       <header class="top">
         {!isBare && (
           <button class="skip" onClick={() => main.current?.focus()}>
@@ -59,14 +65,7 @@ export function Shell(props: ShellProps): JSX.Element {
         {tools}
         {hasDrawer && <DrawerButton isOpen={isDrawerOpen} onChange={setIsDrawerOpen} />}
         {!isBare && <ThemeToggle />}
-        <div role="alert">
-          {error !== null && (
-            <div class="toast">
-              <p>{error}</p>
-              <button onClick={() => reportError(null)}>Dismiss</button>
-            </div>
-          )}
-        </div>
+        <Toasts toast={toast} onDismiss={() => setToast(null)} />
       </header>
       <div class="columns">
         {hasDrawer && isDrawerOpen && <Drawer />}

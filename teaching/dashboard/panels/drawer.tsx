@@ -1,14 +1,31 @@
 import type { JSX } from 'preact'
+import { useState } from 'preact/hooks'
 import { Badge } from '../components/badge.tsx'
 import { Icon } from '../components/icon.tsx'
 import { formatNumber } from '../format.ts'
 import { useDashboard } from '../state/context.ts'
+import { withStorage } from '../state/storage.ts'
 import { hasCluster } from '../views/view-list.ts'
 import { FaultPanel } from './fault-panel.tsx'
 import { FeedPanel } from './feed-panel.tsx'
 import { TrafficPanel } from './traffic-panel.tsx'
 
 const TITLE = 'Faults and events'
+const STORAGE_KEY = 'kafkette-drawer'
+
+/** Remembers whether the drawer is open, because the page of a scenario reloads for every run. */
+export function useDrawer(): readonly [isOpen: boolean, change: (isOpen: boolean) => void] {
+  const [isOpen, setIsOpen] = useState(
+    () => withStorage((storage) => storage.getItem(STORAGE_KEY)) === 'open',
+  )
+
+  const change = (opens: boolean): void => {
+    withStorage((storage) => storage.setItem(STORAGE_KEY, opens ? 'open' : 'closed'))
+    setIsOpen(opens)
+  }
+
+  return [isOpen, change]
+}
 
 interface DrawerButtonProps {
   readonly isOpen: boolean

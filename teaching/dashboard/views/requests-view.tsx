@@ -15,7 +15,7 @@ const ALL: Choice = ['', 'All']
 
 const COLUMNS: readonly Column<RequestRow>[] = [
   { title: 'API', cell: ({ api, version }) => `${api} v${version}` },
-  { title: 'Broker', kind: 'number', cell: ({ broker }) => broker },
+  { title: 'Broker', kind: 'number', isSecondary: true, cell: ({ broker }) => broker },
   { title: 'Client ID', kind: 'text', cell: ({ clientId }) => clientId ?? '–' },
   { title: 'Topics', kind: 'text', cell: ({ topics }) => topics || '–' },
   { title: 'Result', cell: (request) => <Result request={request} /> },
@@ -35,6 +35,7 @@ export function RequestsView(): JSX.Element {
 
   const time: Column<RequestRow> = {
     title: 'Time',
+    isSecondary: true,
     cell: ({ atMs }) =>
       trace === undefined ? formatTimestamp(atMs).slice(11) : formatElapsedMs(atMs),
   }
@@ -67,8 +68,6 @@ export function RequestsView(): JSX.Element {
             onChange={(name) => (location.hash = linkTo('requests', name || undefined))}
           />
         )}
-      </div>
-      <div class="fields">
         <Checkbox label="Only errors" onChange={set('errorsOnly')} />
         <Checkbox label="Hide fetches and heartbeats" initial onChange={set('hidePolling')} />
         {trace === undefined && <Checkbox label="Freeze the list" onChange={setFrozen} />}

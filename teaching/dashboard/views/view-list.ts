@@ -39,7 +39,13 @@ export const VIEWS: readonly View[] = [
   FLOW,
   { name: 'topics', title: 'Topics', Component: TopicsView, exists: hasCluster, concept: 'isr' },
   { name: 'groups', title: 'Groups', Component: GroupsView, exists: hasCluster, concept: 'lag' },
-  { name: 'schemas', title: 'Schemas', Component: SchemasView, exists: hasExhibit },
+  {
+    name: 'schemas',
+    title: 'Schemas',
+    Component: SchemasView,
+    exists: (state, name) =>
+      state.page.features?.registryUrl !== undefined || hasExhibit(state, name),
+  },
   {
     name: 'connect',
     title: 'Connect',

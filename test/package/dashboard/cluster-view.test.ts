@@ -1,9 +1,10 @@
 // The cluster view and the fault buttons of the installed package, in Chromium.
 import type { Page } from 'playwright-core'
 import { expect, it } from 'vitest'
-import { checkPage, openPage } from '../support/browser.ts'
+import { checkPage, openDrawer, openPage } from '../support/browser.ts'
 import { startDashboard } from '../support/dashboard.ts'
 
+const openCluster = async (url: string) => openDrawer(await openPage(`${url}/#cluster`))
 const card = (page: Page, name: string) => page.getByRole('article', { name, exact: true })
 const button = (page: Page, name: string) => page.getByRole('button', { name, exact: true })
 const faults = (page: Page) => page.getByRole('region', { name: 'Active faults' }).locator('li')
@@ -36,7 +37,7 @@ it.each(['inline', 'process'])(
   async (isolation) => {
     const { url, control } = await startDashboard(`--brokers 3 --isolation ${isolation}`)
     await control('PUT', 'topics/orders', { partitions: 1, records: ['a', 'b', 'c'] })
-    const page = await openPage(`${url}/#cluster`)
+    const page = await openCluster(url)
     const killed = await leaderOf(page, 'orders-0')
     await expect.poll(() => offsetsOf(page, 'orders-0', killed)).toEqual([3, 3, 3])
     expect(await page.getByText('active controller', { exact: true }).count()).toBe(1)
@@ -60,7 +61,7 @@ it.each(['inline', 'process'])(
 it('shows an isolated leader diverge, and truncate when the partition is undone', async () => {
   const { url, control, kafka } = await startDashboard('--brokers 3')
   await control('PUT', 'topics/orders', { partitions: 1, records: ['a', 'b'] })
-  const page = await openPage(`${url}/#cluster`)
+  const page = await openCluster(url)
   const isolated = await leaderOf(page, 'orders-0')
   const producer = kafka('shop').producer()
   await producer.connect()
@@ -89,7 +90,7 @@ it('shows an isolated leader diverge, and truncate when the partition is undone'
 it('injects, lists and undoes the other faults', async () => {
   const { url, control, kafka } = await startDashboard('--brokers 1')
   await control('PUT', 'topics/orders', { partitions: 1 })
-  const page = await openPage(`${url}/#cluster`)
+  const page = await openCluster(url)
   const producer = kafka('shop').producer({ retry: { retries: 0 } })
   await producer.connect()
   const send = () => producer.send({ topic: 'orders', messages: [{ value: 'a' }] })
@@ -141,6 +142,7 @@ it('works with the keyboard alone, and keeps the chosen theme', async () => {
   }
   await card(page, 'Broker 3').waitFor()
   expect(await theme()).toBe('dark')
+  await press('Faults and events')
   await press('Light theme')
   await press('Kill broker 2')
   await expect.poll(focused).toBe('Start broker 2')
@@ -159,7 +161,7 @@ it('keeps the page small with 1,000 partitions and a burst of elections', async 
   for (let index = 0; index < 4; index += 1) {
     await control('PUT', `topics/events-${index}`, { partitions: 250 })
   }
-  const page = await openPage(`${url}/#cluster`)
+  const page = await openCluster(url)
   await page.getByText('1–12 of 1,000 partitions').waitFor()
   await control('POST', 'brokers/2/stop')
   await page.getByText('1,000 under-replicated').waitFor()

@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import type { Page } from 'playwright-core'
 import { describe, expect, it } from 'vitest'
-import { checkPage, MARKUP, openPage } from '../support/browser.ts'
+import { checkPage, MARKUP, openDrawer, openPage } from '../support/browser.ts'
 import { waitForFirstMessage } from '../support/dashboard.ts'
 import { UserProject } from '../support/user-project.ts'
 
@@ -110,7 +110,7 @@ async function openLiveRun(url: string) {
   const page = await openPage(url)
   await page.getByText('Live', { exact: true }).waitFor()
   await page.route('**/api/run', (route) => route.abort())
-  return page
+  return openDrawer(page)
 }
 
 describe('a trace', () => {
@@ -152,7 +152,7 @@ describe('a replay', () => {
     const project = await UserProject.shared()
     const output = await project.run('kafkette scenario mirror-failover --html mirror.html')
     expect(output).toMatch(/not yet mirrored +│ 45 /)
-    const page = await open(project, 'mirror.html')
+    const page = await openDrawer(await open(project, 'mirror.html'))
     await region(page, 'Verdict').getByText('Verdict: pass').waitFor()
     await page.keyboard.press('End')
     await region(page, 'Events').getByText('Cluster primary and its application').waitFor()
@@ -164,7 +164,7 @@ describe('a replay', () => {
   it('steps, scrubs and plays through an election and a truncation', async () => {
     const project = await UserProject.shared()
     await project.run('kafkette scenario zombie-leader --mode sim --html run.html')
-    const page = await open(project, 'run.html')
+    const page = await openDrawer(await open(project, 'run.html'))
     const [feed, faults] = [region(page, 'Events'), region(page, 'Active faults')]
     const partition = page.getByRole('article', { name: 't-0' })
     await region(page, 'Verdict').getByText('Verdict: pass').waitFor()
@@ -239,7 +239,8 @@ describe('a replay', () => {
     await button(page, /^Play$/).click()
     await expectStep(page, last)
     await button(page, /^Play$/).waitFor()
-    await page.setViewportSize({ width: 400, height: 800 })
+    await button(page, 'Faults and events').click()
+    await page.setViewportSize({ width: 390, height: 844 })
     await checkPage(page, 'replay-narrow')
   })
 
@@ -247,7 +248,7 @@ describe('a replay', () => {
     const project = await UserProject.shared()
     project.write('duplicating.mjs', DUPLICATING)
     await project.run('kafkette scenario ./duplicating.mjs --shrink 0 --html run.html', 1)
-    const page = await open(project, 'run.html')
+    const page = await openDrawer(await open(project, 'run.html'))
     const [verdict, feed] = [region(page, 'Verdict'), region(page, 'Events')]
     const violation = await stepOf(page)
     expect(await verdict.textContent()).toMatch(
@@ -285,7 +286,7 @@ describe('--dashboard', () => {
     const url = await waitForUrl(command)
     expect(await (await fetch(url)).text()).toContain('"runId":"none"')
     expect(command.output).not.toContain('Seed 1')
-    const page = await openPage(url)
+    const page = await openDrawer(await openPage(url))
     for (const seed of [1, 2]) {
       await page.getByRole('heading', { name: `gated (seed ${seed})` }).waitFor()
       await region(page, 'Active faults').getByText('Wait for the test').waitFor()

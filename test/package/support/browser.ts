@@ -38,6 +38,12 @@ export async function openPage(url: string, options: BrowserContextOptions = {})
   return page
 }
 
+/** Opens the drawer that lists the active faults and the events. */
+export async function openDrawer(page: Page) {
+  await page.getByRole('button', { name: 'Faults and events', expanded: false }).click()
+  return page
+}
+
 /**
  * Collects every text that the selected elements have from now on, and returns a function that
  * lists them. A locator polls, so it can miss a text that is shown only for a moment.
