@@ -17,6 +17,7 @@ export { errorName } from '../src/wire/error-codes.ts'
 export { isRejection } from './server/request-events.ts'
 export type { CompactionSummary } from './replica/log-manager/log-cleaner.ts'
 export { dumpOfGroupLog, dumpOfShareLog, dumpOfTransactionLog } from './inspect/live-node-view.ts'
+export type { AppendResult } from './log/append-result.ts'
 export { liveStateOf, rebuiltStateOf } from './log/log-state.ts'
 export type {
   GroupShardView,
@@ -58,6 +59,7 @@ export {
   ERROR_CODES,
   isNodeClient,
   type ErrorName,
+  type RequestCounter,
   type RequestExchange,
   type RequestInterceptor,
 } from './server/request-exchange.ts'

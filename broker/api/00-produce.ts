@@ -77,6 +77,7 @@ export const produceHandler: HandlerOf<typeof produceApi> = {
       onAppend: context.onAppend,
       respond: (results) => {
         context.onAppended?.(results)
+        context.counter?.onAppended(context.clientId ?? '', request, results)
         if (acks !== 0) return respond(toResponse(context, topics, results))
         // With acks=0 there is no response, so closing the connection signals an error.
         respond(results.some(({ error }) => error !== ErrorCode.NONE) ? 'close' : null)

@@ -92,6 +92,7 @@ export const fetchHandler: HandlerOf<typeof fetchApi> = {
       for (const { topic, records } of results) {
         context.services.replicas.stats.countSent(topic, records.length, replicaId >= 0)
       }
+      if (replicaId < 0) countFetched(context, valid, results)
       const all = failures.length === 0 ? results : [...results, ...failures]
       respond(responseOf(context, fetch.buildResponse(requested, all), replicaId >= 0))
     }
@@ -309,5 +310,21 @@ function partitionResponse(
     records: result.records,
     ...(isMoved && version >= CURRENT_LEADER_VERSION ? { currentLeader } : {}),
     ...(divergingEpoch === null ? {} : { divergingEpoch }),
+  }
+}
+
+/** `results` holds one result for each item of `requested`. */
+function countFetched(
+  { counter, clientId, isDisconnected }: RequestContext,
+  requested: Resolved['valid'],
+  results: readonly FetchPartitionResult[],
+): void {
+  if (counter === undefined || isDisconnected?.() === true) return
+
+  let index = 0
+  for (const { topic, error, records } of results) {
+    const fetchOffset = requested[index]?.entry.fetchOffset ?? 0
+    if (error === ErrorCode.NONE) counter.onFetched(clientId ?? '', topic, records, fetchOffset)
+    index += 1
   }
 }

@@ -4,6 +4,7 @@ import type { Uuid } from '../../src/base/uuid.ts'
 import type { Clock } from '../../src/ports/clock.ts'
 import type { EventSink } from '../../src/ports/events.ts'
 import type { Address } from '../../src/ports/network.ts'
+import type { ProduceRequest } from '../../src/wire/messages/00-produce.ts'
 import type { Api, Input } from '../../src/wire/schema.ts'
 import type { Authorizer } from '../authorizer/authorizer.ts'
 import type { BrokerConfigSources } from '../config/config.ts'
@@ -139,10 +140,19 @@ export interface RequestContext {
   readonly onAppend?: AppendInput['onAppend']
   /** Set by the upgrade audit, to see the results of a Produce request even with acks=0. */
   readonly onAppended?: (results: readonly AppendResult[]) => void
+  /** Set by an interceptor that counts the traffic of clients. */
+  counter?: RecordCounter
   /** Registers a callback for when the connection closes, replacing any earlier callback. */
   readonly whenDisconnected: (end: () => void) => void
   /** Absent for forwarded requests, which have no connection. */
   readonly isDisconnected?: () => boolean
+}
+
+/** Sees the records that clients write and read. It must not keep their bytes. */
+export interface RecordCounter {
+  onAppended(clientId: string, request: ProduceRequest, results: readonly AppendResult[]): void
+  /** Called for each partition that a consumer has read without an error. */
+  onFetched(clientId: string, topic: string, records: Buffer, fetchOffset: number): void
 }
 
 /** Call once. Null sends no response (acks=0), and `close` closes the connection instead. */

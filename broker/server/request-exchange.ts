@@ -13,7 +13,12 @@ import type { RequestedTopic, Struct } from '../../src/wire/topic-layout.ts'
 import { produceHandler } from '../api/00-produce.ts'
 import { remainingRequest, type ScopedError } from './request-split.ts'
 import { sentBatches, type DigestFilter, type LogPosition, type SentBatch } from './sent-batches.ts'
-import type { RequestHandler, RequestContext, Respond } from '../api/request-context.ts'
+import type {
+  RecordCounter,
+  RequestHandler,
+  RequestContext,
+  Respond,
+} from '../api/request-context.ts'
 
 /** The name of a Kafka protocol error. */
 export type ErrorName = Exclude<keyof typeof ErrorCode, 'NONE'>
@@ -45,6 +50,12 @@ export interface RequestInterceptor {
   intercept(exchange: RequestExchange, respond: Respond<unknown>): void
 }
 
+/** Counts requests without delaying them, so that Produce requests can still be pipelined. */
+export interface RequestCounter extends RecordCounter {
+  /** Sees the response as the client will, after any interceptor has changed it. */
+  onResponse(exchange: RequestExchange, response: object, hasErrors: boolean): void
+}
+
 /** A request of which some topics or partitions fail. */
 export interface SplitExchange {
   /** The remaining request for the broker to process; null if nothing remains. */
@@ -59,6 +70,8 @@ export class RequestExchange {
   readonly request: unknown
   /** The request as it arrived, without its size prefix; null if this is only a part of it. */
   readonly frame: Buffer | null
+  /** See `countWith`. */
+  counter: RequestCounter | null = null
   readonly #handler: RequestHandler<unknown, unknown>
   readonly #context: RequestContext
   readonly #queuedFrames: readonly Buffer[]
@@ -121,6 +134,12 @@ export class RequestExchange {
   /** The node's clock. Delays must use it, so that they do not fire after the node stops. */
   get clock(): Clock {
     return this.#context.services.clock
+  }
+
+  /** Reports the request's records and its response to `counter`. Call it before `handle`. */
+  countWith(counter: RequestCounter): void {
+    this.counter = counter
+    this.#context.counter = counter
   }
 
   /** The topics in the request, with ids resolved to names. An unknown id has the name ''. */

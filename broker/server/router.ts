@@ -120,6 +120,7 @@ export class Router implements FrameRoute {
       zeroCopy: this.#interceptor === null ? origin.zeroCopy : undefined,
       onDeferred: origin.onDeferred,
       onAppended: audit?.onAppended.bind(audit, origin),
+      counter: undefined,
       whenDisconnected: origin.whenDisconnected ?? (() => undefined),
       isDisconnected: origin.isDisconnected,
     }
@@ -136,7 +137,8 @@ export class Router implements FrameRoute {
       else if (response !== null)
         outcome = this.#encode(handler, apiVersion, correlationId, response)
       const sent = typeof outcome === 'string' ? null : response
-      this.#services.requestStats.count(handler.api, apiVersion, request, sent)
+      const hasErrors = this.#services.requestStats.count(handler.api, apiVersion, request, sent)
+      if (sent !== null) exchange.counter?.onResponse(exchange, sent as object, hasErrors)
       if (sent !== null) audit?.onResponse(origin, exchange, sent)
       emitRequestOutcome(exchange, context, outcome === 'close' ? outcome : response)
       done(outcome)

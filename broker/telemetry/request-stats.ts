@@ -41,8 +41,11 @@ interface ApiCounters {
 export class RequestStats {
   readonly #apis = new Map<number, ApiCounters>()
 
-  /** `response` is null if none was sent. Allocates only for the first request of each version. */
-  count(api: Api<unknown, unknown>, version: number, request: unknown, response: unknown): void {
+  /**
+   * Returns whether the response has an error. `response` is null if none was sent. Allocates only
+   * for the first request of each version.
+   */
+  count(api: Api<unknown, unknown>, version: number, request: unknown, response: unknown): boolean {
     let counters = this.#apis.get(api.key)
     if (counters === undefined) {
       counters = { name: api.name, versions: new Map(), errors: new Map() }
@@ -58,7 +61,9 @@ export class RequestStats {
     if (api.key === fetchApi.key && isFromReplica(request as FetchRequest)) {
       ofVersion.followerRequests += 1
     }
-    if (response !== null) countErrors(ofVersion.errorFields, response as Struct, counters.errors)
+    return (
+      response !== null && countErrors(ofVersion.errorFields, response as Struct, counters.errors)
+    )
   }
 
   requests(): readonly RequestCount[] {
@@ -98,14 +103,17 @@ function findErrorFields(fields: readonly Field[], version: number): ErrorFields
   }
 }
 
-function countErrors(fields: ErrorFields, value: Struct, counts: Map<number, number>): void {
+function countErrors(fields: ErrorFields, value: Struct, counts: Map<number, number>): boolean {
+  let hasErrors = false
   for (const name of fields.codes) {
     const code = (value[name] as number | undefined) ?? 0
     counts.set(code, (counts.get(code) ?? 0) + 1)
+    if (code !== 0) hasErrors = true
   }
   for (const list of fields.lists) {
     const elements = value[list.name] as readonly Struct[] | null | undefined
     if (elements === null || elements === undefined) continue
-    for (const element of elements) countErrors(list, element, counts)
+    for (const element of elements) if (countErrors(list, element, counts)) hasErrors = true
   }
+  return hasErrors
 }
