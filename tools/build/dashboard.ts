@@ -26,15 +26,17 @@ export async function writeDashboard(maps?: SourceMapWriter): Promise<readonly s
     'playground-notices.txt': [read('NOTICE'), read('LICENSE'), bundledLicenses(modules)].join(
       '\n',
     ),
+    'worker.js': worker.code,
   }
+
   const directory = join(DIST, 'dashboard')
   mkdirSync(directory, { recursive: true })
   for (const [name, text] of Object.entries(assets)) {
     // HTML parsers convert CRLF, which would change the hashes in the content security policy.
-    writeFileSync(join(directory, name), text.replaceAll('\r\n', '\n'))
+    const inlined = text.replaceAll('\r\n', '\n')
+    // Compression saves over 3 MB in every installation.
+    writeFileSync(join(directory, `${name}.gz`), gzipSync(inlined))
   }
-  // Compression saves 3 MB in every installation.
-  writeFileSync(join(directory, 'worker.js.gz'), gzipSync(worker.code))
 
   maps?.write('dashboard/app.js', app)
   maps?.write('dashboard/worker.js', worker)
