@@ -12,6 +12,7 @@ import { useStream } from './state/stream.ts'
 import type { MessageDetail } from '../../fixture/observer/model/traffic.ts'
 import { useInspector } from './messages/use-inspector.tsx'
 import { request } from './state/requests.ts'
+import { liveActions } from './views/flow/actions/live-actions.ts'
 
 const page = JSON.parse(document.getElementById(PAGE_DATA_ID)?.textContent ?? '') as PageData
 const { packedRecording } = page
@@ -37,7 +38,10 @@ function LiveApp({ page }: { readonly page: PageData }): JSX.Element {
     lost: <Badge tone="bad">Disconnected: showing the last state</Badge>,
   }
   const Layout = page.features?.hasLessons === true ? DemoApp : Shell
-  return <Layout page={page} {...state} {...inspection} status={status[connection]} />
+  const actions = page.features === null ? undefined : liveActions(state.frame)
+  return (
+    <Layout page={page} actions={actions} {...state} {...inspection} status={status[connection]} />
+  )
 }
 
 async function fetchDetail(id: number): Promise<MessageDetail | null> {

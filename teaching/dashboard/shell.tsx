@@ -8,6 +8,8 @@ import { Toasts, type Toast } from './components/toasts.tsx'
 import { Drawer, DrawerButton, useDrawer } from './panels/drawer.tsx'
 import { DashboardContext, isTaught, type Dashboard } from './state/context.ts'
 import { linkTo, openingView, useLocation } from './state/location.ts'
+import { ActionsProvider } from './views/flow/actions/actions-provider.tsx'
+import type { PictureActions } from './views/flow/actions/picture-actions.ts'
 import { FLOW, VIEWS, type View } from './views/view-list.ts'
 
 export interface ShellProps extends Omit<Dashboard, 'reportError' | 'reportSuccess'> {
@@ -21,13 +23,15 @@ export interface ShellProps extends Omit<Dashboard, 'reportError' | 'reportSucce
   readonly guide?: ComponentChildren
   /** Shown in a box that covers part of the guide or of the events, but not the view. */
   readonly inspector?: ComponentChildren
+  /** What the viewer can do in the picture. A replay has no actions. */
+  readonly actions?: PictureActions
   /** Leaves the header without controls, for a screen that has only one button. */
   readonly isBare?: boolean
 }
 
 /** The layout that live pages, replays and the playground share. */
 export function Shell(props: ShellProps): JSX.Element {
-  const { status, tools, toolbar, guide, inspector, isBare = false, ...state } = props
+  const { status, tools, toolbar, guide, inspector, actions, isBare = false, ...state } = props
   const { page, trace, taught } = state
 
   const [toast, setToast] = useState<Toast | null>(null)
@@ -67,15 +71,17 @@ export function Shell(props: ShellProps): JSX.Element {
         {!isBare && <ThemeToggle />}
         <Toasts toast={toast} onDismiss={() => setToast(null)} />
       </header>
-      <div class="columns">
-        {hasDrawer && isDrawerOpen && <Drawer />}
-        {guide !== undefined && <div class="guide">{guide}</div>}
-        <main ref={main} class={current.isFitted === true ? 'fitted' : undefined} tabIndex={-1}>
-          <current.Component key={state.playback?.runNumber} />
-        </main>
-        {toolbar !== undefined && <div class="toolbar">{toolbar}</div>}
-        <div class="inspector-slot">{inspector}</div>
-      </div>
+      <ActionsProvider actions={actions}>
+        <div class="columns">
+          {hasDrawer && isDrawerOpen && <Drawer />}
+          {guide !== undefined && <div class="guide">{guide}</div>}
+          <main ref={main} class={current.isFitted === true ? 'fitted' : undefined} tabIndex={-1}>
+            <current.Component key={state.playback?.runNumber} />
+          </main>
+          {toolbar !== undefined && <div class="toolbar">{toolbar}</div>}
+          <div class="inspector-slot">{inspector}</div>
+        </div>
+      </ActionsProvider>
     </DashboardContext.Provider>
   )
 }

@@ -4,6 +4,7 @@ import type { JSX } from 'preact'
 const PATHS = {
   activity: 'M1 8h3l2.5-5.5 3 11L12 8h3',
   back: 'M10 3 5 8l5 5',
+  brokenLink: 'M8 4l1-1a2.8 2.8 0 0 1 4 4l-1 1M8 12l-1 1a2.8 2.8 0 0 1-4-4l1-1M3.5 3.5l2 2m5 5 2 2',
   check: 'm3 8.5 3.5 3.5L13 4.5',
   close: 'm3.5 3.5 9 9m0-9-9 9',
   copy: 'M5.5 5.5h8v8h-8zm-3 5v-8h8',
@@ -15,6 +16,9 @@ const PATHS = {
   more: 'M2.5 7.6h.8v.8h-.8zm5.1 0h.8v.8h-.8zm5.1 0h.8v.8h-.8z',
   pause: 'M4.5 3h1v10h-1zm6 0h1v10h-1z',
   play: 'M4.5 2.5 13 8l-8.5 5.5z',
+  power: 'M8 1.5V8M4.6 4a5.5 5.5 0 1 0 6.8 0',
+  scissors:
+    'M3.5 2.5a2 2 0 1 0 0 4 2 2 0 0 0 0-4m0 7a2 2 0 1 0 0 4 2 2 0 0 0 0-4M5.2 5.7 14 12.5M5.2 10.3 14 3.5',
   sun: 'M8 5a3 3 0 1 0 0 6 3 3 0 0 0 0-6m0-4v1m0 12v1M1 8h1m12 0h1M3 3l.8.8m8.4 8.4.8.8M3 13l.8-.8m8.4-8.4L13 3',
 } as const
 
