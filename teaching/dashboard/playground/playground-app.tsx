@@ -1,17 +1,21 @@
 import type { JSX } from 'preact'
 import { useEffect, useMemo } from 'preact/hooks'
 import type { PageData } from '../../../fixture/observer/model/page-data.ts'
-import type { ActivityState, Catalogue, Setup } from '../../../fixture/observer/model/playground.ts'
+import type { Catalogue, Setup } from '../../../fixture/observer/model/playground.ts'
 import { Badge } from '../components/badge.tsx'
+import { useCourse } from '../lessons/use-course.ts'
 import { MessageInspector } from '../messages/message-inspector.tsx'
 import { Shell } from '../shell.tsx'
-import { SANDBOX } from './catalogue-dialog.tsx'
-import { useCompleted } from './completed.ts'
 import { Guide } from './guide.tsx'
+import { isRecording } from './player.ts'
+import { PlaygroundCatalogue } from './playground-catalogue.tsx'
+import { playgroundActions } from './sandbox/playground-actions.ts'
 import { speedFactor } from './speed.ts'
-import { Toolbar } from './toolbar.tsx'
+import { PlayButton } from './time-controls.tsx'
+import { Notice, Toolbar } from './toolbar.tsx'
 import { usePlayground, type Playground } from './use-playground.ts'
 
+const NOTHING = [] as const
 const NO_MESSAGE =
   'This step found no message. An idle cluster exchanges only routine messages, such as heartbeats.'
 
@@ -20,16 +24,23 @@ export function PlaygroundApp({ page }: { readonly page: PageData }): JSX.Elemen
   const playground = usePlayground(page.startLesson)
   const { state, catalogue, controls } = playground
   const { run, frame, feed, lagHistory, mode, speed, selected, showsRoutine } = state
-  const title = run === null ? page.title : titleOf(run.setup, catalogue)
+
+  const title = titleOf(run?.setup, catalogue) ?? page.title
   useEffect(() => void (document.title = `${title} · Kafkette`), [title])
-  const completed = useCompleted(
-    run?.setup.kind === 'lesson' ? 'lesson' : 'challenge',
-    run !== null && 'name' in run.setup && isComplete(state.activity) ? run.setup.name : null,
+
+  const { lesson = null } = state.activity
+  const course = useCourse(
+    catalogue.lessons.length > 0 ? catalogue.lessons : lesson?.lessons,
+    lesson,
   )
+  const isWelcome = run === null || run.setup.kind === 'welcome'
+  const taught = run?.setup.kind === 'lesson' ? course.taught : undefined
+
   const onSelectMessage = useMemo(
     () => (id: number | null) => controls.attempt(controls.player.select(id)),
     [controls],
   )
+
   return (
     <Shell
       page={page}
@@ -46,9 +57,19 @@ export function PlaygroundApp({ page }: { readonly page: PageData }): JSX.Elemen
       selectedMessage={selected?.id ?? null}
       onSelectMessage={onSelectMessage}
       showsRoutine={showsRoutine}
+      actions={playgroundActions(controls.player, state)}
       status={<Status playground={playground} />}
-      toolbar={<Toolbar playground={playground} completed={completed} />}
-      guide={<Guide playground={playground} completed={completed} />}
+      taught={isWelcome ? NOTHING : taught}
+      isBare={isWelcome}
+      tools={
+        <>
+          {isWelcome && <PlayButton state={state} controls={controls} />}
+          <PlaygroundCatalogue playground={playground} course={course} />
+          <Notice playground={playground} />
+        </>
+      }
+      toolbar={isWelcome ? undefined : <Toolbar playground={playground} />}
+      guide={<Guide playground={playground} course={course} />}
       inspector={
         selected !== null && (
           <MessageInspector
@@ -63,25 +84,28 @@ export function PlaygroundApp({ page }: { readonly page: PageData }): JSX.Elemen
   )
 }
 
+/** The Play button shows whether the run is moving, so that status is only announced. */
 function Status({ playground }: { readonly playground: Playground }): JSX.Element {
-  const { run, mode } = playground.state
+  const { run, mode, activity } = playground.state
   if (playground.failure !== null || run?.phase === 'failed')
     return <Badge tone="bad">Failed</Badge>
   if (run === null) return <Badge>Starting</Badge>
   if (run.phase === 'seeking')
     return <Badge>{run.startMs < run.atMs ? 'Seeking' : 'Starting'}</Badge>
-  if (mode !== 'paused') return <Badge tone="good">Running</Badge>
-  return <Badge tone="warn">{run.phase === 'waiting' ? 'Waiting' : 'Paused'}</Badge>
+
+  const resting = run.phase === 'waiting' ? 'Waiting' : 'Paused'
+  return (
+    <>
+      {isRecording(activity) && <Badge tone="warn">Recording</Badge>}
+      <span class="visually-hidden">{mode === 'paused' ? resting : 'Running'}</span>
+    </>
+  )
 }
 
-function titleOf(setup: Setup, { lessons, challenges, scenarios }: Catalogue): string {
-  if (setup.kind === 'sandbox') return SANDBOX.title
-  const entries = { lesson: lessons, challenge: challenges, scenario: scenarios }[setup.kind]
+function titleOf(setup: Setup | undefined, catalogue: Catalogue): string | undefined {
+  if (setup === undefined || setup.kind === 'welcome') return undefined
+  if (setup.kind === 'sandbox') return 'Sandbox'
+
+  const entries = catalogue[`${setup.kind}s`]
   return entries.find(({ name }) => name === setup.name)?.title ?? setup.name
-}
-
-function isComplete({ lesson, sandbox }: ActivityState): boolean {
-  if (sandbox?.challenge?.verdict === 'solved') return true
-  const { phase, round } = lesson?.current ?? {}
-  return phase === 'observed' && round?.number === round?.count
 }

@@ -53,7 +53,7 @@ export const CHALLENGES: readonly Challenge[] = [
     hints: [
       'With acks=all, the leader responds only when its followers have the record. Which value makes it respond sooner?',
       'Keep the followers from fetching while the leader still accepts records.',
-      'Set acks=1, cut broker 1 off from the other brokers, wait two seconds and kill broker 1.',
+      'Select producer-1 and set acks=1. Select broker 1 and cut it off from all brokers. Wait two seconds, and kill it with its power button.',
     ],
     explanation:
       'With acks=1, the leader responds before any follower has fetched the record. A follower that lacks the record can still be in the ISR, so it can be elected. When the old leader returns, it truncates its log to match.',
@@ -72,7 +72,7 @@ export const CHALLENGES: readonly Challenge[] = [
     hints: [
       'A producer retries when it gets no response. It cannot know whether the broker appended the record.',
       'The broker recognizes a retry by its producer ID and sequence number. Which setting adds those?',
-      'Set enable.idempotence=false, and make broker 1 lose its responses.',
+      'Select producer-1 and set enable.idempotence=false. Then select broker 1 and choose "Lose responses".',
     ],
     explanation:
       'The leader appended the batch, but its response never arrived, so the producer sent the batch again. With enable.idempotence=true, the batch has a producer ID and a sequence number, and the leader acknowledges the retry without appending it.',
@@ -88,7 +88,7 @@ export const CHALLENGES: readonly Challenge[] = [
     hints: [
       'After a restart, a consumer continues at the committed offset.',
       'When can the committed offset be ahead of the records that have been processed?',
-      'Let consumer-1 commit before processing. Kill it while it is processing, and start it again.',
+      'Select consumer-1 and set Commit to "before". Kill it with its power button while it is processing, and start it again.',
     ],
     explanation:
       'The consumer committed the offsets of a poll and was killed before it had processed those records, so its successor started after them. Committing first is at-most-once. Committing after processing is at-least-once: a crash then repeats records instead.',
@@ -104,7 +104,7 @@ export const CHALLENGES: readonly Challenge[] = [
     hints: [
       '"All" means all replicas in the ISR. A replica outside the ISR may lack acknowledged records.',
       'The controller leaves a partition without a leader rather than elect such a replica, unless a topic setting allows it.',
-      'Set unclean.leader.election.enable=true. Kill broker 3, and wait until it has left the ISR and more records are acknowledged. Then kill brokers 1 and 2, and start broker 3.',
+      'Under Topics, set unclean.leader.election.enable=true. Kill broker 3 with its power button, and wait until it has left the ISR and more records are acknowledged. Then kill brokers 1 and 2, and start broker 3.',
     ],
     explanation:
       'acks=all promises only that the replicas in the ISR have the record in memory. An unclean election makes a replica from outside the ISR the leader, and the others then truncate their logs to match. A power cut on all of them can lose records too, because Kafka does not fsync each write.',
@@ -119,7 +119,7 @@ export const CHALLENGES: readonly Challenge[] = [
     hints: [
       'Run the test, and watch at which fault the counters change.',
       'Two producer settings and two topic settings have to change.',
-      'Set acks=all, enable.idempotence=true, min.insync.replicas=2 and unclean.leader.election.enable=false.',
+      'Select producer-1 and set acks=all and enable.idempotence=true. Under Topics, set min.insync.replicas=2 and unclean.leader.election.enable=false.',
     ],
     explanation:
       'Idempotence made the retries harmless. acks=all with min.insync.replicas of at least 2 kept the isolated leader from acknowledging records that only it had. Without unclean elections, the partition waited for a complete replica. The price was availability: the producer had to wait and retry.',

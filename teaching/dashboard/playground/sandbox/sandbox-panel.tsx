@@ -1,80 +1,148 @@
 import type { JSX } from 'preact'
-import { useMemo, useState } from 'preact/hooks'
-import type { Frame } from '../../../../fixture/observer/model/frame.ts'
+import { useMemo, useRef } from 'preact/hooks'
 import type { SandboxState } from '../../../../fixture/observer/model/sandbox.ts'
-import { SandboxContext, type Sandbox } from './controls.tsx'
-import { Brokers, Connect, Consumers, Producers, ScenarioClients, Topics } from './sections.tsx'
-import { ChallengeGoal, ChallengeHelp, Counter } from './summary.tsx'
+import { awaitsResult } from '../player.ts'
+import { DEFAULT_SEED } from '../run-request.ts'
+import type { Playground } from '../use-playground.ts'
+import { ChallengeBrief, ControlsKey, ScenarioBrief } from './briefs.tsx'
+import { ClusterTools, Notice } from './cluster-tools.tsx'
+import { Counter } from './counter.tsx'
+import { SandboxContext, type Sandbox } from './sandbox-context.tsx'
 
-const SHOWN_PARTITIONS = 3
-
-export interface SandboxPanelProps extends Sandbox {
-  readonly frame: Frame
+interface NextAction {
+  readonly label: string
+  readonly run: () => Promise<unknown>
 }
 
-/** The controls of a sandbox, a challenge or a scenario. The caller reports a rejected action. */
-export function SandboxPanel({ state, frame, act }: SandboxPanelProps): JSX.Element {
-  const leads = useMemo(() => leadsOf(frame, state), [frame.partitions, state])
-  // Frames arrive far more often than the state changes.
+/** The goal, the counts and the next action of a sandbox, a challenge or a scenario. */
+export function SandboxPanel({
+  playground,
+}: {
+  readonly playground: Playground
+}): JSX.Element | null {
+  const { activity, incident } = playground.state
+  const { sandbox } = activity
+  const next = chooseNextAction(playground)
+
+  // Frames arrive far more often than the activity changes.
   return useMemo(
-    () => (
-      <SandboxContext.Provider value={{ state, act }}>
-        <Panel state={state} leads={leads} />
-      </SandboxContext.Provider>
-    ),
-    [state, act, JSON.stringify(leads)],
+    () =>
+      sandbox === undefined ? null : <Panel playground={playground} state={sandbox} next={next} />,
+    [activity, incident, next?.label],
   )
 }
 
 interface PanelProps {
+  readonly playground: Playground
   readonly state: SandboxState
-  readonly leads: Readonly<Record<number, string>>
+  readonly next: NextAction | null
 }
 
-function Panel({ state, leads }: PanelProps): JSX.Element {
-  const { challenge, notice, allowed, clients } = state
-  const [chosen, choose] = useState('Brokers')
-  const sections = new Map([
-    ['Brokers', <Brokers leads={leads} />],
-    ['Topics', <Topics />],
-    ['Producers', <Producers />],
-    ['Consumers', <Consumers />],
-  ])
-  if (allowed?.includes('add-source') ?? true) sections.set('Connect', <Connect />)
-  if (clients.some(({ role }) => role === 'other')) sections.set('Scenario', <ScenarioClients />)
-  const current = sections.has(chosen) ? chosen : 'Brokers'
+function Panel({ playground, state, next }: PanelProps): JSX.Element {
+  const { player, attempt, dismiss } = playground.controls
+  const { incident, activity } = playground.state
+  const { scenario } = activity
+  const { challenge } = state
+  const root = useRef<HTMLElement>(null)
+
+  const start = (command: Promise<unknown>): void => {
+    dismiss()
+    attempt(command)
+  }
+  const sandbox: Sandbox = {
+    state,
+    act: (action) => player.act(action),
+    attempt: (action) => start(player.act(action)),
+  }
+
+  const proceed = (action: NextAction): void => {
+    // The button is about to disappear or to get another meaning.
+    root.current?.focus({ preventScroll: true })
+    start(action.run())
+  }
+
   return (
-    <section class="sandbox" aria-labelledby="sandbox-title">
-      <div class="sandbox-summary">
-        <h2 id="sandbox-title">{challenge?.title ?? 'Sandbox'}</h2>
-        {challenge !== undefined && <ChallengeGoal challenge={challenge} />}
-        <Counter state={state} />
-      </div>
-      <div class="sandbox-controls">
-        {challenge !== undefined && <ChallengeHelp key={challenge.title} challenge={challenge} />}
-        <div class="sandbox-tabs" role="group" aria-label="Controls">
-          {[...sections.keys()].map((name) => (
-            <button key={name} aria-pressed={name === current} onClick={() => choose(name)}>
-              {name}
-            </button>
+    <SandboxContext.Provider value={sandbox}>
+      <section ref={root} class="sandbox" aria-labelledby="sandbox-title" tabIndex={-1}>
+        <div class="brief" role="group" aria-label="Description" tabIndex={0}>
+          <h2 id="sandbox-title">{challenge?.title ?? scenario?.name ?? 'Sandbox'}</h2>
+          <div role="alert">
+            {incident !== null && challenge?.verdict !== 'solved' && (
+              <p class="callout bad">{incident.text}</p>
+            )}
+          </div>
+          {challenge !== undefined && <ChallengeBrief challenge={challenge} />}
+          {scenario !== undefined && (
+            <ScenarioBrief scenario={scenario} onSeek={(atMs) => attempt(player.seek(atMs))} />
+          )}
+          {(challenge ?? scenario) === undefined && (
+            <p class="wide-only">
+              Send a record, kill a broker or cut a link, and see whether every record survives.
+            </p>
+          )}
+          <Notice notice={state.notice} />
+          {listProblems(state).map((problem) => (
+            <p key={problem} class="callout warn">
+              {problem}
+            </p>
           ))}
         </div>
-        {sections.get(current)}
-        <p role="status" class={notice?.isError === true ? 'problem' : 'muted'}>
-          {notice?.text}
-        </p>
-      </div>
-    </section>
+        <Counter state={state} />
+        {(scenario?.outcome ?? challenge?.explanation ?? null) === null && <ControlsKey />}
+        <div class="guide-action">
+          {next === null ? (
+            <small class="muted">Select any box in the picture to act on it.</small>
+          ) : (
+            <button type="button" class="primary" onClick={() => proceed(next)}>
+              {next.label}
+            </button>
+          )}
+          <ClusterTools />
+        </div>
+      </section>
+    </SandboxContext.Provider>
   )
 }
 
-/** The first partitions of the listed topics that each broker leads. */
-function leadsOf({ partitions }: Frame, { topics }: SandboxState): PanelProps['leads'] {
-  const listed = partitions.filter(({ topic }) => topics.some(({ name }) => name === topic))
-  const leads = [...Map.groupBy(listed, ({ leader }) => leader)].map(([leader, led]) => {
-    const names = led.slice(0, SHOWN_PARTITIONS).map(({ id }) => id)
-    const more = led.length > names.length ? ` and ${led.length - names.length} more` : ''
-    return [leader, names.join(', ') + more] as const
-  })
-  return Object.fromEntries(leads)
+/** Null if the next action is in the picture. */
+function chooseNextAction({ state, controls, catalogue }: Playground): NextAction | null {
+  const { player, addressBar } = controls
+  const { run, mode, frame, activity } = state
+  const challenge = activity.sandbox?.challenge
+  if (run === null || run.phase === 'failed') return null
+
+  if (challenge?.verdict === 'solved') {
+    const { challenges } = catalogue
+    const name =
+      challenges[challenges.findIndex(({ title }) => title === challenge.title) + 1]?.name
+    const setup =
+      name === undefined ? { kind: 'sandbox' as const } : { kind: 'challenge' as const, name }
+    const label = name === undefined ? 'Open the sandbox' : 'Next challenge'
+    return { label, run: () => addressBar.begin({ setup, seed: DEFAULT_SEED }) }
+  }
+
+  const play = async (): Promise<void> => player.setMode('playing')
+  if (challenge?.hasTest === true && challenge.verdict !== 'testing') {
+    return { label: 'Run the test', run: () => player.act({ kind: 'run-test' }).then(play) }
+  }
+  if (mode === 'paused') return { label: 'Continue', run: play }
+  if (awaitsResult(state))
+    return { label: 'Show the verdict', run: async () => player.setMode('skipping') }
+
+  // In a challenge, the faults are the way to the goal.
+  if (challenge !== undefined || frame.faults.length === 0) return null
+  return { label: 'Repair everything', run: () => player.act({ kind: 'repair' }) }
+}
+
+function listProblems({ nodes, clients, connectors }: SandboxState): readonly string[] {
+  const sources = [
+    ...nodes.map(({ id, isBroker, error }) => ({
+      name: `${isBroker ? 'Broker' : 'Controller'} ${id}`,
+      error,
+    })),
+    ...clients.filter(({ process }) => process === 'running'),
+    ...connectors,
+  ]
+
+  return sources.flatMap(({ name, error }) => (error === null ? [] : `${name}: ${error}`))
 }
