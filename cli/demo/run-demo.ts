@@ -1,5 +1,6 @@
 import { resolve } from 'node:path'
 import { findLesson, LESSONS, summaryOf } from '../../teaching/lessons/catalogue.ts'
+import { numberLessons, type CourseLesson } from '../../fixture/observer/model/course.ts'
 import type { LessonSummary } from '../../fixture/observer/model/lesson-state.ts'
 import { loadLessonFiles, type LessonFile } from '../../teaching/playground/page/lesson-files.ts'
 import { ConfigError } from '../../src/base/errors.ts'
@@ -10,6 +11,7 @@ import { printWarning } from '../print-problem.ts'
 import type { ServeFlags } from './serve-demo.ts'
 
 const EXIT_DELAY_MS = 1000
+const NUMBER_WIDTH = 4
 
 export interface DemoFlags extends ServeFlags {
   readonly list?: true
@@ -22,7 +24,7 @@ export async function runDemo(args: readonly string[], flags: DemoFlags): Promis
   ignoreWarnings('ExperimentalWarning')
   const { list, html, json } = flags
   const files = await loadLessonFiles(args.filter(isFileName), { needsPage: html !== undefined })
-  const lessons = [...files.map(({ lesson }) => lesson), ...LESSONS].map(summaryOf)
+  const lessons = numberLessons([...files.map(({ lesson }) => lesson), ...LESSONS].map(summaryOf))
   const names = args.filter((each) => !isFileName(each))
   for (const name of names) findLesson(name, lessons)
   if (names.length > 1) {
@@ -42,12 +44,17 @@ function isFileName(argument: string): boolean {
   return /[./\\]/.test(argument)
 }
 
-function listText(lessons: readonly LessonSummary[]): string {
+function listText(lessons: readonly CourseLesson[]): string {
   const width = widthOf(
     0,
     lessons.map(({ name }) => name),
   )
-  return lessons.map(({ name, summary }) => columns([width + 1], [name, summary])).join('\n')
+  const formatRow = ({ number, name, summary }: CourseLesson): string =>
+    `  ${columns([NUMBER_WIDTH, width + 1], [number, name, summary])}`
+
+  return [...Map.groupBy(lessons, ({ chapter }) => chapter)]
+    .map(([chapter, entries]) => [chapter, ...entries.map(formatRow)].join('\n'))
+    .join('\n\n')
 }
 
 interface PageContent {

@@ -43,7 +43,7 @@ export const acksLesson = defineLesson({
     return [
       {
         ...SUCCESS,
-        context: `A partition's leader stores each record, and its followers copy it. With \`acks\`, a producer chooses what to wait for: nothing (0), the leader (1) or all in-sync replicas (all). Three producers will each send a record of ${LARGE_BYTES} bytes to a topic whose limit is ${settings.topic['max.message.bytes']} bytes.`,
+        context: `Three producers wait for no replica (0), the leader (1) or its followers too (all). Each will send ${LARGE_BYTES} bytes to a topic whose limit is ${settings.topic['max.message.bytes']}.`,
         action: 'Send the large records',
         explanation:
           'The leader rejects a batch that exceeds `max.message.bytes`. With `acks=0` it never sends a response, so success means only that the record left the producer. That application would never learn of a rejection.',
@@ -52,10 +52,10 @@ export const acksLesson = defineLesson({
       {
         ...SUCCESS,
         context:
-          'Now the followers will stop copying from the leader. The three producers then each send a small record, without retries.',
+          'A fault will now stop the followers from copying from the leader. The three producers then each send a small record, without retries.',
         action: 'Stall the followers and send',
         explanation:
-          '`acks=1` succeeds although only the leader has the record. `acks=all` waits for every in-sync replica. Consumers can read only up to the high watermark, which marks the end of the replicated records.',
+          '`acks=1` succeeds although only the leader has the record. `acks=all` also waits for the followers, and times out. The new records are above the high watermark, so no consumer can read them yet.',
         act: async () => {
           await env.replicated(TOPIC)
           stall = await env.stallFollowers(TOPIC)
@@ -107,7 +107,7 @@ async function sendWithEach(
     answer: succeeded.length === producers.length ? 'All three' : succeeded.join(' and ') || 'None',
     facts: [
       ...outcomes.map(({ name, error }) => `\`${name}\`: ${error ?? 'success'}`),
-      `The leader has ${count(log.end, 'record')}, and the high watermark is ${log.highWatermark}.`,
+      `The leader has ${count(log.end, 'record')}, of which consumers can read ${log.highWatermark}.`,
     ],
   }
 }

@@ -22,27 +22,27 @@ import { transactionsLesson } from './transactions.ts'
 import { uncleanElectionLesson } from './unclean-election.ts'
 
 /**
- * The lessons in teaching order. A page also loads this file, so a lesson that needs Node has only
+ * The lessons in `LESSON_ORDER`. A page also loads this file, so a lesson that needs Node has only
  * its summary here.
  */
 export const LESSONS: readonly (Lesson | LessonSummary)[] = [
   recordsLesson,
   keysLesson,
+  groupsLesson,
+  offsetsLesson,
+  lagLesson,
+  retentionLesson,
+  compactionLesson,
   acksLesson,
   isrLesson,
   failoverLesson,
   uncleanElectionLesson,
   controllerLesson,
-  groupsLesson,
-  consumerProtocolLesson,
-  offsetsLesson,
-  lagLesson,
-  shareGroupsLesson,
   idempotenceLesson,
   transactionsLesson,
   deliveryLesson,
-  retentionLesson,
-  compactionLesson,
+  consumerProtocolLesson,
+  shareGroupsLesson,
   {
     name: 'schemas',
     title: 'Schema evolution',

@@ -31,7 +31,7 @@ export const compactionLesson = defineLesson({
     await env.send(shop, TOPIC, ADDRESSES)
     return [
       {
-        context: `With \`cleanup.policy=compact\`, a topic works like a table: a newer record replaces an older one with the same key. This topic has six addresses of three customers at the offsets 0 to 5, and \`min.compaction.lag.ms=${settings.topic['min.compaction.lag.ms']}\`.`,
+        context: `This topic holds six addresses of three customers at the offsets 0 to 5. It has \`cleanup.policy=compact\` and \`min.compaction.lag.ms=${settings.topic['min.compaction.lag.ms']}\`.`,
         question: 'Which offsets remain after compaction?',
         choices: ['0, 1, 2', '1, 4, 5', '3, 4, 5', '0, 1, 2, 3, 4, 5'],
         action: 'Compact the log',
@@ -44,8 +44,7 @@ export const compactionLesson = defineLesson({
         },
       },
       {
-        context:
-          'To delete a key, a producer sends a tombstone: a record with a null value. `shop` will send one for `bob`, and then the log is compacted again.',
+        context: '`shop` will send a tombstone for `bob`, and then the log is compacted again.',
         question: 'What remains of `bob`?',
         choices: [NOTHING, TOMBSTONE, ADDRESS],
         action: 'Delete bob and compact',

@@ -43,7 +43,7 @@ export const connectLesson = defineLesson({
     return [
       {
         ...TASKS,
-        context: `Kafka Connect moves data between Kafka and other systems. A connector splits its work into tasks, and a group of workers runs them. Here two workers share ${tasks} tasks. Each task counts upwards in its own partition, with its ID as the key. Worker 2 will crash.`,
+        context: `Two workers share a connector's ${tasks} tasks. Each task counts upwards in its own partition. Worker 2 will crash.`,
         question: 'How many tasks are running after its session has timed out?',
         action: 'Kill worker 2',
         explanation:

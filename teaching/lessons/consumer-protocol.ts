@@ -44,7 +44,7 @@ export const consumerProtocolLesson = defineLesson({
         action: 'Start a second consumer',
         view: VIEW,
         explanation:
-          'With `consumer`, the coordinator computes the assignment and tells each member in a heartbeat response what to change. Only a partition that moves is revoked. With `classic` and its default assignor, every member first gives up all partitions, and one of the members computes the assignment.',
+          'With `consumer`, the coordinator computes the assignment, and revokes only the partitions that move. With `classic` and its default assignor, every member first gives up all partitions, and one of the members computes the assignment.',
         act: async () => {
           await join('consumer-2')
           const given = revoked.get('consumer-1') ?? []

@@ -25,7 +25,7 @@ export const controllerLesson = defineLesson({
     const timeout = `${Number(settings.admin['default.api.timeout.ms']) / 1000} seconds`
     return [
       {
-        context: `Three controllers replicate the cluster's metadata in a log. One of them, the active controller, decides every change. That is node ${first.id}. It will crash, and at once an admin client asks for a new topic and waits up to ${timeout}.`,
+        context: `Node ${first.id}, the active controller of three, will crash. At once, an admin client requests a new topic, and waits up to ${timeout}.`,
         question: 'What does the admin client see?',
         choices: [CREATED, TIMES_OUT],
         action: 'Kill the controller, then create a topic',

@@ -30,17 +30,17 @@ export const failoverLesson = defineLesson({
         action: 'Send, then kill the leader',
         view: ['flow', TOPIC],
         explanation:
-          'The controller elects a new leader from the in-sync replicas, which have every record that was acknowledged with `acks=all`. They lack the records that only the old leader had. A producer with `acks=0` or `acks=1` has already reported success for those, so they are lost. A producer with `acks=all` is still waiting, and sends them again.',
+          'The controller elects a new leader from the ISR, which lacks the records that only the old leader had. With `acks=0` or `acks=1`, the producer has already reported success, so they are lost. With `acks=all`, it is still waiting, and sends them again.',
         act: async () => {
           oldLeader = (await env.partition(TOPIC)).leader
           const report = await failOver(env, hasty, acks === 'all')
-          const { leader, leaderEpoch } = await env.replicated(TOPIC)
+          const { leader } = await env.replicated(TOPIC)
           const keys = await readKeys(env)
           return {
             answer: count(keys.length, 'record'),
             facts: [
               report,
-              `Broker ${leader} replaced broker ${oldLeader} in leader epoch ${leaderEpoch}.`,
+              `Broker ${leader} replaced broker ${oldLeader} as the leader.`,
               `Readable records: ${list(keys)}`,
             ],
           }
@@ -48,13 +48,13 @@ export const failoverLesson = defineLesson({
       },
       {
         context:
-          'The old leader still has the two records that it appended just before the crash. The new leader will accept `new-1`, and then the old leader returns as a follower.',
+          'The old leader still has the two records that it appended just before the crash. The new leader will accept `new-1` in a new leader epoch, and then the old leader returns as a follower.',
         question: 'What does the old leader do with those two records?',
         choices: [RECOVERED, TRUNCATED],
         action: 'Send, then start the old leader',
         view: ['flow', TOPIC],
         explanation:
-          "Each election starts a new leader epoch. A returning replica uses the epochs to find where its log diverges from the leader's, truncates it there, and fetches the rest. All replicas end up with the same log.",
+          "A returning replica uses the leader epochs to find where its log diverges from the leader's, truncates it there, and fetches the rest. All replicas end up with the same log.",
         act: async () => {
           await env.send(shop, TOPIC, keyed('new', 1, 1))
           await env.step('The old leader returns')

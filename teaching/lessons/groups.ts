@@ -50,7 +50,7 @@ export const groupsLesson = defineLesson({
     return [
       {
         context:
-          'Consumers with the same group ID share the work of reading a topic. The group `billing` has one member, which reads all three partitions of `orders`. Three more members will join.',
+          'The group `billing` has one member, which reads all three partitions of `orders`. Three more consumers will join with the same `group.id`.',
         question: 'How many of the four members get a partition?',
         choices: ['1 member', '3 members', '4 members'],
         action: 'Start three more consumers',
@@ -63,7 +63,7 @@ export const groupsLesson = defineLesson({
         },
       },
       {
-        context: `Members send heartbeats to the group's coordinator, which is a broker. One of the busy members will crash without leaving the group. The session timeout, which counts from its last heartbeat, is ${Number(settings.consumers['session.timeout.ms']) / 1000} seconds.`,
+        context: `A busy member will crash, and its heartbeats to the coordinator stop. The session timeout is ${Number(settings.consumers['session.timeout.ms']) / 1000} seconds.`,
         question: 'How many members have a partition after the timeout?',
         choices: ['0 members', '2 members', '3 members'],
         action: 'Kill a busy consumer',

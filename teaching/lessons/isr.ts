@@ -45,10 +45,10 @@ export const isrLesson = defineLesson({
     return [
       {
         ...prompt,
-        context: `The in-sync replicas (ISR) are the leader and the followers that keep up with it. This topic has three replicas and \`min.insync.replicas=${settings.topic['min.insync.replicas']}\`. Broker ${victim} will crash and leave the ISR.`,
+        context: `This topic has three replicas and \`min.insync.replicas=${settings.topic['min.insync.replicas']}\`. Broker ${victim} will crash and leave the ISR.`,
         action: `Kill broker ${victim} and send`,
         explanation:
-          'The controller removes a broker from the ISR when its heartbeats stop. `acks=all` waits for the current ISR, not for every replica, provided that the ISR has `min.insync.replicas` members. Three replicas with a minimum of two therefore tolerate one failure, and with a minimum of three none.',
+          'The controller removes a broker from the ISR when its heartbeats stop. `acks=all` waits only for the current ISR, which must have `min.insync.replicas` members. Three replicas tolerate one failure with a minimum of two, and none with a minimum of three.',
         act: async () => {
           await env.kill(victim)
           const what = `broker ${victim} to leave the ISR`
@@ -59,7 +59,7 @@ export const isrLesson = defineLesson({
       {
         ...prompt,
         context:
-          'A running follower also leaves the ISR if it falls behind for `replica.lag.time.max.ms`, which is 6 seconds here. The remaining follower will stall and miss a record from `hasty-shop`, until the leader is alone in the ISR.',
+          'A follower also leaves the ISR if it is behind for `replica.lag.time.max.ms`, here 6 seconds. The last follower will stall and miss a record, until the leader is alone in the ISR.',
         action: 'Stall the follower and send',
         explanation:
           'While the ISR is smaller than `min.insync.replicas`, the leader rejects `acks=all` writes without appending them. Kafka gives up availability rather than acknowledge a record that too few brokers have. With `acks=1`, or a minimum of one, the leader acknowledges a record that only it has.',

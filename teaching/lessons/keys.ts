@@ -24,13 +24,13 @@ export const keysLesson = defineLesson({
 function sameKey(env: LessonEnvironment, shop: Producer): Round {
   return {
     context:
-      'A topic is split into partitions, and each partition is an ordered log. The topic `orders` has three. The producer `shop` will send three orders for each of four customers, with the name as the record key.',
+      'The topic `orders` has three partitions. `shop` will send three orders for each of four customers, with the name as the key. This time it does not specify a partition.',
     question: "How many partitions will hold alice's three orders?",
     choices: ['1 partition', '2 partitions', '3 partitions'],
     action: 'Send the orders',
     view: ['flow', TOPIC],
     explanation:
-      'By default, the producer hashes the key and takes the remainder by the partition count. Records with the same key therefore share a partition, which keeps them in order. With `partitioner.ignore.keys=true`, each batch goes to a random partition, and Kafka does not order records across partitions.',
+      'By default, the producer hashes the key and takes the remainder by the partition count. Records with the same key therefore share a partition, and stay in order. With `partitioner.ignore.keys=true`, each batch goes to a random partition instead.',
     act: async () => {
       for (const value of ['ord-1', 'ord-2', 'ord-3']) await sendOrders(env, shop, value)
       const { old } = await placeOrders(env)

@@ -44,7 +44,7 @@ export const lagLesson = defineLesson({
       return {
         answer: lag === null ? 'Unknown' : count(lag, 'record'),
         facts: [
-          `High watermark: ${found?.end ?? 'unknown'}`,
+          `End offset: ${found?.end ?? 'unknown'}`,
           `Committed offset: ${found?.committed?.offset ?? 'none'}`,
           `The consumer has processed ${count(records.length, 'record')}.`,
         ],
@@ -54,10 +54,10 @@ export const lagLesson = defineLesson({
       {
         ...LAG,
         context:
-          'Lag measures how far a group is behind. The consumer in `billing` has processed and committed two records, and is now paused. `shop` will send four more.',
+          'The consumer in `billing` has processed and committed two records, and is now paused. `shop` will send four more.',
         action: 'Send four records',
         explanation:
-          "Lag is the partition's high watermark minus the group's committed offset. Producers do not wait for consumers, so a slow consumer shows up only as growing lag.",
+          "Lag is the end offset of the partition's readable records minus the group's committed offset. Producers do not wait for consumers, so a slow consumer shows up only as growing lag.",
         act: async () => {
           for (const record of keyed('ord', 3, 6)) await env.send(shop, TOPIC, [record])
           return measureLag()

@@ -30,13 +30,13 @@ export const offsetsLesson = defineLesson({
     return [
       {
         context:
-          "A consumer saves its position by committing an offset. The group's coordinator writes each commit to the internal topic `__consumer_offsets`. The group `billing` has processed the offsets 0 to 3 of `orders`, and will now commit.",
+          'The group `billing` has processed the offsets 0 to 3 of `orders`, and will now commit.',
         question: 'Which offset does the commit contain?',
         choices: ['Offset 0', 'Offset 3', 'Offset 4'],
         action: 'Commit',
         view: ['flow', TOPIC],
         explanation:
-          'The committed offset is the next offset to read. Commits are ordinary replicated records whose key is the group, topic and partition, so they survive the loss of a consumer or a broker.',
+          'The committed offset is the next offset to read. The coordinator writes each commit as a record to the internal topic `__consumer_offsets`, so the position survives the loss of a consumer.',
         act: async () => {
           await env.during('the commit', () => billing.consumer.commitSync())
           return readLatestCommit(env, 'billing')
@@ -60,7 +60,7 @@ export const offsetsLesson = defineLesson({
         action: 'Stop, send and restart billing',
         view: ['flow', TOPIC],
         explanation:
-          'A consumer resumes at the committed offset of its group. `auto.offset.reset` applies only if there is no valid one. The position of `shipping` is unaffected, so that group now has a lag.',
+          'A consumer resumes at the committed offset of its group. `auto.offset.reset` applies only if there is no valid one. The position of `shipping` is unaffected, so that group is now behind.',
         act: async () => {
           await env.during('the consumers to shut down', () =>
             Promise.all(['billing-1', 'shipping-1'].map((name) => env.client(name).stop())),

@@ -33,8 +33,8 @@ function producerRounds(env: LessonEnvironment, producer: Producer): readonly Ro
   return [
     {
       context:
-        'Kafka stores records, each with a key and a value. A topic is a named set of logs, which are called partitions. The producer `shop` will send three orders to partition 0 of the topic `orders`.',
-      question: 'Each record gets a number, its offset. Which offsets do the orders get?',
+        'The producer `shop` will send three orders to the same partition. Each order is one record.',
+      question: 'The broker numbers the records. Which numbers do the orders get?',
       choices: ['0, 1, 2', '1, 2, 3', 'Random numbers'],
       action: 'Send three orders',
       view: VIEW,
@@ -48,7 +48,7 @@ function producerRounds(env: LessonEnvironment, producer: Producer): readonly Ro
     },
     {
       context:
-        'A broker is a server that stores partitions. This cluster has three brokers, and each stores one partition of `orders`. The next order goes to partition 1.',
+        'The topic `orders` has three partitions, one on each broker. The first three orders went to partition 0, and the next goes to partition 1.',
       question: 'Which offset does it get?',
       choices: ['Offset 0', 'Offset 3', 'Offset 4'],
       action: 'Send one more order',
@@ -80,7 +80,7 @@ function consumerRounds(
   let received: readonly LessonRecord[] = []
   return [
     {
-      context: `A consumer fetches records from the brokers. The consumer \`kitchen\` starts only now, after four orders were written. Its setting \`auto.offset.reset\` is \`${configs['auto.offset.reset']}\`.`,
+      context: `The consumer \`kitchen\` starts only now, after four orders were written. Its setting \`auto.offset.reset\` is \`${configs['auto.offset.reset']}\`.`,
       question: 'How many of the four orders does it receive?',
       choices: RECORDS,
       action: 'Start the consumer',

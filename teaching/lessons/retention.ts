@@ -21,13 +21,13 @@ export const retentionLesson = defineLesson({
     const period = retentionMs < WAIT_MS ? '4 seconds' : '7 days, which is the default'
     return [
       {
-        context: `A topic keeps its records for \`retention.ms\`, here ${period}. The website will send four clicks. The group \`reports\` has committed offset 1 and has no running consumer, so three clicks stay unread.`,
+        context: `Here \`retention.ms\` is ${period}. The website will send four clicks. The group \`reports\` has committed offset 1 and has no running consumer, so three clicks stay unread.`,
         question: 'How many records remain after 8 seconds?',
         choices: ['0 records', '3 records', '4 records'],
         action: 'Send, then wait',
         view: VIEW,
         explanation:
-          'Retention depends on age or size, not on whether anyone has read a record. A broker deletes a whole segment file when its newest record has expired, and moves the log start offset past it.',
+          'Retention depends on age or size, not on whether anyone has read a record. A broker deletes a whole segment when its newest record has expired, and moves the log start offset past it.',
         act: async () => {
           const pages = ['home', 'shop', 'cart', 'pay']
           await env.send(

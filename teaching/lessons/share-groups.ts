@@ -51,7 +51,7 @@ export const shareGroupsLesson = defineLesson({
     return [
       {
         context:
-          'In a consumer group, one member reads a whole partition. A share group hands out individual records instead. Three printers share a topic with one partition. Three jobs will arrive, and each takes 4 seconds to print.',
+          'Three printers in a share group read a topic with one partition. Three jobs will arrive, and each takes 4 seconds to print.',
         question: 'How many printers get a job?',
         choices: ['1 printer', '2 printers', '3 printers'],
         action: 'Send three jobs',

@@ -46,10 +46,10 @@ export const transactionsLesson = defineLesson({
     return [
       {
         ...prompt,
-        context: `The records of a transaction are committed together or not at all. The consumer \`audit\` has ${isolation}, and has received the ordinary record \`cash-1\`. \`checkout\` will add two records in a transaction that stays open, and then \`till\` adds the ordinary record \`cash-2\`.`,
+        context: `The consumer \`audit\` has ${isolation}, and has received \`cash-1\`. \`checkout\` will add two records in a transaction that stays open, and then \`till\` adds the ordinary record \`cash-2\`.`,
         action: 'Send three records',
         explanation:
-          'The last stable offset is the first offset of the oldest open transaction. A `read_committed` consumer stops there to keep records in order, so an open transaction also delays the records of other producers. A `read_uncommitted` consumer, which is the default, reads up to the high watermark.',
+          'A `read_committed` consumer stops at the last stable offset to keep records in order, so an open transaction also delays the records of other producers. A `read_uncommitted` consumer, which is the default, reads up to the high watermark.',
         act: async () => {
           checkout.beginTransaction()
           await env.send(checkout, TOPIC, keyed('txn', 1, 2, '$10'))

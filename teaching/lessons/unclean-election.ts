@@ -59,7 +59,7 @@ export const uncleanElectionLesson = defineLesson({
         action: 'Kill the leader',
         view: VIEW,
         explanation:
-          'An unclean election selects a leader from outside the ISR, so that the partition is available again. By default it is disabled, and the partition stays offline until a replica with all acknowledged records returns.',
+          'An unclean election makes the partition available again. By default it is disabled, and the partition stays offline until a replica with all acknowledged records returns.',
         act: async () => {
           await env.kill(leader)
           stall?.remove()

@@ -2,7 +2,8 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { describe, expect, it, onTestFinished } from 'vitest'
-import type { LessonState, LessonSummary } from '../../fixture/observer/model/lesson-state.ts'
+import type { CourseLesson } from '../../fixture/observer/model/course.ts'
+import type { LessonState } from '../../fixture/observer/model/lesson-state.ts'
 import { findFreePort } from '../../src/real/free-port.ts'
 import { eventually } from '../support/eventually.ts'
 import { kafkette } from '../support/process/cli-process.ts'
@@ -25,12 +26,13 @@ describe('kafkette demo', () => {
   it('lists the lessons as text and as JSON', async () => {
     const text = await kafkette('demo', '--list').end()
     const json = await kafkette('demo', '--list', '--json').end()
-    const lessons = JSON.parse(json.stdout) as LessonSummary[]
+    const lessons = JSON.parse(json.stdout) as CourseLesson[]
     expect(lessons.length).toBeGreaterThanOrEqual(10)
-    const rows = text.stdout.trimEnd().split('\n')
-    expect(rows.map((row) => row.split(/ {2,}/))).toEqual(
-      lessons.map(({ name, summary }) => [name, summary]),
+    const rows = text.stdout.split('\n').filter((row) => row.startsWith(' '))
+    expect(rows.map((row) => row.trim().split(/ {2,}/))).toEqual(
+      lessons.map(({ number, name, summary }) => [number, name, summary]),
     )
+    expect(text.stdout).toContain('\n\n2. Consumers\n  2.1  groups ')
   })
 
   it('suggests the nearest lesson', async () => {
@@ -46,7 +48,7 @@ describe('kafkette demo', () => {
       'generator.js': 'module.exports = `\nexport default 1\n`',
     })
     const { stdout, stderr } = await kafkette('demo', lesson!, '--list').end()
-    expect(stderr + stdout).toMatch(/^mine /)
+    expect(stderr + stdout).toMatch(/^T\. .*\n +T\.1 +mine /)
   })
 
   it("lists a teacher's files first, even those that only Node can run", async () => {
@@ -56,7 +58,7 @@ describe('kafkette demo', () => {
       'name.ts': Buffer.from("\uFEFFexport const name: string = 'imported'", 'utf16le'),
     })
     const { stdout, stderr } = await kafkette('demo', first!, second!, first!, '--list').end()
-    expect(stdout).toMatch(/^imported +My lesson\nmine +My lesson\n/)
+    expect(stdout).toMatch(/^T\. .*\n +T\.1 +imported +My lesson\n +T\.2 +mine +My lesson\n/)
     expect(stderr).toBe('')
   })
 

@@ -66,7 +66,7 @@ function nameRound(setup: Setup): Round {
   const { env, backup, watch } = setup
   return {
     context:
-      'Replicas do not help if a whole cluster is lost. MirrorMaker 2 consumes topics from one cluster and produces their records to another. Here it will mirror `orders` from the cluster `primary` to the cluster `backup`.',
+      'Replicas do not help if a whole cluster is lost. MirrorMaker will mirror `orders` from the cluster `primary` to the cluster `backup`.',
     question: 'Which topic does it create on `backup` for the copies?',
     choices: [TOPIC, `primary.${TOPIC}`, `backup.${TOPIC}`],
     action: 'Start MirrorMaker',

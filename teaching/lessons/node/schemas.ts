@@ -62,7 +62,7 @@ export const schemas: Lesson = defineLesson({
 function recordRound(env: LessonEnvironment): Round {
   return {
     context:
-      'A schema registry stores the versions of a schema under a subject. Version 1 of the subject `orders-value` is an Avro record with the fields `item` and `price`. A producer will serialize an order with it.',
+      'Version 1 of the subject `orders-value` is an Avro record with the fields `item` and `price`. A producer will serialize an order with it.',
     question: "What does the record's value contain besides the field values?",
     choices: [WHOLE_SCHEMA, FIELD_NAMES, SCHEMA_ID],
     action: 'Produce an order',

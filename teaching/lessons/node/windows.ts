@@ -122,7 +122,7 @@ function longIntervalRound(setup: Setup): Round {
 function suppressRound(setup: Setup): Round {
   const { env, graceMs } = setup
   return {
-    context: `\`suppress(Suppressed.untilWindowCloses())\` buffers the updates of a window and emits only its final count. The grace period is ${graceMs / 1000} s, and the application commits every 250 ms again. After the two windows the input pauses, and then one more click arrives.`,
+    context: `\`suppress(Suppressed.untilWindowCloses())\` emits only a window's final count. The grace period is ${graceMs / 1000} s, and commits are 250 ms apart. After the two windows the input pauses, and then one more click arrives.`,
     question: 'When does the application emit the count of the second window?',
     choices: [AT_WINDOW_END, AFTER_NEXT_CLICK, STILL_WAITING],
     action: 'Send 20 clicks, then one more',

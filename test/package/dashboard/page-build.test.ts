@@ -99,5 +99,5 @@ it('provides kafkette/lesson to a CommonJS file outside an installation', async 
     module.exports = defineLesson({ name: 'mine', title: 'Mine', summary: 'Mine', prepare() {} })`,
   )
   const command = workspace('shared/node_modules/.bin/kafkette')
-  expect(await project.run(`'${command}' demo mine.js --list`)).toMatch(/^mine +Mine\n/)
+  expect(await project.run(`'${command}' demo mine.js --list`)).toMatch(/T\.1 +mine +Mine\n/)
 })
