@@ -29,6 +29,10 @@ export async function activityFactory(
   options: PlaygroundOptions,
 ): Promise<() => Activity> {
   switch (setup.kind) {
+    case 'welcome': {
+      const { WelcomeActivity } = await import('./lessons/welcome-activity.ts')
+      return () => new WelcomeActivity(seed, options.lessons)
+    }
     case 'sandbox': {
       const { SandboxActivity } = await import('./sandbox/sandbox-activity.ts')
       return () => new SandboxActivity(seed)

@@ -39,6 +39,7 @@ const text = v.pipe(
 )
 
 const SETUPS = [
+  object({ kind: v.literal('welcome') }),
   object({ kind: v.literal('sandbox') }),
   object({ kind: v.literal('challenge'), name: text }),
   object({ kind: v.literal('scenario'), name: text }),

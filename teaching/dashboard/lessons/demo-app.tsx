@@ -1,18 +1,22 @@
 import type { JSX } from 'preact'
-import { useEffect, useState } from 'preact/hooks'
+import { useEffect, useLayoutEffect, useState } from 'preact/hooks'
 import type { LessonState } from '../../../fixture/observer/model/lesson-state.ts'
 import { PLAYGROUND_PATH } from '../../../fixture/observer/model/page-data.ts'
 import type { Recording } from '../../../fixture/observer/model/recording.ts'
+import { SANDBOX_LINK } from '../playground/address-bar.ts'
 import { ReplayApp } from '../replay/replay-app.tsx'
 import { Shell, type ShellProps } from '../shell.tsx'
+import { isTaught } from '../state/context.ts'
+import { linkTo } from '../state/location.ts'
 import { request, useAction, usePolling } from '../state/requests.ts'
+import { CatalogueButton } from './catalogue.tsx'
 import { LessonButton } from './lesson-button.tsx'
 import { LessonPanel, type LessonCommands } from './lesson-panel.tsx'
+import { useCourse, type Course } from './use-course.ts'
 
 const POLL_MS = 250
 const GET_REPLAY = { method: 'GET', path: 'api/lessons/replay' } as const
-const INTRODUCTION =
-  'Predict what this live cluster will do, then watch it. You can break the cluster at any time; starting a lesson resets it.'
+const SANDBOX_URL = `.${PLAYGROUND_PATH}${SANDBOX_LINK}`
 
 interface RoundReplay {
   readonly step: number | undefined
@@ -29,33 +33,78 @@ interface Lessons {
 
 /** The live page of `kafkette demo`, which can switch to a replay of the round's action. */
 export function DemoApp(live: ShellProps): JSX.Element {
-  const lessons = useLessons()
+  const { state, error, commands } = useLessons()
+  const course = useCourse(state?.lessons, state)
+  const progress = state?.current ?? null
+
+  useLayoutEffect(() => {
+    if (location.hash === '') location.replace(linkTo('flow'))
+  }, [])
+
   const [replay, setReplay] = useState<RoundReplay | null>(null)
-  const step = lessons.state?.current?.step
-  const recording = replay?.step === step && lessons.error === null ? replay?.recording : undefined
+  const step = progress?.step
+  const recording = replay?.step === step && error === null ? replay?.recording : undefined
   const load = async (): Promise<void> => {
     const response = await request<Pick<RoundReplay, 'recording'>>(GET_REPLAY)
     setReplay({ ...response, step })
   }
+
   const guide = (
-    <LessonPanel {...lessons} introduction={INTRODUCTION}>
+    <LessonPanel
+      course={course}
+      progress={progress}
+      commands={commands}
+      sandboxUrl={SANDBOX_URL}
+      error={error}
+    >
       {recording ? (
         <LessonButton onPress={() => setReplay(null)}>Back to live</LessonButton>
       ) : (
-        <ReplayButton onPress={load} />
+        isTaught(course.taught, 'message') && <ReplayButton onPress={load} />
       )}
     </LessonPanel>
   )
-  const status = (
+  if (recording)
+    return <ReplayApp page={{ ...live.page, features: null }} recording={recording} guide={guide} />
+
+  return (
+    <Shell
+      {...live}
+      taught={course.taught}
+      isBare={progress === null && !course.showsAll}
+      tools={<Tools course={course} commands={commands} />}
+      guide={state && guide}
+    />
+  )
+}
+
+interface ToolsProps {
+  readonly course: Course
+  readonly commands: LessonCommands
+}
+
+function Tools({ course, commands }: ToolsProps): JSX.Element {
+  const run = useAction()
+
+  return (
     <>
-      <a href={`.${PLAYGROUND_PATH}`} target="_blank" title="A private cluster in your browser">
-        Playground
-      </a>{' '}
-      {live.status}
+      {course.current !== undefined && (
+        <a
+          class="button quiet wide-only"
+          href={`.${PLAYGROUND_PATH}`}
+          target="_blank"
+          title="A private cluster in your browser"
+        >
+          Playground
+        </a>
+      )}
+      <CatalogueButton
+        course={course}
+        targetOf={(name) => () => run(() => commands.start(name, {}))}
+        sandboxUrl={SANDBOX_URL}
+      />
     </>
   )
-  if (!recording) return <Shell {...live} status={status} guide={guide} />
-  return <ReplayApp page={{ ...live.page, features: null }} recording={recording} guide={guide} />
 }
 
 function ReplayButton({ onPress }: { readonly onPress: () => Promise<void> }): JSX.Element {

@@ -1,17 +1,18 @@
 import type { ComponentChildren, JSX } from 'preact'
-import { useEffect, useRef, useState } from 'preact/hooks'
-import type {
-  LessonProgress,
-  LessonState,
-  LessonSummary,
-} from '../../../fixture/observer/model/lesson-state.ts'
+import { useLayoutEffect, useRef, useState } from 'preact/hooks'
+import type { LessonProgress } from '../../../fixture/observer/model/lesson-state.ts'
+import { findUntaughtTerms, newTerms, stepOf } from '../../../fixture/observer/model/taught.ts'
 import { Badge } from '../components/badge.tsx'
 import { Problem } from '../components/problem.tsx'
 import { linkTo } from '../state/location.ts'
 import { useAction } from '../state/requests.ts'
+import { ClientCode } from './client-code.tsx'
 import { LessonButton } from './lesson-button.tsx'
+import { LessonMenu } from './lesson-menu.tsx'
 import { Question, Result } from './lesson-round.tsx'
-import { changedSettings, LessonSettings, type Settings } from './lesson-settings.tsx'
+import { changedSettings, SettingsDialog, type Settings } from './lesson-settings.tsx'
+import type { Course } from './use-course.ts'
+import { Welcome } from './welcome.tsx'
 
 /** The panel shows the message of a command that rejects. */
 export interface LessonCommands {
@@ -22,81 +23,99 @@ export interface LessonCommands {
   nextRound(): Promise<unknown>
 }
 
-interface LessonPanelProps {
-  /** Null while it is unknown. */
-  readonly state: LessonState | null
+/** The run has paused during an action. */
+interface Pause {
+  /** Describes the loss or duplicate that has paused it. */
+  readonly incident: string | undefined
+  readonly onContinue: () => void
+}
+
+interface LessonPanelProps<Progress = LessonProgress> {
+  readonly course: Course
+  readonly progress: Progress
   readonly commands: LessonCommands
-  /** Why the state may be out of date. */
+  /** Where the student goes after the last lesson. */
+  readonly sandboxUrl: string
+  readonly pause?: Pause
+  /** Why the progress may be out of date. */
   readonly error?: string | null
   /** Leaves the URL's view as it is until the lesson takes its next step. */
   readonly keepsView?: boolean
-  /** Shown above the list of lessons. */
-  readonly introduction?: string
   /** Further buttons, shown once the round's action has ended. */
   readonly children?: ComponentChildren
 }
 
-/** Must be inside a `Shell`. */
-export function LessonPanel(props: LessonPanelProps): JSX.Element {
-  const { state, commands, error = null, introduction, children } = props
+/** Shows the first screen while `progress` is null. Must be inside a `Shell`. */
+export function LessonPanel(props: LessonPanelProps<LessonProgress | null>): JSX.Element {
+  const { course, progress, commands, sandboxUrl } = props
   const run = useAction()
-  const [showsList, setShowsList] = useState(false)
+  if (progress !== null) return <RunningLesson {...props} progress={progress} />
+
+  const start = (name: string): Promise<void> => run(() => commands.start(name, {}))
+  return <Welcome course={course} sandboxUrl={sandboxUrl} onStart={start} />
+}
+
+function RunningLesson(props: LessonPanelProps): JSX.Element {
+  const { course, progress, commands, error = null, children } = props
+  const { lesson: name, step, phase, round, settings } = progress
+  const run = useAction()
+  const [showsSettings, setShowsSettings] = useState(false)
   const heading = useRef<HTMLHeadingElement>(null)
-  const current = state?.current ?? null
-  const lessons = state?.lessons ?? []
-  const index = lessons.findIndex(({ name }) => name === current?.lesson)
-  const shown = showsList ? null : current
-  const start = (name: string, settings: Settings = {}): Promise<void> =>
-    run(async () => {
-      await commands.start(name, settings)
-      setShowsList(false)
-    })
   const keepsView = useRef(props.keepsView)
-  useEffect(() => {
-    if (keepsView.current !== true) openView(current)
+
+  useLayoutEffect(() => {
+    if (keepsView.current !== true) openView(progress)
     keepsView.current = false
-  }, [current?.lesson, current?.step, current?.phase])
-  useEffect(() => {
+
     // Each step removes the button that led to it. The focus stays put if it is anywhere else.
     if (document.activeElement === document.body) heading.current?.focus({ preventScroll: true })
     heading.current?.closest('.guide')?.scrollTo(0, 0)
-  }, [shown?.lesson, shown?.step, shown?.phase])
+  }, [name, step, phase])
+
+  const lesson = course.lessons.find((each) => each.name === name)
+  const changes = changedSettings(settings)
+  const restart = (chosen = changes): Promise<void> => run(() => commands.start(name, chosen))
+  const openSettings = (): void => setShowsSettings(true)
+  const isVariable = settings.some(({ choices }) => choices.length > 0)
+
   return (
     <section class="lessons" aria-label="Lesson">
-      <div class="heading">
+      <div class="lesson-heading">
         <h2 ref={heading} tabIndex={-1}>
-          {shown === null ? 'Lessons' : lessons[index]?.title}
+          <span class="lesson-number">{lesson?.number}</span> {lesson?.title}
         </h2>
-        {shown !== null && shown.round !== null && (
-          <span class="muted">
-            {shown.round.number} of {shown.round.count}
-          </span>
-        )}
-        {shown === null && current !== null && (
-          <LessonButton onPress={() => setShowsList(false)}>Back to the lesson</LessonButton>
-        )}
+        <span class="muted">{round !== null && `${round.number} of ${round.count}`}</span>
+        <LessonMenu progress={progress} onRestart={() => restart()} onSettings={openSettings} />
       </div>
       <Problem error={error} />
-      {state !== null && shown === null && (
-        <>
-          {introduction !== undefined && <p>{introduction}</p>}
-          <LessonList state={state} onStart={start} />
-        </>
-      )}
-      {shown !== null && lessons[index]?.isRecorded && <RecordingLabel lesson={shown.lesson} />}
-      {shown !== null && (
-        <div class="lesson-body">
-          <Step progress={shown} commands={commands} />
-          <Controls
-            progress={shown}
-            next={lessons[index + 1]}
-            onStart={start}
-            onContinue={() => run(() => commands.nextRound())}
-            onList={() => setShowsList(true)}
-          >
-            {children}
-          </Controls>
+      {Object.entries(changes).map(([id, value]) => (
+        <p key={id} class="changed muted">
+          Changed: <code>{`${id}=${value}`}</code>
+        </p>
+      ))}
+      <Step {...props} />
+      {(phase === 'observed' || phase === 'failed') && (
+        <div class="guide-action">
+          <NextButton {...props} />
         </div>
+      )}
+      {phase === 'observed' && (
+        <div class="buttons">
+          {children}
+          {isVariable && round?.number === round?.count && (
+            <LessonButton onPress={openSettings}>Try another setting</LessonButton>
+          )}
+        </div>
+      )}
+      {lesson?.isRecorded && <RecordingLabel lesson={name} />}
+      <ClientCode code={round?.code} />
+      {showsSettings && (
+        <SettingsDialog
+          key={name}
+          settings={settings}
+          onRun={restart}
+          onClose={() => setShowsSettings(false)}
+        />
       )}
     </section>
   )
@@ -104,114 +123,89 @@ export function LessonPanel(props: LessonPanelProps): JSX.Element {
 
 function RecordingLabel({ lesson }: { readonly lesson: string }): JSX.Element {
   return (
-    <p class="recorded">
-      <Badge tone="warn">Recording</Badge> This lesson needs Node, so the page plays a recorded run.{' '}
+    <p class="recorded muted">
+      <Badge>Recording</Badge> This lesson needs Node, so the page plays a recorded run.{' '}
       <code>kafkette demo {lesson}</code> runs it live.
     </p>
   )
 }
 
-interface ControlsProps {
-  readonly progress: LessonProgress
-  readonly next: LessonSummary | undefined
-  readonly onStart: (name: string, settings?: Settings) => unknown
-  readonly onContinue: () => unknown
-  readonly onList: () => unknown
-  readonly children: ComponentChildren
-}
+function Step({ progress, commands, pause }: LessonPanelProps): JSX.Element {
+  const { step, phase, round, prediction, result, error } = progress
+  const terms = newTerms(stepOf(progress))
+  const status = <Status progress={progress} pause={pause} />
 
-function Controls(props: ControlsProps): JSX.Element {
-  const { progress, next, onStart, onContinue, onList, children } = props
-  const isObserved = progress.phase === 'observed'
-  const isLastRound = progress.round?.number === progress.round?.count
-  return (
-    <div class="lesson-controls">
-      <div class="buttons">
-        {isObserved && !isLastRound && (
-          <LessonButton isPrimary onPress={onContinue}>
-            Continue
-          </LessonButton>
-        )}
-        {isObserved && isLastRound && next !== undefined && (
-          <LessonButton isPrimary onPress={() => onStart(next.name)}>
-            Next lesson: {next.title}
-          </LessonButton>
-        )}
-        {isObserved && children}
-      </div>
-      <LessonSettings
-        key={JSON.stringify([progress.lesson, progress.settings])}
-        settings={progress.settings}
-        onRun={(settings) => onStart(progress.lesson, settings)}
-      />
-      <div class="buttons">
-        <LessonButton
-          isPrimary={progress.phase === 'failed'}
-          onPress={() => onStart(progress.lesson, changedSettings(progress.settings))}
-        >
-          Restart
-        </LessonButton>
-        <LessonButton onPress={onList}>All lessons</LessonButton>
-      </div>
-    </div>
-  )
-}
-
-interface StepProps {
-  readonly progress: LessonProgress
-  readonly commands: LessonCommands
-}
-
-function Step({ progress, commands }: StepProps): JSX.Element {
-  const { step, phase, round, prediction, waitingFor, result, error } = progress
   return (
     <div class="step" aria-live="polite">
+      {phase === 'preparing' && status}
       {round !== null && (phase === 'predicting' || phase === 'acting') && (
         <Question
           key={step}
           round={round}
+          terms={terms}
           prediction={prediction}
+          status={status}
           onPredict={(choice) => commands.predict(choice)}
         />
       )}
-      {(phase === 'preparing' || phase === 'acting') && (
-        <p class="waiting">{waitingFor === null ? 'Working' : `Waiting for ${waitingFor}`}…</p>
-      )}
       {round !== null && result !== null && (
-        <Result round={round} prediction={prediction} result={result} />
+        <Result round={round} terms={terms} prediction={prediction} result={result} />
       )}
       <Problem error={error} />
     </div>
   )
 }
 
-function openView(progress: LessonProgress | null): void {
-  if (progress === null || progress.round === null || progress.phase === 'failed') return
-  const { view, resultView = view } = progress.round
-  const [name, id] = progress.phase === 'observed' ? resultView : view
+function Status({ progress, pause }: Pick<LessonPanelProps, 'progress' | 'pause'>): JSX.Element {
+  if (pause !== undefined) {
+    return (
+      <>
+        {pause.incident !== undefined && <p class="callout bad">{pause.incident}</p>}
+        <LessonButton isPrimary onPress={pause.onContinue}>
+          Continue
+        </LessonButton>
+      </>
+    )
+  }
+
+  // The lesson API describes its own waits, and does not know which terms the student has met.
+  const { waitingFor } = progress
+  const isClear =
+    waitingFor !== null && findUntaughtTerms(waitingFor, stepOf(progress)).length === 0
+
+  return <p class="lesson-status">{isClear ? `Waiting for ${waitingFor}` : 'Running'}…</p>
+}
+
+/** The primary action after a result or a failure. */
+function NextButton({ course, progress, commands, sandboxUrl }: LessonPanelProps): JSX.Element {
+  const { lesson, phase, round, settings } = progress
+  const run = useAction()
+  const offer = (label: string, command: () => Promise<unknown>): JSX.Element => (
+    <LessonButton isPrimary onPress={() => run(command)}>
+      {label}
+    </LessonButton>
+  )
+
+  if (phase === 'failed')
+    return offer('Restart', () => commands.start(lesson, changedSettings(settings)))
+  if (round?.number !== round?.count) return offer('Continue', () => commands.nextRound())
+
+  const next = course.lessons[course.lessons.findIndex(({ name }) => name === lesson) + 1]
+  if (next !== undefined)
+    return offer(`Next lesson: ${next.title}`, () => commands.start(next.name, {}))
+
+  return (
+    <a class="button primary" href={sandboxUrl}>
+      Continue in the sandbox
+    </a>
+  )
+}
+
+function openView({ round, phase }: LessonProgress): void {
+  if (round === null || phase === 'failed') return
+
+  const { view, resultView = view } = round
+  const [name, id] = phase === 'observed' ? resultView : view
   const hash = linkTo(name, id)
   if (location.hash !== hash) location.replace(hash)
-}
-
-interface LessonListProps {
-  readonly state: LessonState
-  readonly onStart: (name: string) => unknown
-}
-
-function LessonList({ state, onStart }: LessonListProps): JSX.Element {
-  return (
-    <ol class="lesson-list">
-      {state.lessons.map(({ name, title, summary, isRecorded }) => (
-        <li key={name}>
-          <LessonButton onPress={() => onStart(name)}>
-            <span class="heading">
-              {title} {isRecorded && <Badge tone="warn">Recording</Badge>}{' '}
-              {state.completed.includes(name) && <Badge tone="good">✓ Done</Badge>}
-            </span>
-            <small class="muted">{summary}</small>
-          </LessonButton>
-        </li>
-      ))}
-    </ol>
-  )
 }

@@ -1,26 +1,26 @@
 import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
 import type { SettingState } from '../../../fixture/observer/model/lesson-state.ts'
-import { LessonButton } from './lesson-button.tsx'
+import { Dialog } from '../components/dialog.tsx'
 
 export type Settings = Readonly<Record<string, string>>
 
-interface LessonSettingsProps {
+interface SettingsDialogProps {
   readonly settings: readonly SettingState[]
   readonly onRun: (settings: Settings) => unknown
+  readonly onClose: () => void
 }
 
-export function LessonSettings({ settings, onRun }: LessonSettingsProps): JSX.Element | null {
+export function SettingsDialog({ settings, onRun, onClose }: SettingsDialogProps): JSX.Element {
   const [chosen, setChosen] = useState(settings)
-  if (settings.length === 0) return null
   const choose = (id: string, value: string): void =>
     setChosen(chosen.map((each) => (each.id === id ? { ...each, value } : each)))
-  const hasChanges = chosen.some(({ value }, index) => value !== settings[index]?.value)
+
   return (
-    <div class="lesson-settings" role="group" aria-label="Settings">
+    <Dialog title="Settings" class="lesson-settings" onClose={onClose}>
       {[...Map.groupBy(chosen, ({ client }) => client)].map(([group, configs]) => (
         <div key={group}>
-          <h3>Settings: {group}</h3>
+          <h3>{group}</h3>
           <dl>
             {configs.map((setting) => (
               <Setting key={setting.id} setting={setting} onChoose={choose} />
@@ -28,12 +28,10 @@ export function LessonSettings({ settings, onRun }: LessonSettingsProps): JSX.El
           </dl>
         </div>
       ))}
-      {hasChanges && (
-        <LessonButton isPrimary onPress={() => onRun(changedSettings(chosen))}>
-          Run again with these settings
-        </LessonButton>
-      )}
-    </div>
+      <button class="primary closes" onClick={() => onRun(changedSettings(chosen))}>
+        Run again with these settings
+      </button>
+    </Dialog>
   )
 }
 

@@ -1,11 +1,20 @@
 import { messageOf } from '../format.ts'
 import { parseFragment } from '../state/location.ts'
 import type { Player, Run } from './player.ts'
-import { formatRunRequest, namesRun, parseRunRequest, type RunRequest } from './run-request.ts'
+import {
+  DEFAULT_SEED,
+  formatRunRequest,
+  namesRun,
+  parseRunRequest,
+  WELCOME,
+  type RunRequest,
+} from './run-request.ts'
 
 /** Browsers limit how often a page may replace its URL, and list each URL among the visited pages. */
 const PAUSED_INTERVAL_MS = 350
 const PLAYING_INTERVAL_MS = 5000
+
+export const SANDBOX_LINK: string = linkToRun({ setup: { kind: 'sandbox' }, seed: DEFAULT_SEED })
 
 /** The history entries of one run differ only in their view, and share this state. */
 interface EntryState {
@@ -70,7 +79,8 @@ export class AddressBar {
     const visit = (history.state as EntryState | null)?.visit
     if (visit === this.#visit) return
     try {
-      const request = parseRunRequest(query)
+      // Among the entries that were visited before, only the first screen names no run.
+      const request = parseRunRequest(query) ?? (visit === undefined ? null : WELCOME)
       if (request === null) return
       this.#onRefusal(null)
       await this.#load(request, undefined, visit)
@@ -107,6 +117,12 @@ export class AddressBar {
     const { run } = this.#player.state
     if (run === null || this.#visit === null || this.#loading > 0) return
     this.#written = { run, atMs: performance.now() }
+
+    const state: EntryState = { visit: this.#visit }
+    // A bookmark or a reload of the first screen must not open a paused run.
+    if (run.setup.kind === 'welcome')
+      return history.replaceState(state, '', location.href.split('#')[0])
+
     const { view, query } = parseFragment(location.hash)
     const id = query.get('id')
     const request = { link: run.link, atMs: run.targetMs ?? run.atMs }
@@ -114,7 +130,6 @@ export class AddressBar {
       ...(id !== null && { id }),
       ...formatRunRequest(request),
     })
-    const state: EntryState = { visit: this.#visit }
     history.replaceState(state, '', new URL(fragment, location.href))
   }
 }

@@ -18,6 +18,9 @@ export function Guide({ playground, course }: GuideProps): JSX.Element {
   const { player, addressBar } = controls
   const { lesson, scenario, sandbox } = state.activity
   const isStarting = playground.failure === null && (lesson ?? scenario ?? sandbox) === undefined
+  const isPaused = state.mode === 'paused'
+  const incident = state.incident?.text
+
   const lessonPanel = useMemo(() => {
     if (lesson === undefined) return null
     const commands: LessonCommands = {
@@ -42,6 +45,7 @@ export function Guide({ playground, course }: GuideProps): JSX.Element {
       />
     )
   }, [lesson, course, isPaused, incident, state.runNumber, state.isFromLink, player, addressBar])
+
   return (
     <>
       {lessonPanel}

@@ -1,6 +1,7 @@
 import type { FeedItem } from '../../../fixture/observer/model/feed-item.ts'
 import { applyPatch, EMPTY_FRAME } from '../../../fixture/observer/model/frame-patch.ts'
 import type { Frame } from '../../../fixture/observer/model/frame.ts'
+import type { IncidentState } from '../../../fixture/observer/model/incident.ts'
 import type {
   Action,
   ActivityState,
@@ -27,7 +28,7 @@ const NOTHING: Pick<PlayerState, 'frame' | 'feed' | 'activity'> = {
   activity: {},
 }
 
-export type Run = Omit<Update, 'patch' | 'feed' | 'activity' | 'message'>
+export type Run = Omit<Update, 'patch' | 'feed' | 'activity' | 'message' | 'incident'>
 
 export interface PlayerState {
   /** Null until the first run has begun. */
@@ -41,6 +42,8 @@ export interface PlayerState {
   readonly activity: ActivityState
   /** `skipping` plays as fast as possible while the activity has a result to come. */
   readonly mode: 'paused' | 'playing' | 'skipping'
+  /** The loss or duplicate at which the run has paused itself. Playing or moving on clears it. */
+  readonly incident: IncidentState | null
   readonly speed: Speed
   readonly showsRoutine: boolean
   /** The message at which a step stopped. It changes with the frame, and before `selected`. */
@@ -82,6 +85,7 @@ export class Player {
     ...NOTHING,
     lagHistory: new LagHistory(),
     mode: 'paused',
+    incident: null,
     speed: 1,
     showsRoutine: false,
     stoppedAt: null,
@@ -121,7 +125,7 @@ export class Player {
           ? this.#api.open(request.link, request.atMs)
           : this.#api.start(request.setup, request.seed))
         const { run, runNumber, speed } = this.state
-        const defaultSpeed = update.setup.kind === 'lesson' ? 'auto' : 1
+        const defaultSpeed = ['lesson', 'welcome'].includes(update.setup.kind) ? 'auto' : 1
         this.#wasWaiting = false
         this.#lastTickMs = null
         this.#apply(update, {
@@ -161,7 +165,7 @@ export class Player {
     if (this.state.run === null || this.state.run.phase === 'failed') return
     if (mode === 'skipping' && !awaitsResult(this.state)) return
     if (mode !== this.state.mode) this.#lastTickMs = null
-    this.#set(mode === 'paused' ? { mode } : { mode, selected: null })
+    this.#set(mode === 'paused' ? { mode } : { mode, selected: null, incident: null })
   }
 
   toggle(): void {
@@ -200,15 +204,16 @@ export class Player {
     })
   }
 
-  /** An action resumes a lesson, and any other run that was waiting. */
+  /** An action resumes a lesson, and any other run that has paused itself. */
   act(action: Action): Promise<void> {
     return this.#enqueue(async () => {
       const isLesson = this.state.run?.setup.kind === 'lesson'
-      const resumes = isLesson || this.state.run?.phase === 'waiting'
+      const resumes =
+        isLesson || this.state.run?.phase === 'waiting' || this.state.incident !== null
       const update = await this.#api.act(action)
       this.#apply(update, resumes ? { mode: 'playing', selected: null } : {})
       // A lesson pauses again if its next question follows at once.
-      if (isLesson) this.#wasWaiting = false
+      if (action.kind === 'predict' || action.kind === 'next-round') this.#wasWaiting = false
     })
   }
 
@@ -272,15 +277,20 @@ export class Player {
 
   /** The states that a seek passes are not shown, because the picture would flicker. */
   #apply(update: Update, changes: Partial<PlayerState> = {}): void {
-    const { patch, feed, activity, message, ...run } = update
+    const { patch, feed, activity, message, incident: incidentId, ...run } = update
     const { mode, lagHistory } = { ...this.state, ...changes }
     const latest = {
       frame: applyPatch(this.#latest.frame, patch),
       feed: feed ?? this.#latest.feed,
       activity: activity ?? this.#latest.activity,
     }
+
     const beginsToWait = run.phase === 'waiting' && !this.#wasWaiting
     const hasSkipped = mode === 'skipping' && !awaitsResult({ run, ...latest })
+    const found = latest.frame.incidents.find(({ id }) => id === incidentId)
+    const incident = mode === 'skipping' || beginsToWait ? null : (found ?? null)
+    const pauses = beginsToWait || incident !== null || run.phase === 'failed'
+
     this.#latest = latest
     this.#wasWaiting = run.phase === 'waiting'
     lagHistory.add(latest.frame)
@@ -289,7 +299,8 @@ export class Player {
       ...(run.phase !== 'seeking' && latest),
       run,
       stoppedAt: run.phase === 'seeking' ? null : message,
-      mode: beginsToWait || run.phase === 'failed' ? 'paused' : hasSkipped ? 'playing' : mode,
+      incident,
+      mode: pauses ? 'paused' : hasSkipped ? 'playing' : mode,
     })
   }
 

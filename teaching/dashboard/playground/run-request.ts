@@ -7,6 +7,8 @@ export type RunRequest =
 
 export const DEFAULT_SEED = 1
 export const MAX_SEED = 2 ** 32 - 1
+/** The run of a URL without parameters. */
+export const WELCOME: RunRequest = { setup: { kind: 'welcome' }, seed: DEFAULT_SEED }
 
 const SELECTORS = ['run', 'lesson', 'challenge', 'scenario', 'sandbox'] as const
 /** Precedes the name of a lesson's setting. */
@@ -52,7 +54,10 @@ export function formatRunRequest(request: RunRequest): Record<string, string> {
   if ('link' in request) {
     return { run: request.link, ...(request.atMs !== undefined && { at: String(request.atMs) }) }
   }
+
   const { setup, seed } = request
+  if (setup.kind === 'welcome') return {}
+
   const settings = Object.entries((setup.kind === 'lesson' && setup.settings) || {})
   return {
     [setup.kind]: setup.kind === 'sandbox' ? '' : setup.name,

@@ -1,5 +1,6 @@
 import type { JSX } from 'preact'
 import { useEffect, useLayoutEffect, useState } from 'preact/hooks'
+import { IconButton } from '../components/icon-button.tsx'
 import { awaitsResult, type PlayerState, type Run } from './player.ts'
 import { SpeedSelect } from './speed-select.tsx'
 import { formatPlayhead, nextSpeed, SPEEDS } from './speed.ts'
@@ -8,62 +9,73 @@ import type { Controls } from './use-playground.ts'
 /** A shorter seek would only make its progress bar flash. */
 const LONG_SEEK_MS = 300
 
-interface TimeControlsProps {
+interface PlayButtonProps {
   readonly state: PlayerState
   readonly controls: Controls
 }
 
-export function TimeControls({ state, controls }: TimeControlsProps): JSX.Element {
+interface TimeControlsProps extends PlayButtonProps {
+  /** Whether it has the buttons for single steps. Their keys always work. */
+  readonly hasSteps: boolean
+}
+
+export function TimeControls({ state, controls, hasSteps }: TimeControlsProps): JSX.Element {
   const { player, attempt } = controls
-  const { run, mode, speed, showsRoutine } = state
+  const { run, speed } = state
+
   useLayoutEffect(() => {
     const onKeyDown = (event: KeyboardEvent): void => handleKey(event, controls)
     addEventListener('keydown', onKeyDown)
     return () => removeEventListener('keydown', onKeyDown)
   }, [controls])
-  const stepButton = (direction: -1 | 1, label: string, key: string): JSX.Element => (
-    <button
-      aria-label={label}
-      title={`${label} (${key})`}
-      onClick={() => attempt(player.step(direction))}
-    >
-      <svg viewBox="0 0 12 12" aria-hidden="true">
-        <path d={direction === 1 ? 'M1 1l7 5-7 5zM9 1h2v10H9z' : 'M11 1L4 6l7 5zM1 1h2v10H1z'} />
-      </svg>
-    </button>
-  )
+
   return (
     <div class="time-controls" role="group" aria-label="Time">
-      {stepButton(-1, 'Previous message', '←')}
-      <button class="play" title="Play or pause (Space)" onClick={() => player.toggle()}>
-        {mode === 'paused' ? 'Play' : 'Pause'}
-      </button>
-      {stepButton(1, 'Next message', '→')}
-      <button
-        aria-label="Skip to the result"
-        title="Skip to the result (End)"
-        aria-disabled={!awaitsResult(state)}
-        onClick={() => player.setMode('skipping')}
-      >
-        Skip
-      </button>
+      {hasSteps && (
+        <IconButton
+          icon="back"
+          label="Previous message"
+          shortcut="←"
+          onClick={() => attempt(player.step(-1))}
+        />
+      )}
+      <PlayButton state={state} controls={controls} />
+      {hasSteps && (
+        <IconButton
+          icon="forward"
+          label="Next message"
+          shortcut="→"
+          onClick={() => attempt(player.step(1))}
+        />
+      )}
+      {run?.setup.kind !== 'sandbox' && (
+        <IconButton
+          icon="last"
+          label="Skip to the result"
+          shortcut="End"
+          isDisabled={!awaitsResult(state)}
+          onClick={() => player.setMode('skipping')}
+        />
+      )}
+      <Scrubber run={run} controls={controls} />
       <SpeedSelect
         speeds={SPEEDS}
         speed={speed}
         onChange={(chosen) => player.configure({ speed: chosen })}
       />
-      <Scrubber run={run} controls={controls} />
-      <label class="checkbox" title="Heartbeats, empty fetches and other messages that repeat">
-        <input
-          type="checkbox"
-          checked={showsRoutine}
-          onChange={({ currentTarget }) =>
-            player.configure({ showsRoutine: currentTarget.checked })
-          }
-        />
-        Routine messages
-      </label>
     </div>
+  )
+}
+
+export function PlayButton({ state, controls }: PlayButtonProps): JSX.Element {
+  const isPaused = state.mode === 'paused'
+
+  return (
+    <IconButton
+      icon={isPaused ? 'play' : 'pause'}
+      label={isPaused ? 'Play' : 'Pause'}
+      onClick={() => controls.player.toggle()}
+    />
   )
 }
 
@@ -95,7 +107,7 @@ function Scrubber({ run, controls: { player, attempt } }: ScrubberProps): JSX.El
         value={shownMs}
         onInput={({ currentTarget }) => seek(currentTarget.valueAsNumber)}
       />
-      <time>{formatPlayhead(shownMs)}</time>
+      <time class="wide-only">{formatPlayhead(shownMs)}</time>
       {isLongSeek && targetMs !== null && (
         <div class="seek-progress">
           <label>
@@ -126,6 +138,7 @@ function handleKey(event: KeyboardEvent, { player, attempt }: Controls): void {
     target instanceof Element && target.closest(selector) !== null
   if (altKey || ctrlKey || metaKey || defaultPrevented) return
   if (document.querySelector('dialog[open]') !== null) return
+  if (key === 'Escape' && document.querySelector(':popover-open') !== null) return
   if (isIn('select, textarea, input:not([type=checkbox], [type=range])')) return
   if (key === ' ' && !isIn('button, [role=button], summary, [type=checkbox]')) player.toggle()
   else if ((key === 'ArrowLeft' || key === 'ArrowRight') && !isIn('[type=range], pre')) {

@@ -1,9 +1,9 @@
 import { useEffect, useLayoutEffect, useState } from 'preact/hooks'
-import type { Catalogue, Setup } from '../../../fixture/observer/model/playground.ts'
+import type { Catalogue } from '../../../fixture/observer/model/playground.ts'
 import { messageOf } from '../format.ts'
 import { AddressBar } from './address-bar.ts'
 import { Player, type PlayerState } from './player.ts'
-import { DEFAULT_SEED } from './run-request.ts'
+import { DEFAULT_SEED, WELCOME, type RunRequest } from './run-request.ts'
 import { startWorker } from './start-worker.ts'
 import { connectWorker } from './worker-client.ts'
 
@@ -30,32 +30,37 @@ export interface Playground {
   readonly failure: string | null
 }
 
-/** Starts the worker, and plays the run that the URL names, or else `startLesson` or the first lesson. */
+/** Starts the worker, and plays the run that the URL names, or else `startLesson` or the first screen. */
 export function usePlayground(startLesson: string | undefined): Playground {
   const [catalogue, setCatalogue] = useState(NO_CATALOGUE)
   const [problem, setProblem] = useState<string | null>(null)
   const [failure, setFailure] = useState<string | null>(null)
+  const [api] = useState(() => connectWorker(startWorker, setFailure))
+
   const [controls] = useState<Controls>(() => {
-    const api = connectWorker(startWorker, setFailure)
     const player = new Player(api)
     const addressBar = new AddressBar(player, (reason) =>
       setProblem(reason && shorten(`This link was refused. ${reason}`)),
     )
     const attempt = (command: Promise<unknown>): void =>
       void command.catch((error: unknown) => setProblem(shorten(messageOf(error))))
-    attempt(
-      api.catalogue().then((loaded) => {
-        setCatalogue(loaded)
-        const name = startLesson ?? loaded.lessons[0]?.name
-        const setup: Setup = name === undefined ? { kind: 'sandbox' } : { kind: 'lesson', name }
-        return addressBar.follow({ setup, seed: DEFAULT_SEED })
-      }),
-    )
+
+    attempt(addressBar.follow(openingRun(startLesson)))
     return { player, addressBar, attempt, dismiss: () => setProblem(null) }
   })
+
   const { player, attempt } = controls
   const [state, setState] = useState(player.state)
   useLayoutEffect(() => player.subscribe(() => setState(player.state)), [player])
+
+  // The catalogue loads the code of every scenario, so it waits until a cluster has been painted.
+  const { run } = state
+  const hasStarted = run !== null && (run.phase !== 'seeking' || run.startMs < run.atMs)
+  const needsCatalogue = hasStarted && catalogue === NO_CATALOGUE
+  useEffect(() => {
+    if (needsCatalogue) attempt(api.catalogue().then(setCatalogue))
+  }, [needsCatalogue, api, attempt])
+
   const isMoving = failure === null && (state.mode !== 'paused' || state.run?.phase === 'seeking')
   useEffect(() => {
     if (!isMoving) return undefined
@@ -66,7 +71,12 @@ export function usePlayground(startLesson: string | undefined): Playground {
     let request = requestAnimationFrame(tick)
     return () => cancelAnimationFrame(request)
   }, [isMoving, player, attempt])
+
   return { controls, state, catalogue, problem, failure }
+}
+
+function openingRun(name: string | undefined): RunRequest {
+  return name === undefined ? WELCOME : { setup: { kind: 'lesson', name }, seed: DEFAULT_SEED }
 }
 
 function shorten(text: string): string {

@@ -4,7 +4,9 @@ import { listFaults, type ClusterSource } from '../../../fixture/internal.ts'
 import type { Exhibit } from '../../../fixture/observer/model/exhibit.ts'
 import type { Frame } from '../../../fixture/observer/model/frame.ts'
 import type { Recording } from '../../../fixture/observer/model/recording.ts'
+import { LessonEnvironment } from '../api/environment.ts'
 import type { Lesson } from '../api/lesson.ts'
+import { startWelcomeTraffic } from '../welcome.ts'
 import { cleanUp } from './cleanup.ts'
 import { FixtureHost } from './fixture-host.ts'
 import { LessonRunner, type Venue } from './lesson-runner.ts'
@@ -12,6 +14,7 @@ import { RoundRecorder } from './round-recorder.ts'
 
 /** A cleanup that hangs must not block all later lessons. */
 const CLEANUP_LIMIT_MS = 60_000
+const WELCOME_PAUSE_MS = 1000
 
 /** Runs lessons on a cluster of the fixture, one after another, for all viewers. */
 export class LiveLessons {
@@ -23,6 +26,7 @@ export class LiveLessons {
   #cleanup: Promise<unknown> = Promise.resolve()
   #host: FixtureHost | null = null
   #recorder: RoundRecorder | null = null
+  #welcome: { readonly venue: Venue; readonly env: LessonEnvironment } | null = null
 
   constructor(k: Cluster, source: ClusterSource, lessons: readonly Lesson[], timeoutMs?: number) {
     this.#k = k
@@ -44,7 +48,32 @@ export class LiveLessons {
     return this.#host?.amend(frame) ?? frame
   }
 
-  #createVenue({ cluster }: Lesson): Venue {
+  /** Runs the first screen's producer and consumer until a lesson starts. */
+  startWelcome(): Promise<void> {
+    const venue = this.#createVenue({})
+    const env = new LessonEnvironment(venue.host)
+    this.#welcome = { venue, env }
+
+    return startWelcomeTraffic(env, WELCOME_PAUSE_MS).catch((error: unknown) => {
+      // A page that was already open may have started a lesson meanwhile.
+      if (this.#welcome !== null) throw error
+    })
+  }
+
+  close(): void {
+    this.#endWelcome()
+    this.runner.close()
+  }
+
+  #endWelcome(): void {
+    this.#welcome?.venue.close()
+    this.#welcome?.env.close()
+    this.#welcome = null
+  }
+
+  #createVenue({ cluster }: Pick<Lesson, 'cluster'>): Venue {
+    this.#endWelcome()
+
     const host = new FixtureHost(this.#k, this.#source, cluster)
     this.#host = host
     this.#recorder = null

@@ -46,7 +46,7 @@ export async function startDemo(options: DemoOptions): Promise<Demo> {
   const k = await startLessonCluster()
   let live: LiveLessons | undefined
   const stop = async (): Promise<void> => {
-    live?.runner.close()
+    live?.close()
     // A clean shutdown of the workers would wait for brokers that the viewer may have broken.
     await k.connect.kill()
     await k.stop()
@@ -62,7 +62,8 @@ export async function startDemo(options: DemoOptions): Promise<Demo> {
         return { routes: lessonRoutes(live), amend: live.amend.bind(live) }
       },
     })
-    if (lesson !== undefined) live?.runner.start(lesson)
+    if (lesson === undefined) await live?.startWelcome()
+    else live?.runner.start(lesson)
     const { bootstrapServers, registry } = k
     const failLesson = (error: unknown): void => {
       if (live?.runner.progress === null) throw error
