@@ -44,7 +44,7 @@ export function Shell(props: ShellProps): JSX.Element {
 
   const location = useLocation()
   const views = VIEWS.filter(({ name, exists }) => exists(state, name))
-  const wanted = location.view || openingView(trace)
+  const wanted = location.view || (page.features?.hasMap === true ? 'map' : openingView(trace))
   const current = views.find(({ name }) => name === wanted) ?? views[0] ?? FLOW
   const linked = views.filter(
     (view) => view === current || view.concept === undefined || isTaught(taught, view.concept),

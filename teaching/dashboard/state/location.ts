@@ -2,6 +2,7 @@ import { useLayoutEffect, useMemo, useState } from 'preact/hooks'
 import type { Trace } from '../../../fixture/observer/model/trace.ts'
 
 export type ViewName =
+  | 'map'
   | 'flow'
   | 'cluster'
   | 'topics'

@@ -6,6 +6,7 @@ import { ClusterView } from './cluster/cluster-view.tsx'
 import { ConnectView } from './connect/connect-view.tsx'
 import { FlowView } from './flow/flow-view.tsx'
 import { GroupsView } from './groups/groups-view.tsx'
+import { MapView } from './map/map-view.tsx'
 import { MirrorView } from './mirror/mirror-view.tsx'
 import { RequestsView } from './requests-view.tsx'
 import { SchemasView } from './schemas/schemas-view.tsx'
@@ -36,6 +37,13 @@ export const FLOW: View = {
 }
 
 export const VIEWS: readonly View[] = [
+  {
+    name: 'map',
+    title: 'Map',
+    Component: MapView,
+    exists: ({ page }) => page.features?.hasMap === true,
+    isFitted: true,
+  },
   FLOW,
   { name: 'topics', title: 'Topics', Component: TopicsView, exists: hasCluster, concept: 'isr' },
   { name: 'groups', title: 'Groups', Component: GroupsView, exists: hasCluster, concept: 'lag' },
