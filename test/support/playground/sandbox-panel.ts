@@ -9,7 +9,6 @@ const VERBS: Readonly<Record<MachineAction | 'remove', string>> = {
   'power-cut': 'Cut power',
   wipe: 'Wipe disk',
   'lose-responses': 'Lose responses',
-  heal: 'Heal',
   remove: 'Remove',
 }
 const LABELS: Readonly<Record<string, string>> = {
@@ -18,117 +17,113 @@ const LABELS: Readonly<Record<string, string>> = {
   commit: 'Commit',
   processing: 'Processing (ms)',
 }
-const SECTIONS: readonly (readonly [RegExp, string])[] = [
-  [/^[bcn]\d$/, 'Brokers'],
-  [/^producer-/, 'Producers'],
-  [/^consumer-/, 'Consumers'],
-  [/^(worker|source|sink)-/, 'Connect'],
-]
 
 /** The element whose text is the verdict, such as `Solved`, followed by the evidence. */
 export function challengeVerdict(page: Page): Locator {
   return page.locator('.sandbox .verdict')
 }
 
-/** Performs the action with the sandbox panel's own controls, as a student would. */
+/** Performs the action in the picture or in the sandbox panel, as a student would. */
 export async function performAction(page: Page, action: SandboxAction): Promise<void> {
-  const panel = page.locator('.sandbox')
-  const show = (section: string) => press(group(panel, 'Controls'), section)
-  const pressIn = (section: string, name: string) => show(section).then(() => press(panel, name))
-  const submitIn = (section: string, label: string, values: Record<string, string | number>) =>
-    show(section).then(() => submit(panel, label, values))
+  await operate(page, action)
+
+  const dialogs = page.locator('dialog[open]')
+  while ((await dialogs.count()) > 0) await page.keyboard.press('Escape')
+}
+
+async function operate(page: Page, action: SandboxAction): Promise<void> {
   switch (action.kind) {
     case 'run-test':
-      return press(panel, 'Run the test')
+      return press(page.locator('.sandbox'), 'Run the test')
     case 'add-broker':
-      return pressIn('Brokers', 'Add a broker')
+      return edit(page, 'Add a broker')
     case 'repair':
-      return pressIn('Brokers', 'Repair everything')
+      return edit(page, 'Repair everything')
     case 'add-worker':
-      return pressIn('Connect', 'Add a worker')
+      return edit(page, 'Add a Connect worker')
     case 'elect-preferred':
-      return pressIn('Topics', 'Elect preferred leaders')
+      return edit(page, 'Elect preferred leaders')
     case 'add-partitions':
-      return pressIn('Topics', `Add a partition: ${action.topic}`)
+      return press(await openTopics(page), `Add a partition: ${action.topic}`)
     case 'reassign':
-      return pressIn('Topics', `Reassign replicas: ${action.topic}`)
-    case 'add-topic': {
-      const { topic, partitions, replicas } = action
-      return submitIn('Topics', 'Add a topic', { topic, partitions, replicas })
-    }
+      return press(await openTopics(page), `Reassign replicas: ${action.topic}`)
+    case 'add-topic':
     case 'add-producer':
-      return submitIn('Producers', 'Add a producer', { topic: action.topic })
     case 'add-consumer': {
-      const { topic, protocol } = action
-      return submitIn('Consumers', 'Add a consumer', { topic, protocol, group: action.group })
+      const { kind, ...values } = action
+      await edit(page, kind.replace('add-', 'Add a '))
+      return submit(page, values)
     }
     case 'add-source':
     case 'add-sink':
-      return submitIn('Connect', 'Add a connector', {
-        type: action.kind.slice('add-'.length),
-        topic: action.topic,
-      })
+      await edit(page, 'Add a connector')
+      return submit(page, { type: action.kind.slice('add-'.length), topic: action.topic })
     case 'send':
-      return submitIn('Producers', `Send one record: ${action.target}`, {
-        key: action.key ?? '',
-        value: action.value,
-      })
+      await openMenu(page, action.target)
+      return submit(page, { key: action.key ?? '', value: action.value })
     case 'set':
     case 'set-topic': {
       const { kind, target, name, value } = action
-      await show(kind === 'set' ? sectionOf(target) : 'Topics')
-      return press(group(panel, `${LABELS[name] ?? name} of ${target}`), value)
+      const dialog = await (kind === 'set' ? openMenu(page, target) : openTopics(page))
+      const row = dialog.getByRole('group', { name: `${LABELS[name] ?? name} of ${target}` })
+      await press(row, value)
+      return row.getByRole('button', { name: value, exact: true, pressed: true }).waitFor()
     }
     case 'cut':
-      await show(sectionOf(action.target))
-      await expand(panel, action.target)
-      return press(
-        group(panel, `Cut ${titleOf(action.target)} off from`),
-        titleOf(action.from).toLowerCase(),
-      )
+    case 'heal': {
+      const label = action.from === undefined ? 'Heal all links' : nameOf(action.from)
+      return press(await openMenu(page, action.target), label)
+    }
     default:
-      await show(sectionOf(action.target))
-      if (!['kill', 'pause', 'start'].includes(action.kind)) await expand(panel, action.target)
-      return press(panel, new RegExp(`^${VERBS[action.kind]}: ${titleOf(action.target)}$`))
+      return press(await openMenu(page, action.target), new RegExp(`^${VERBS[action.kind]} `))
   }
 }
 
-function sectionOf(target: string): string {
-  return SECTIONS.find(([pattern]) => pattern.test(target))?.[1] ?? 'Scenario'
+/** Only the flow view has the picture. */
+async function openMenu(page: Page, target: string): Promise<Locator> {
+  const hasPicture = (await page.locator('.flow').count()) > 0
+  if (!hasPicture) await edit(page, 'Machines and connectors')
+
+  await press(
+    page.locator(hasPicture ? '.flow' : '.machines'),
+    `More actions for ${nameOf(target)}`,
+  )
+  return page.locator('.machine-menu dialog')
 }
 
-function titleOf(target: string): string {
-  return target.replace(/^[bn](\d)$/, 'Broker $1').replace(/^c(\d)$/, 'Controller 10$1')
+async function openTopics(page: Page): Promise<Locator> {
+  await press(page.locator('.sandbox'), 'Topics')
+  return page.getByRole('dialog', { name: 'Topics' })
 }
 
-function group(panel: Locator, name: string): Locator {
-  return panel.getByRole('group', { name, exact: true })
+async function edit(page: Page, item: string): Promise<void> {
+  await press(page.locator('.sandbox'), 'Edit')
+  await press(page.locator('.sandbox .menu'), item)
 }
 
+function nameOf(target: string): string {
+  return target
+    .replace(/^[bn](\d)$/, 'broker $1')
+    .replace(/^c(\d)$/, 'controller 10$1')
+    .replace(/^all$/, 'everything')
+    .replace(/^(brokers|controllers|clients)$/, 'all $1')
+}
+
+/** A consumer that has restarted is drawn twice until its old member's session times out. */
 function press(scope: Locator, name: string | RegExp): Promise<void> {
-  return scope.getByRole('button', { name, exact: true }).click()
+  return scope.getByRole('button', { name, exact: true }).first().click()
 }
 
-async function expand(panel: Locator, target: string): Promise<void> {
-  const more = panel.getByRole('button', {
-    name: `More: ${titleOf(target)}`,
-    exact: true,
-    expanded: false,
-  })
-  if ((await more.count()) > 0) await more.click()
-}
+async function submit(page: Page, values: Record<string, string | number>): Promise<void> {
+  const form = page.locator('dialog[open] form')
+  await form.waitFor()
 
-async function submit(
-  panel: Locator,
-  label: string,
-  values: Record<string, string | number>,
-): Promise<void> {
-  const form = panel.locator(`form[aria-label="${label}"]`)
-  if (!(await form.isVisible())) await panel.locator(`summary[aria-label="${label}"]`).click()
   for (const [name, value] of Object.entries(values)) {
     const select = form.locator(`select[name="${name}"]`)
     if ((await select.count()) > 0) await select.selectOption(String(value))
     else await form.locator(`input[name="${name}"]`).fill(String(value))
   }
+
   await form.getByRole('button').click()
+  await form.waitFor({ state: 'detached' })
 }

@@ -48,7 +48,7 @@ export function MachineMenu({
   const [error, setError] = useState<string | null>(null)
 
   // A silent client leaves a live picture, which must not discard a half-typed record.
-  const known = useRef<Machine>()
+  const known = useRef<Machine | undefined>(undefined)
   known.current = actions.machines.find((each) => each.endpoint === endpoint) ?? known.current
   const machine = known.current
   if (machine === undefined) return null

@@ -177,7 +177,7 @@ function QuickButton({
 }
 
 /** The picture replaces the box of a consumer that joins or leaves a group. The focus follows it. */
-function useLastingFocus(target: string): RefObject<HTMLSpanElement> {
+function useLastingFocus(target: string): RefObject<HTMLSpanElement | null> {
   const root = useRef<HTMLSpanElement>(null)
 
   useLayoutEffect(() => {
