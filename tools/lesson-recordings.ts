@@ -48,7 +48,7 @@ export async function recordRun(
   let shown = exhibits
   while (rounds.length < count) {
     const { step, round } = await settled(runner)
-    const { number: _, count: __, ...text } = present(round, 'a round')
+    const { number: _, count: __, code: ___, ...text } = present(round, 'a round')
     runner.predict(step, text.choices[0] ?? '')
     const { answer, facts, explanation } = present((await settled(runner)).result, 'a result')
     const { steps, last } = stepsOf(present(live.replay, 'a recording'), shown)

@@ -25,4 +25,5 @@ export type {
   LessonNode,
 } from './api/host.ts'
 export type { Observation } from '../../fixture/observer/model/lesson-state.ts'
+export type { CodeSample, RoundCode } from '../../fixture/observer/model/round-code.ts'
 export { count, list } from './api/phrases.ts'

@@ -3,6 +3,7 @@ import type {
   Observation,
   RoundText,
 } from '../../../fixture/observer/model/lesson-state.ts'
+import { CODE_LANGUAGES, type RoundCode } from '../../../fixture/observer/model/round-code.ts'
 import { checkAlternatives, checkObject, checkText, invalid } from './checks.ts'
 import type { LessonEnvironment } from './environment.ts'
 import {
@@ -18,9 +19,10 @@ const MAX_ROUNDS = 20
 const MAX_CHOICES = 8
 const MAX_FACTS = 50
 const MAX_TEXT = 2000
+const MAX_PROGRAM = 20_000
 const LESSON_FIELDS = ['name', 'title', 'summary', 'settings', 'cluster', 'prepare']
 const ROUND_TEXTS = ['context', 'question', 'action', 'explanation']
-const ROUND_FIELDS = [...ROUND_TEXTS, 'choices', 'view', 'resultView', 'act']
+const ROUND_FIELDS = [...ROUND_TEXTS, 'choices', 'view', 'resultView', 'code', 'act']
 const VIEWS: readonly LessonView[0][] = [
   'flow',
   'cluster',
@@ -47,6 +49,11 @@ export interface Round {
   readonly view?: LessonView
   /** The view after the action. Default: `view`. */
   readonly resultView?: LessonView
+  /**
+   * Client code in `javascript`, `python` or `java`. It is shown before the prediction, and is never
+   * run. The lines may have 2,000 characters, and a program 20,000.
+   */
+  readonly code?: RoundCode
   /** Runs the action, and reports what the cluster and the clients did. */
   readonly act: () => Promise<Observation>
   /** Shown with the result. It states Kafka's rule, which holds for every offered setting. */
@@ -133,6 +140,7 @@ function prepareRound(where: string, round: Round): PreparedRound {
   const { view = ['flow'], resultView = view, act } = round
   checkView(`${where}: view`, view)
   checkView(`${where}: resultView`, resultView)
+  if (round.code !== undefined) checkCode(`${where}: code`, round.code)
   if (typeof act !== 'function') throw invalid(`${where}: act`, 'a function', act)
   return { ...round, view, act: async () => checkObservation(where, await round.act()) }
 }
@@ -143,6 +151,18 @@ function checkView(what: string, view: LessonView): void {
   }
   if (!VIEWS.includes(view[0])) throw invalid(`${what}[0]`, `one of ${VIEWS.join(', ')}`, view[0])
   if (view[1] !== undefined) checkText(`${what}[1]`, view[1], 255)
+}
+
+function checkCode(what: string, code: unknown): void {
+  for (const [language, sample] of Object.entries(checkObject(what, code, CODE_LANGUAGES))) {
+    const path = `${what}.${language}`
+
+    if (typeof sample === 'object' && sample !== null && !Array.isArray(sample)) {
+      const { lines, program } = checkObject(path, sample, ['lines', 'program'])
+      checkText(`${path}.lines`, lines, MAX_TEXT)
+      checkText(`${path}.program`, program, MAX_PROGRAM)
+    } else if (sample !== undefined) checkText(path, sample, MAX_TEXT)
+  }
 }
 
 function checkObservation(where: string, observation: Observation): Observation {

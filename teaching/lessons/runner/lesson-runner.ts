@@ -7,6 +7,7 @@ import type { LessonHost } from '../api/host.ts'
 import { prepareLesson, type Lesson, type PreparedRound } from '../api/lesson.ts'
 import { listSettings, type Configs } from '../api/settings.ts'
 import { findLesson, summaryOf } from '../catalogue.ts'
+import { builtInCode } from '../code/rounds.ts'
 
 const PREPARE_TIMEOUT_MS = 60_000
 const ACTION_TIMEOUT_MS = 30_000
@@ -156,7 +157,8 @@ export class LessonRunner {
     const next = attempt.rounds[index]
     if (next === undefined) return
     const { act: _, explanation: __, ...text } = next
-    const round = { ...text, number: index + 1, count: attempt.rounds.length }
+    const code = next.code ?? builtInCode(attempt.lesson.name, attempt.progress.settings, index)
+    const round = { ...text, code, number: index + 1, count: attempt.rounds.length }
     this.#update(attempt, { step: this.#revision + 1, phase: 'predicting', round, ...NO_RESULT })
   }
 
