@@ -1,5 +1,4 @@
 // Opens the page of the installed `kafkette demo --html` in Chromium, and operates its toolbar.
-import { mkdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import type { BrowserContextOptions, Locator, Page } from 'playwright-core'
@@ -11,7 +10,7 @@ import { openPage } from './browser.ts'
 import { UserProject } from './user-project.ts'
 
 const LAPTOP = { width: 1366, height: 768 }
-const TABLET = { width: 820, height: 1180 }
+const PHONE = { width: 390, height: 844 }
 
 let written: Promise<string> | undefined
 
@@ -65,9 +64,14 @@ export async function choose(page: Page, kind: string, title: string) {
   await expect.poll(() => page.title()).toBe(`${title} · Kafkette`)
 }
 
+export async function chooseRunOption(page: Page, name: string) {
+  await button(page, 'Run options').click()
+  await button(page, name).click()
+}
+
 /** Pauses, and returns the trace hash that the page shows and the URL of that moment. */
 export async function readTrace(page: Page) {
-  await button(page, /^Seed \d+$/).click()
+  await chooseRunOption(page, 'Seed and shortcuts')
   await button(page, 'Show the trace hash').click()
   const hash = await page.locator('.trace-hash').innerText()
   await page.keyboard.press('Escape')
@@ -86,22 +90,28 @@ export async function expectSameRunInNode(page: Page) {
   return player.state
 }
 
+/** Runs the check at the size of a phone, and then of a laptop. */
+export async function atBothSizes(page: Page, check: (width: number) => Promise<void>) {
+  for (const size of [PHONE, LAPTOP]) {
+    await page.setViewportSize(size)
+    await nextFrames(page)
+    await check(size.width)
+  }
+}
+
 /**
  * Expects each element to be entirely visible without scrolling. If SCREENSHOTS names a directory,
- * it also checks at the size of a tablet, and saves a screenshot of each size there.
+ * it also saves a screenshot there.
  */
 export async function checkVisible(page: Page, name: string, selectors: readonly string[]) {
+  const { width } = page.viewportSize()!
   const directory = process.env['SCREENSHOTS']
-  for (const size of directory === undefined ? [LAPTOP] : [TABLET, LAPTOP]) {
-    if (directory !== undefined) {
-      mkdirSync(directory, { recursive: true })
-      await page.setViewportSize(size)
-      await nextFrames(page)
-      await page.screenshot({ path: join(directory, `${name}-${size.width}.png`) })
-    }
-    const hidden = await page.evaluate(`(${FIND_HIDDEN})(${JSON.stringify(selectors)})`)
-    expect.soft(hidden, `not visible in ${name} at a width of ${size.width}`).toEqual([])
+  if (directory !== undefined) {
+    await page.screenshot({ path: join(directory, `${name}-${width}.png`), animations: 'disabled' })
   }
+
+  const hidden = await page.evaluate(`(${FIND_HIDDEN})(${JSON.stringify(selectors)})`)
+  expect.soft(hidden, `not visible in ${name} at a width of ${width}`).toEqual([])
 }
 
 /** Lets the page lay out its picture and paint it. */
