@@ -1,20 +1,60 @@
 import type { LogCell } from '../../../../fixture/observer/model/frame.ts'
+import type { IncidentKind } from '../../../../fixture/observer/model/incident.ts'
 import type { RecordCell } from '../../../../fixture/observer/model/traffic.ts'
 
-/** A longer value is only shown on hover or focus, unless the record has no key. */
-const MAX_VALUE = 14
+const MAX_TEXT = 14
+const HEX_ID = /^(?=.*[a-f-])[\da-f]{8}[\da-f-]{16}/i
+/** A frame has only the start of a value, so it cannot be parsed. This finds complete scalars. */
+const JSON_FIELD = /[{,]\s*"([^"\\]+)"\s*:\s*(?:"([^"\\]*)"|([\w.+-]+)(?=\s*[,}]))/g
+
+const longestByCells = new WeakMap<readonly LogCell[], number>()
 
 export function isTombstone({ key, value, marker }: LogCell): boolean {
   return marker === undefined && key !== null && value === null
 }
 
-/** The one or two lines of a cell. */
-export function cellText(cell: LogCell, hasTwoLines: boolean): readonly string[] {
+/** The one or two lines of a cell, each of at most `length` characters. */
+export function cellText(
+  cell: LogCell,
+  hasTwoLines: boolean,
+  length = MAX_TEXT,
+): readonly string[] {
   const { key, value, marker } = cell
   if (marker !== undefined) return hasTwoLines ? [marker, 'marker'] : [marker]
-  if (key === null) return [value ?? 'null']
-  if (value === null) return hasTwoLines ? [key, '∅ null'] : [`${key}∅`]
-  return hasTwoLines && value.length <= MAX_VALUE ? [key, value] : [key]
+  if (key === null) return [abbreviate(value ?? 'null', length)]
+  if (hasTwoLines) return [abbreviate(key, length), abbreviate(value ?? '∅ null', length)]
+  return [value === null ? `${abbreviate(key, length - 1)}∅` : abbreviate(key, length)]
+}
+
+/** The length of the longest line of these cells. */
+export function longestText(cells: readonly LogCell[]): number {
+  const longest =
+    longestByCells.get(cells) ??
+    Math.max(0, ...cells.flatMap((cell) => cellText(cell, true)).map(({ length }) => length))
+  longestByCells.set(cells, longest)
+  return longest
+}
+
+/** A hexadecimal ID keeps its start, like a commit hash, and JSON keeps a field that fits. */
+function abbreviate(text: string, length: number): string {
+  if (text.length <= length) return text
+  if (HEX_ID.test(text)) return `${text.slice(0, Math.min(8, length - 1))}…`
+  if (/^\[\s*[[{"\d]/.test(text)) return '[…]'
+
+  if (/^\{\s*"/.test(text)) {
+    const fields = Array.from(
+      text.matchAll(JSON_FIELD),
+      ([, name, string, other]) => `${name}: ${string ?? other}`,
+    )
+    return fields.find((field) => field.length <= length) ?? '{…}'
+  }
+
+  const isProse = text.length > MAX_TEXT && /\s|…$/.test(text)
+  return isProse
+    ? `${Array.from(text)
+        .slice(0, length - 1)
+        .join('')}…`
+    : shorten(text, length)
 }
 
 /** Shortens a text in the middle, because similar keys and values differ at their ends. */
@@ -31,12 +71,13 @@ export function describeRecord({ offset, key, value }: RecordCell): string {
   return offset < 0 ? content : `offset ${offset}, ${content}`
 }
 
-export function describeCell(cell: LogCell, highWatermark = Infinity): string {
+export function describeCell(cell: LogCell, highWatermark = Infinity, mark?: IncidentKind): string {
   const { offset, marker, transaction } = cell
   return [
     marker === undefined ? describeRecord(cell) : `offset ${offset}, ${marker} marker`,
     ...(isTombstone(cell) ? ['tombstone'] : []),
     ...(transaction === undefined ? [] : [`${transaction} transaction`]),
     ...(offset >= highWatermark ? ['above the high watermark'] : []),
+    ...(mark === undefined ? [] : [mark]),
   ].join(', ')
 }

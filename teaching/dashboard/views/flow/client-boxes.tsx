@@ -1,7 +1,12 @@
 import type { JSX } from 'preact'
+import { useMemo } from 'preact/hooks'
 import type { GroupState } from '../../../../fixture/observer/model/frame.ts'
-import type { ClientBox, TeamBox } from './client-layout.ts'
-import { styleOf, type Point } from './geometry.ts'
+import type { ClientRecords } from '../../../../fixture/observer/model/traffic.ts'
+import { formatNumber } from '../../format.ts'
+import { TargetControls } from './actions/target-controls.tsx'
+import { describeClient, type ClientBox, type TeamBox, type Tray } from './client-layout.ts'
+import { rem, styleOf, type Point } from './geometry.ts'
+import { Cell } from './record-cell.tsx'
 
 interface ClientProps {
   readonly box: ClientBox
@@ -9,54 +14,101 @@ interface ClientProps {
   readonly origin?: Point
 }
 
-export function Client({ box, origin = { x: 0, y: 0 } }: ClientProps): JSX.Element {
-  const { participant, rect, notes: room } = box
-  const { name, process } = participant
-  const notes = [...(process === 'running' ? [] : [process]), ...participant.notes]
-  const text = [name, ...notes].join(', ')
-  // The last line takes the notes that have no line of their own.
-  const lines = room === 0 ? [] : [...notes.slice(0, room - 1), notes.slice(room - 1).join(', ')]
+export function Client({ box, origin }: ClientProps): JSX.Element {
+  const { participant, rect, noteLines, tray } = box
+  const { name, client, role, process, held } = participant
+  const note = describeClient(participant)
+  const style = `${styleOf(rect, origin)};--lines:${noteLines}`
+
+  return useMemo(
+    () => (
+      <article class={`client ${role} ${process}`} style={style} aria-label={`${name}, ${note}`}>
+        <header class={box.hasControlsBelow ? 'stacked' : undefined}>
+          <div title={`${name}, ${note}`}>
+            <b>{name}</b>
+            {noteLines > 0 && <span class="status">{note}</span>}
+          </div>
+          {box.hasControls && client !== null && (
+            <TargetControls target={{ kind: 'client', id: client }} />
+          )}
+        </header>
+        {held !== undefined && tray !== null && (
+          <HeldRecords held={held} tray={tray} isWaiting={role === 'producer'} />
+        )}
+      </article>
+    ),
+    [style, name, note, held, box.hasControls, box.hasControlsBelow, JSON.stringify(tray)],
+  )
+}
+
+interface HeldRecordsProps {
+  readonly held: ClientRecords
+  readonly tray: Tray
+  readonly isWaiting: boolean
+}
+
+/** The oldest of the waiting records, or the latest of the received ones. */
+function HeldRecords({ held: { records, count }, tray, isWaiting }: HeldRecordsProps): JSX.Element {
+  const room = tray.columns * tray.rows
+  const shown = isWaiting
+    ? records.slice(0, room)
+    : records.slice(Math.max(0, records.length - room))
+
   return (
     <div
-      class={`client ${process}`}
-      style={styleOf({ ...rect, x: rect.x - origin.x, y: rect.y - origin.y })}
-      role="img"
-      aria-label={text}
-      title={text}
+      class={tray.isLabelBeside ? 'tray beside' : 'tray'}
+      style={`height:${rem(tray.height)};--columns:${tray.columns};--rows:${tray.rows}`}
     >
-      <b>
-        {process !== 'running' && room === 0 && `${process}: `}
-        {name}
-      </b>
-      {lines.map((line, index) => (
-        <span key={index}>{line}</span>
-      ))}
+      <span class={isWaiting && count > 0 ? 'waits' : undefined}>
+        {`${formatNumber(count)} ${isWaiting ? 'waiting' : 'received'}`}
+      </span>
+      {room > 0 && (
+        <div>
+          {shown.map((record, index) => (
+            <Cell
+              key={index}
+              cell={record}
+              characters={tray.characters}
+              hasTwoLines={tray.hasTwoLines}
+            />
+          ))}
+        </div>
+      )}
     </div>
   )
 }
 
-export function Team({ box: { group, rect, members } }: { readonly box: TeamBox }): JSX.Element {
-  const kind = group?.type === 'share' ? 'Share group' : 'Group'
-  const name = group === null ? 'Consumers without a group' : `${kind} ${group.id}`
-  const state = group === null ? 'without a group' : describeState(group)
-  const isChanging = /Rebalanc|Assigning|Reconciling/i.test(group?.state ?? '')
+interface TeamProps {
+  readonly box: TeamBox
+  readonly showsLag: boolean
+}
+
+export function Team({ box: { group, rect, members }, showsLag }: TeamProps): JSX.Element {
+  const clients = members.map((member) => (
+    <Client key={member.participant.key} box={member} origin={rect} />
+  ))
+  if (group === null) return <div style={styleOf(rect)}>{clients}</div>
+
+  const name = `${group.type === 'share' ? 'Share group' : 'Group'} ${group.id}`
+  const isChanging = /Rebalanc|Assigning|Reconciling/i.test(group.state)
   return (
     <article class="team" style={styleOf(rect)} aria-label={name}>
-      <h3 title={name}>{group?.id ?? 'Consumers'}</h3>
-      <span class={isChanging ? 'state changing' : 'state'} title={group?.state}>
-        {state}
-      </span>
-      {members.map((member) => (
-        <Client key={member.participant.key} box={member} origin={rect} />
-      ))}
+      <header>
+        <b title={name}>{group.id}</b>
+        <span class={isChanging ? 'changing' : 'muted'} title={group.state}>
+          {describeState(group, showsLag)}
+        </span>
+      </header>
+      {clients}
     </article>
   )
 }
 
-function describeState({ type, state, lag }: GroupState): string {
+function describeState({ type, state, lag }: GroupState, showsLag: boolean): string {
   if (/Rebalance/.test(state)) return 'rebalancing'
   if (!/^(Stable|Empty)$/i.test(state)) return state.toLowerCase()
+
   const kind = type === 'share' ? 'share group' : 'group'
   const name = /Empty/i.test(state) ? `empty ${kind}` : kind
-  return lag === null || type === 'share' ? name : `${name}, lag ${lag}`
+  return lag === null || type === 'share' || !showsLag ? name : `${name}, lag ${formatNumber(lag)}`
 }

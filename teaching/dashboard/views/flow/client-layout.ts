@@ -1,18 +1,51 @@
 import type { GroupState } from '../../../../fixture/observer/model/frame.ts'
-import type { Rect } from './geometry.ts'
+import { longestText } from './cell-text.ts'
+import { bottomOf, CHARACTER, clamp, countLines, sum, type Rect } from './geometry.ts'
 import type { Participant, Team } from './participants.ts'
 
-const NAME = 1.55
-const NOTE = 1
-const GAP = 0.35
-const GROUP_HEADER = 2.3
-const MAX_NOTES = 3
+/** The sizes of a client's parts, which flow.css repeats. */
+const LINE = 0.95
+const PADDING = 0.3
+const CONTROLS_HEIGHT = 2.1
+const TRAY_LABEL_WIDTH = 5.2
+const NAME_CHARACTER = 0.55
+const GAP = 0.25
+const MAX_WIDTH = 26
+
+interface Detail {
+  readonly noteLines: number
+  readonly trayRows: number
+  readonly hasTwoLines?: true
+}
+
+/** Clients lose detail before any of them is omitted. */
+const DETAILS: readonly Detail[] = [
+  { noteLines: 3, trayRows: 4, hasTwoLines: true },
+  { noteLines: 3, trayRows: 2, hasTwoLines: true },
+  { noteLines: 3, trayRows: 2 },
+  { noteLines: 2, trayRows: 1 },
+  { noteLines: 1, trayRows: 1 },
+  { noteLines: 1, trayRows: 0 },
+  { noteLines: 0, trayRows: 0 },
+]
 
 export interface ClientBox {
   readonly participant: Participant
   readonly rect: Rect
-  /** The number of notes that have room. */
-  readonly notes: number
+  readonly noteLines: number
+  readonly hasControls: boolean
+  readonly hasControlsBelow: boolean
+  readonly tray: Tray | null
+}
+
+/** The grid of a client's waiting or received records. Without rows, they are only counted. */
+export interface Tray {
+  readonly columns: number
+  readonly rows: number
+  readonly characters: number
+  readonly hasTwoLines: boolean
+  readonly isLabelBeside: boolean
+  readonly height: number
 }
 
 export interface TeamBox {
@@ -21,67 +54,183 @@ export interface TeamBox {
   readonly members: readonly ClientBox[]
 }
 
-/** Centres the clients in `area`. They lose their notes before any of them is omitted. */
-export function placeProducers(all: readonly Participant[], area: Rect): readonly ClientBox[] {
-  const notes = notesThatFit(all, area.height)
-  const shown = notes > 0 ? all : all.slice(0, Math.floor(area.height / (NAME + GAP)))
-  const y = area.y + (area.height - heightOf(shown, notes)) / 2
-  return stack(shown, notes, { ...area, y })
+export interface ClientOptions {
+  /** Whether the clients form rows instead of one column. */
+  readonly isAcross: boolean
+  readonly hasControls: boolean
 }
 
-export function placeTeams(all: readonly Team[], area: Rect): readonly TeamBox[] {
-  const teams = trim(all, area.height)
-  const members = teams.flatMap((team) => team.members)
-  const headers = teams.length * (GROUP_HEADER + GAP)
-  const notes = notesThatFit(members, area.height - headers)
-  let y = area.y + (area.height - headers - heightOf(members, notes)) / 2
-  return teams.map(({ group, members }) => {
-    const rect = { ...area, y, height: GROUP_HEADER + heightOf(members, notes) }
-    y += rect.height + GAP
-    const inside = { x: area.x + GAP, y: rect.y + GROUP_HEADER, width: area.width - 2 * GAP }
-    return { group, rect, members: stack(members, notes, inside) }
+/** Fills `area` from the top. The first row of clients is kept even if it is too high. */
+export function placeTeams(
+  all: readonly Team[],
+  area: Rect,
+  options: ClientOptions,
+): readonly TeamBox[] {
+  const fits = ({ rect }: TeamBox): boolean => bottomOf(rect) <= bottomOf(area)
+  const widest = minWidthOf(
+    all.flatMap(({ members }) => members),
+    options.hasControls,
+  )
+  const across = options.isAcross ? Math.max(1, Math.floor(area.width / widest)) : 1
+  let boxes: readonly TeamBox[] = []
+
+  for (const detail of DETAILS) {
+    boxes = arrange(all, area, across, { ...options, ...detail })
+    if (boxes.every(fits)) return boxes
+  }
+
+  for (
+    let rows = Math.floor(area.height / (LINE + 2 * PADDING));
+    rows > 0 && !boxes.every(fits);
+    rows -= 1
+  ) {
+    const teams = all.map((team) => ({ ...team, members: team.members.slice(0, rows * across) }))
+    boxes = arrange(teams, area, across, { ...options, noteLines: 0, trayRows: 0 })
+  }
+  return boxes.filter((box) => fits(box) || box.rect.y === area.y)
+}
+
+export function moveDown(teams: readonly TeamBox[], by: number): readonly TeamBox[] {
+  const move = <Box extends { readonly rect: Rect }>(box: Box): Box => ({
+    ...box,
+    rect: { ...box.rect, y: box.rect.y + by },
+  })
+  return teams.map((team) => ({ ...move(team), members: team.members.map(move) }))
+}
+
+/** The width at which each of these clients has room for its name and for its controls. */
+export function minWidthOf(clients: readonly Participant[], hasControls: boolean): number {
+  const widths = clients.map((each) =>
+    Math.max(each.name.length * NAME_CHARACTER, hasControls ? controlsWidthOf(each) : 0),
+  )
+  return clamp(Math.max(0, ...widths) + 2 * PADDING + GAP, 5.6, 12)
+}
+
+/** The line below a client's name. */
+export function describeClient({ role, process, notes }: Participant): string {
+  const hasRole = role === 'producer' || notes.length === 0
+  return [...(process === 'running' ? (hasRole ? [role] : []) : [process]), ...notes].join(', ')
+}
+
+function arrange(
+  teams: readonly Team[],
+  area: Rect,
+  across: number,
+  options: ClientOptions & Detail,
+): readonly TeamBox[] {
+  const columns = Math.min(across, sum(teams.map(({ members }) => Math.max(1, members.length))))
+  const step = Math.min(MAX_WIDTH, (area.width + GAP) / columns)
+  const left = area.x + (area.width + GAP - step * columns) / 2
+  let column = 0
+  let y = area.y
+  let bottom = y
+
+  return teams.map((team) => {
+    const span = clamp(team.members.length, 1, columns)
+    if (column + span > columns) {
+      column = 0
+      y = bottom + 2 * GAP
+    }
+
+    const box = placeTeam(
+      team,
+      { x: left + column * step, y, width: span * step - GAP },
+      span,
+      options,
+    )
+    column += span
+    bottom = Math.max(bottom, bottomOf(box.rect))
+    return box
   })
 }
 
-/** Keeps the teams that have room for two members, and shares the remaining room among them. */
-function trim(all: readonly Team[], height: number): readonly Team[] {
-  let left = height
-  const teams = all.filter(({ members }) => {
-    left -= GROUP_HEADER + GAP + Math.min(2, members.length) * (NAME + GAP)
-    return left >= 0
-  })
-  const room = (height - teams.length * (GROUP_HEADER + GAP)) / (NAME + GAP)
-  const countWith = (limit: number): number =>
-    teams.reduce((sum, { members }) => sum + Math.min(limit, members.length), 0)
-  let limit = 2
-  while (limit < room && countWith(limit + 1) <= room) limit += 1
-  return teams.map(({ group, members }) => ({ group, members: members.slice(0, limit) }))
+function placeTeam(
+  { group, members }: Team,
+  area: Omit<Rect, 'height'>,
+  columns: number,
+  options: ClientOptions & Detail,
+): TeamBox {
+  const inset = group === null ? 0 : GAP
+  const step = (area.width - 2 * inset + GAP) / columns
+  const headerLines =
+    group === null ? 0 : Math.min(2, Math.ceil((group.id.length * NAME_CHARACTER + 9) / area.width))
+  const boxes: ClientBox[] = []
+  let y = area.y + headerLines * LINE + inset
+
+  for (let first = 0; first < members.length; first += columns) {
+    const row = members
+      .slice(first, first + columns)
+      .map((member, index) =>
+        placeClient(member, { x: area.x + inset + index * step, y, width: step - GAP }, options),
+      )
+    const height = Math.max(...row.map(({ rect }) => rect.height))
+    boxes.push(...row.map((box) => ({ ...box, rect: { ...box.rect, height } })))
+    y += height + GAP
+  }
+  return { group, rect: { ...area, height: y - GAP + inset - area.y }, members: boxes }
 }
 
-function notesThatFit(participants: readonly Participant[], height: number): number {
-  let notes = MAX_NOTES
-  while (notes > 0 && heightOf(participants, notes) > height) notes -= 1
-  return notes
+function placeClient(
+  participant: Participant,
+  area: Omit<Rect, 'height'>,
+  options: ClientOptions & Detail,
+): ClientBox {
+  const inner = area.width - 2 * PADDING
+  const nameWidth = participant.name.length * NAME_CHARACTER
+  const controlsWidth = options.hasControls ? controlsWidthOf(participant) : 0
+  const hasControlsBelow = options.hasControls && Math.max(4, nameWidth) + controlsWidth > inner
+  const textWidth = hasControlsBelow ? inner : inner - controlsWidth
+
+  const noteLines = Math.min(options.noteLines, countLines(describeClient(participant), textWidth))
+  const text = (Math.min(2, Math.ceil(nameWidth / textWidth - 0.05)) + noteLines) * LINE
+  const head = hasControlsBelow
+    ? text + CONTROLS_HEIGHT
+    : Math.max(text, options.hasControls ? CONTROLS_HEIGHT : LINE)
+  const tray = trayOf(participant, inner, options)
+
+  return {
+    participant,
+    rect: { ...area, height: head + (tray?.height ?? 0) + 2 * PADDING },
+    noteLines,
+    hasControls: options.hasControls,
+    hasControlsBelow,
+    tray,
+  }
 }
 
-function notesOf({ notes, process }: Participant, limit: number): number {
-  return Math.min(limit, notes.length + (process === 'running' ? 0 : 1))
+function trayOf(
+  { held, role }: Participant,
+  width: number,
+  detail: Detail & ClientOptions,
+): Tray | null {
+  if (held === undefined) return null
+
+  const isLabelBeside = width > 11
+  const room = isLabelBeside ? width - TRAY_LABEL_WIDTH : width
+  const columns = Math.max(1, Math.floor(room / (longestText(held.records) <= 7 ? 3.2 : 4.4)))
+
+  // A producer's queue changes with every send, which must not move the picture.
+  const wanted =
+    role === 'producer'
+      ? detail.isAcross
+        ? 1
+        : 2
+      : Math.max(1, Math.ceil(held.records.length / columns))
+  const rows = Math.min(detail.trayRows, wanted)
+  const hasTwoLines = detail.hasTwoLines === true && role !== 'producer'
+  const cells = rows * (hasTwoLines ? 2 : 1.35)
+
+  const height = isLabelBeside ? Math.max(LINE, cells) : LINE + cells
+  return {
+    columns,
+    rows,
+    characters: Math.floor((room / columns - 0.1) / CHARACTER),
+    hasTwoLines,
+    isLabelBeside,
+    height,
+  }
 }
 
-function heightOf(participants: readonly Participant[], notes: number): number {
-  return participants.reduce((sum, each) => sum + NAME + NOTE * notesOf(each, notes) + GAP, 0)
-}
-
-function stack(
-  participants: readonly Participant[],
-  limit: number,
-  { x, y: top, width }: Omit<Rect, 'height'>,
-): readonly ClientBox[] {
-  let y = top
-  return participants.map((participant) => {
-    const notes = notesOf(participant, limit)
-    const rect = { x, y, width, height: NAME + NOTE * notes }
-    y += rect.height + GAP
-    return { participant, rect, notes }
-  })
+function controlsWidthOf({ role }: Participant): number {
+  return role === 'producer' ? 6.1 : 4.2
 }

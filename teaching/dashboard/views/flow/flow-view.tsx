@@ -3,16 +3,14 @@ import { useMemo, useRef, useState } from 'preact/hooks'
 import type { Frame } from '../../../../fixture/observer/model/frame.ts'
 import { useDashboard } from '../../state/context.ts'
 import { linkTo, useLocation } from '../../state/location.ts'
-import { Caption } from './caption.tsx'
+import { useHasControls } from './actions/target-controls.tsx'
 import { Flights } from './flights.tsx'
+import { FlowBar } from './flow-bar.tsx'
+import { rem } from './geometry.ts'
 import { useFrameBeforeArrival, usePrefersReducedMotion, useSize } from './hooks.ts'
 import { layOut, type Layout } from './layout.ts'
-import { Glossary, Legend } from './legend.tsx'
-import { MessageList, RecentMessages } from './message-list.tsx'
-import { PartitionPicker } from './partition-picker.ts'
+import { Legend } from './legend.tsx'
 import { Picture } from './picture.tsx'
-import { Popover } from './popover.tsx'
-import { SubjectSelect } from './subject-select.tsx'
 import { parseSubject, type Subject } from './subject.ts'
 import { TERMS, termsIn, type Term } from './terms.ts'
 
@@ -21,105 +19,89 @@ export function FlowView(): JSX.Element {
   const dashboard = useDashboard()
   const { id } = useLocation()
   const canvas = useRef<HTMLDivElement>(null)
-  const [size, isStill] = [useSize(canvas), usePrefersReducedMotion()]
+  const size = useSize(canvas)
+  const isStill = usePrefersReducedMotion()
+  const hasControls = useHasControls()
+
   const [ownSelection, setOwnSelection] = useState<number | null>(null)
   const [ownRoutine, setOwnRoutine] = useState(false)
   const [showsFollowers, setShowsFollowers] = useState<boolean>()
-  const { playback, showsRoutine = ownRoutine, onSelectMessage = setOwnSelection } = dashboard
-  const [selected, stoppedAt] = [
-    dashboard.selectedMessage ?? ownSelection,
-    playback?.stoppedAt ?? null,
-  ]
-  const frame = useFrameBeforeArrival(dashboard.frame, isStill ? null : stoppedAt)
-  const { nodes, topics, partitions, groups, workers, clients, cuts } = frame
+  const [chosen, choose] = useState<{ readonly id: string | null; readonly page: number }>()
+  const {
+    playback,
+    showsRoutine = ownRoutine,
+    onSelectMessage: onSelect = setOwnSelection,
+  } = dashboard
+  const messages = { showsRoutine, selected: dashboard.selectedMessage ?? ownSelection, onSelect }
+
+  const frame = useFrameBeforeArrival(
+    dashboard.frame,
+    isStill ? null : (playback?.stoppedAt ?? null),
+  )
+  const { nodes, topics, partitions, groups, workers, clients, cuts, incidents } = frame
   const subject = useMemo(() => parseSubject(id, frame), [id, topics, groups])
-  const picker = useMemo(() => new PartitionPicker(), [id])
-  const isControllable = dashboard.page.features !== null
+  const taught = useMemo(() => dashboard.taught, [dashboard.taught?.join()])
+  const options = {
+    subject,
+    taught,
+    showsFollowers,
+    hasControls,
+    page: chosen?.id === id ? chosen.page : undefined,
+  }
+
   // Most frames change only the time and the messages, and leave the picture as it is.
   const layout = useMemo(
-    () =>
-      size === null
-        ? null
-        : layOut(frame, { subject, size, picker, showsFollowers, isControllable }),
-    [nodes, partitions, groups, workers, clients, subject, size, showsFollowers],
+    () => size && layOut(frame, { ...options, size }),
+    [nodes, partitions, groups, workers, clients, incidents, size, ...Object.values(options)],
   )
   const picture = useMemo(
-    () => layout !== null && <Picture layout={layout} nodes={nodes} cuts={cuts} />,
-    [layout, nodes, cuts],
+    () => layout && <Picture layout={layout} nodes={nodes} cuts={cuts} />,
+    [layout, cuts],
   )
   const terms = useTerms(layout, frame, id)
-  const [glossary, legend] = useMemo(
-    () => [<Glossary terms={terms} />, <Legend terms={terms} />],
-    [terms],
-  )
-  const recent = useMemo(() => new RecentMessages(), []).update(dashboard.frame, showsRoutine)
-  const captioned = [...dashboard.frame.messages, ...recent].find(
-    (each) => each.id === (selected ?? stoppedAt),
-  )
-  const selection = { selected, onSelect: onSelectMessage }
+  const legend = useMemo(() => <Legend terms={terms} />, [terms])
+  const isBare = taught?.length === 0
+
   return (
-    <section class="flow" aria-labelledby="flow-title">
-      <div class="flow-bar">
-        <h2 id="flow-title">Flow of</h2>
-        <SubjectSelect subject={subject} />
-        <Omitted layout={layout} />
-        {layout?.partitions.some(({ partition }) => partition.replicas.length > 1) === true && (
-          <Toggle label="Followers" isOn={layout.showsFollowers} onChange={setShowsFollowers} />
-        )}
-        {dashboard.showsRoutine === undefined && (
-          <Toggle label="Routine messages" isOn={ownRoutine} onChange={setOwnRoutine} />
-        )}
-        <Popover title="Messages">
-          <MessageList messages={recent} nodes={nodes} {...selection} />
-        </Popover>
-        {glossary}
-      </div>
+    <section class="flow" aria-label="Flow">
+      {!isBare && (
+        <FlowBar
+          {...{ subject, layout, terms, ...messages }}
+          onPage={(page) => choose({ id, page })}
+          onFollowers={setShowsFollowers}
+          onRoutine={setOwnRoutine}
+        />
+      )}
       <div class="canvas" ref={canvas}>
-        {picture}
-        {layout?.partitions.length === 0 && <Empty subject={subject} frame={frame} />}
         {layout !== null && (
-          <Flights layout={layout} showsRoutine={showsRoutine} isStill={isStill} {...selection} />
+          <div class="stage" style={stageStyleOf(layout)}>
+            {picture}
+            {dashboard.isBusy !== true && (
+              <Flights layout={layout} isStill={isStill} {...messages} />
+            )}
+          </div>
         )}
+        {layout?.page.total === 0 && !isBare && <Empty subject={subject} frame={frame} />}
       </div>
-      <Caption message={captioned} />
-      {legend}
+      {!isBare && legend}
     </section>
   )
 }
 
+function stageStyleOf({ size, scale }: Layout): string {
+  return `width:${rem(size.width)};height:${rem(size.height)};scale:${scale}`
+}
+
 /** A term stays until the subject changes, so that the legend does not flicker. */
 function useTerms(layout: Layout | null, { cuts }: Frame, subject: string | null): readonly Term[] {
-  const names = useMemo(() => new Set<string>(), [subject])
+  const names = useMemo(() => new Set<string>(), [subject, layout?.taught])
   useMemo(() => {
     for (const name of layout === null ? [] : termsIn(layout, cuts.length > 0)) names.add(name)
   }, [layout, cuts, names])
+
   return useMemo(
     () => Object.entries(TERMS).flatMap(([name, term]) => (names.has(name) ? [term] : [])),
     [names, names.size],
-  )
-}
-
-function Omitted({ layout }: { readonly layout: Layout | null }): JSX.Element {
-  const text = layout?.omitted.length ? `Not shown: ${layout.omitted.join(', ')}` : ''
-  return (
-    <span class="omitted" title={text}>
-      {text}
-    </span>
-  )
-}
-
-interface ToggleProps {
-  readonly label: string
-  readonly isOn: boolean
-  readonly onChange: (isOn: boolean) => void
-}
-
-function Toggle({ label, isOn, onChange }: ToggleProps): JSX.Element {
-  return (
-    <label class="checkbox">
-      <input type="checkbox" checked={isOn} onChange={() => onChange(!isOn)} />
-      {label}
-    </label>
   )
 }
 

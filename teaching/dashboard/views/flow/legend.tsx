@@ -1,5 +1,4 @@
 import type { JSX } from 'preact'
-import { Popover } from './popover.tsx'
 import type { Term } from './terms.ts'
 
 interface TermsProps {
@@ -8,7 +7,7 @@ interface TermsProps {
 
 export function Legend({ terms }: TermsProps): JSX.Element {
   return (
-    <ul class="flow-legend" aria-label="Legend">
+    <ul class="flow-legend wide-only" aria-label="Legend">
       {terms
         .filter(({ sample }) => sample !== undefined)
         .map((term) => (
@@ -22,18 +21,16 @@ export function Legend({ terms }: TermsProps): JSX.Element {
 
 export function Glossary({ terms }: TermsProps): JSX.Element {
   return (
-    <Popover title="Terms">
-      <dl class="glossary" tabIndex={0}>
-        {terms.map((term) => (
-          <div key={term.name}>
-            <dt>
-              <Sample term={term} /> {term.name}
-            </dt>
-            <dd>{term.meaning}</dd>
-          </div>
-        ))}
-      </dl>
-    </Popover>
+    <dl class="glossary" tabIndex={0}>
+      {terms.map((term) => (
+        <div key={term.name}>
+          <dt>
+            <Sample term={term} /> {term.name}
+          </dt>
+          <dd>{term.meaning}</dd>
+        </div>
+      ))}
+    </dl>
   )
 }
 

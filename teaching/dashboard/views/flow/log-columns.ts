@@ -19,8 +19,15 @@ export type Slot =
   | { readonly kind: 'record'; readonly cell: LogCell }
   | { readonly kind: 'unknown' | 'elided' | 'gap' | 'deleted' | 'free' }
 
-/** At most `count` adjacent columns, which all replicas of the partition are drawn against. */
-export function columnsOf(partition: PartitionState, count: number): readonly Column[] {
+/**
+ * At most `count` adjacent columns, which all replicas of the partition are drawn against.
+ * The `pinned` offsets are the first to get columns of their own.
+ */
+export function columnsOf(
+  partition: PartitionState,
+  count: number,
+  pinned: readonly number[] = [],
+): readonly Column[] {
   const { leader, replicas } = partition
   const ends = replicas.map(({ log, truncation }) => Math.max(log?.end ?? 0, truncation?.from ?? 0))
   const end = Math.max(0, ...ends)
@@ -34,14 +41,14 @@ export function columnsOf(partition: PartitionState, count: number): readonly Co
   const newest = columnsBefore(partition, Math.ceil(end / stride) * stride, count)
   const leaderEnd = replicas.find(({ broker }) => broker === leader)?.log?.end ?? end
   const isInSight = ([first]: readonly Column[]): boolean =>
-    Math.min(stop, leaderEnd) > (first?.from ?? 0)
+    Math.min(stop, leaderEnd, ...pinned.map((offset) => offset + 1)) > (first?.from ?? 0)
   if (isInSight(newest)) return newest
   const exact = columnsBefore(partition, end, count)
   if (isInSight(exact)) return exact
   // In order of importance: where the logs end and part, and then what precedes the ends.
   const lasts = [leaderEnd, ...ends, ...stops].map((each) => each - 1)
   const cuts = replicas.flatMap(({ truncation }) => (truncation ? truncation.from - 1 : []))
-  const wanted = [end - 1, stop, stop - 1, ...cuts, ...lasts]
+  const wanted = [end - 1, ...pinned, stop, stop - 1, ...cuts, ...lasts]
   for (let back = 2; back <= count; back += 1) wanted.push(end - back, leaderEnd - back)
   return excerptsOf(
     wanted.filter((offset) => offset >= 0 && offset < end),

@@ -16,7 +16,9 @@ export class RecentMessages {
   update({ atMs, messages }: Frame, showsRoutine: boolean): readonly MessageState[] {
     const isCurrent = messages === this.#last && (this.#messages[0]?.sentMs ?? 0) <= atMs
     if (isCurrent && showsRoutine === this.#showsRoutine) return this.#messages
-    ;[this.#last, this.#showsRoutine] = [messages, showsRoutine]
+
+    this.#last = messages
+    this.#showsRoutine = showsRoutine
     const earlier = this.#messages.filter(({ sentMs }) => sentMs <= atMs)
     const byId = new Map([...earlier, ...messages].map((message) => [message.id, message]))
     this.#messages = [...byId.values()]

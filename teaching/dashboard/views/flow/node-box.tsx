@@ -1,62 +1,95 @@
 import type { JSX } from 'preact'
+import { useMemo } from 'preact/hooks'
 import type { NodeState } from '../../../../fixture/observer/model/frame.ts'
 import type { CutState, Endpoint } from '../../../../fixture/observer/model/traffic.ts'
-import { ProcessButtons } from '../../components/action-button.tsx'
 import { formatList } from '../../format.ts'
+import { isTaught } from '../../state/context.ts'
+import { TargetControls } from './actions/target-controls.tsx'
+import { isVoter } from './arrangements.ts'
+import type { NodeBox } from './broker-layout.ts'
 import { styleOf } from './geometry.ts'
-import { isVoter, type NodeBox } from './layout.ts'
+import type { Layout } from './layout.ts'
+import { isCut } from './links.ts'
+import { ReplicaName, ReplicaRow, roleOf } from './replica-row.tsx'
 
 interface NodeProps {
   readonly box: NodeBox
+  readonly layout: Layout
   readonly nodes: readonly NodeState[]
   readonly cuts: readonly CutState[]
-  readonly isQuorum: boolean
 }
 
-export function Node({ box, nodes, cuts, isQuorum }: NodeProps): JSX.Element {
-  const { node, rect, hasButtons } = box
-  const { id, process, isBroker, isFenced, isActiveController, quorum } = node
+/** A broker with its replicas, a controller, or a voter of the quorum. */
+export function Node({ box, layout, nodes, cuts }: NodeProps): JSX.Element {
+  const { node, rect, header, rows } = box
+  const { id, process, isBroker, isFenced, quorum } = node
+  const { taught } = layout
+  const controls = useMemo(() => <TargetControls target={{ kind: 'node', id }} />, [id])
+
   const name = `${isBroker ? 'Broker' : 'Controller'} ${id}`
   const problems = [
     ...(process === 'running' ? [] : [process]),
-    ...(isBroker && isFenced ? ['fenced'] : []),
+    ...(isBroker && isFenced && isTaught(taught, 'controller') ? ['fenced'] : []),
     ...describeCuts(id, nodes, cuts),
   ]
-  const isLarge = isQuorum && isVoter(node)
-  const role = process === 'running' && isLarge ? (quorum?.role ?? '') : ''
-  const status = problems.join(', ') || (isQuorum && !isLarge ? 'observer' : 'running')
+  const status = [...problems, ...(process === 'running' ? describeDuty(node, layout) : [])].join(
+    ', ',
+  )
+
+  const isInRing = layout.kind === 'quorum' && isVoter(node)
+  const only = rows.find(({ style }) => style.label === 'header')
+  const isLeading = isInRing
+    ? process === 'running' && quorum?.role === 'leader'
+    : only !== undefined && isTaught(taught, 'replica') && roleOf(only).tone === 'leader'
   const classes = [
     'node',
+    isInRing ? 'voter' : rows.length === 0 ? 'small' : header.width < rect.width && 'beside',
     process,
-    isBroker && isFenced && 'fenced',
+    !isBroker && 'controller',
     problems.length > 0 && 'troubled',
-    role === 'leader' && 'leading',
+    isLeading && 'leading',
   ]
+
   return (
-    <article
-      class={classes.filter(Boolean).join(' ')}
-      style={styleOf(rect)}
-      aria-label={name}
-      title={`${name}: ${status}`}
-    >
-      <b>{name}</b>
-      {isLarge && quorum !== null && (
-        <>
-          <strong class={`quorum-role ${role}`}>
-            {process === 'running' ? '' : 'was '}
-            {quorum.role}, epoch {quorum.epoch}
-          </strong>
-          <span>metadata log ends at {quorum.logEndOffset}</span>
-        </>
-      )}
-      <span class="status">
-        {isLarge && isActiveController && problems.length === 0 ? 'active controller' : status}
-      </span>
-      {hasButtons === true && (
-        <ProcessButtons target={`broker ${id}`} path={`/brokers/${id}`} process={process} />
-      )}
+    <article class={classes.filter(Boolean).join(' ')} style={styleOf(rect)} aria-label={name}>
+      <header style={styleOf(header, rect)}>
+        <div class="node-name" title={status === '' ? name : `${name}: ${status}`}>
+          <b>{name}</b>
+          {only !== undefined && <ReplicaName row={only} taught={taught} />}
+          {isInRing && quorum !== null && (
+            <>
+              <strong class={`quorum-role ${process === 'running' ? quorum.role : ''}`}>
+                {`${process === 'running' ? '' : 'was '}${quorum.role}, epoch ${quorum.epoch}`}
+              </strong>
+              <span>metadata log ends at {quorum.logEndOffset}</span>
+            </>
+          )}
+          {status !== '' && <span class="status">{status}</span>}
+        </div>
+        {controls}
+      </header>
+      {rows.map((row) => (
+        <ReplicaRow
+          key={row.partition.id}
+          row={row}
+          taught={taught}
+          origin={rect}
+          isCutFromLeader={isCut(cuts, row.partition.leader, id)}
+          isLow={row.rect.y > layout.size.height / 2}
+        />
+      ))}
     </article>
   )
+}
+
+function describeDuty(node: NodeState, { kind, taught }: Layout): readonly string[] {
+  if (kind === 'quorum') {
+    if (node.isActiveController) return ['active controller']
+    return isVoter(node) ? [] : ['observer']
+  }
+
+  if (!node.isActiveController || !isTaught(taught, 'controller')) return []
+  return [node.isBroker ? 'controller' : 'active']
 }
 
 function describeCuts(

@@ -5,7 +5,8 @@ import type {
   ProcessState,
   WorkerState,
 } from '../../../../fixture/observer/model/frame.ts'
-import type { ClientState } from '../../../../fixture/observer/model/traffic.ts'
+import type { ClientRecords, ClientState } from '../../../../fixture/observer/model/traffic.ts'
+import { isTaught, type Dashboard } from '../../state/context.ts'
 import { topicOf, topicsOf, type Subject } from './subject.ts'
 
 /** A client in one role. A client that consumes and produces appears once in each role. */
@@ -14,6 +15,9 @@ export interface Participant {
   /** The endpoint of its messages; null for a worker whose traffic has no single client. */
   readonly client: string | null
   readonly name: string
+  readonly role: 'producer' | 'consumer' | 'worker'
+  /** A producer's waiting records or a consumer's received records, if they are known. */
+  readonly held?: ClientRecords | undefined
   readonly notes: readonly string[]
   readonly process: ProcessState
   /** It exchanges records with all partitions of these topics, and with these partitions. */
@@ -31,6 +35,7 @@ export interface Participants {
   /** Producers, then Connect workers. */
   readonly producers: readonly Participant[]
   readonly teams: readonly Team[]
+  readonly groups: readonly GroupState[]
 }
 
 /** The clients that use `topics`. */
@@ -38,10 +43,15 @@ export function participantsOf(
   frame: Frame,
   subject: Subject,
   topics: ReadonlySet<string>,
+  taught: Dashboard['taught'],
 ): Participants {
   const { clients, workers } = frame
   const usesTopics = (used: Iterable<string>): boolean => [...used].some((each) => topics.has(each))
+  // The role of a lesson's client is known before its first request.
+  const takesPart = (used: readonly string[], held: ClientRecords | undefined): boolean =>
+    used.length === 0 ? held !== undefined : usesTopics(used)
   const isWorker = (id: string): boolean => workers.some(({ client }) => client === id)
+
   const groups = frame.groups.filter((group) => {
     if (subject.kind === 'group') return group.id === subject.name
     const used = topicsOf(group, frame)
@@ -49,41 +59,65 @@ export function participantsOf(
     // A new group has no assignments yet. The group of Connect's workers never has any.
     return !group.isConnect && (group.assignments ?? []).some(({ client }) => !isWorker(client))
   })
+
   const members = new Set(
     frame.groups.flatMap(({ assignments = [] }) => assignments.map(({ client }) => client)),
   )
   const readers = clients.filter(
-    ({ id, consumes }) => subject.kind !== 'group' && !members.has(id) && usesTopics(consumes),
+    ({ id, consumes, received }) =>
+      subject.kind !== 'group' && !members.has(id) && takesPart(consumes, received),
   )
   const grouped = new Set(groups.flatMap((group) => [...topicsOf(group, frame)]))
-  const writers = clients.filter(({ id, produces }) => !isWorker(id) && usesTopics(produces))
+  const writers = clients.filter(
+    ({ id, produces, waiting }) => !isWorker(id) && takesPart(produces, waiting),
+  )
+
   // The demo's workers also run during the lessons that have no connector.
   const isIdle = workers.every(
     ({ process, tasks = [] }) => process === 'running' && tasks.length === 0,
   )
   const busy = isIdle ? workers.filter(({ client }) => client !== undefined) : workers
+
   return {
-    producers: [...writers.map(toProducer), ...busy.map((worker) => toWorker(worker, frame))],
+    groups,
+    producers: [
+      ...writers.map((each) => toProducer(each, taught)),
+      ...busy.map((worker) => toWorker(worker, frame)),
+    ],
     teams: [
       ...groups.map((group) => ({
-        group,
+        group: isTaught(taught, 'group') ? group : null,
         members: (group.assignments ?? [])
           .map((member) => toMember(member, group, frame, topics.size === 1))
+          .map((member) => (isTaught(taught, 'group') ? member : { ...member, notes: [] }))
           .sort((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true })),
       })),
       ...(readers.length > 0
         ? [{ group: null, members: readers.map((each) => toReader(each, grouped)) }]
         : []),
-    ],
+    ].filter((team) => team.group !== null || team.members.length > 0),
   }
 }
 
-function toProducer({ id, process, produces, consumes, acks }: ClientState): Participant {
+function toProducer(
+  { id, process, produces, consumes, acks, waiting }: ClientState,
+  taught: Dashboard['taught'],
+): Participant {
   const notes = [
-    ...(acks === undefined ? [] : [`acks=${acks < 0 ? 'all' : acks}`]),
+    ...(acks === undefined || !isTaught(taught, 'acks') ? [] : [`acks=${acks < 0 ? 'all' : acks}`]),
     ...(consumes.length > 0 ? ['also consumes'] : []),
   ]
-  return { key: `p:${id}`, client: id, name: id, notes, process, topics: produces, partitions: [] }
+  return {
+    key: `p:${id}`,
+    client: id,
+    name: id,
+    role: 'producer',
+    held: waiting,
+    notes,
+    process,
+    topics: produces,
+    partitions: [],
+  }
 }
 
 function toWorker({ id, process, client, tasks = [] }: WorkerState, frame: Frame): Participant {
@@ -91,6 +125,7 @@ function toWorker({ id, process, client, tasks = [] }: WorkerState, frame: Frame
     key: `w:${id}`,
     client: client ?? null,
     name: `Worker ${id}`,
+    role: 'worker',
     notes: describeTasks(tasks),
     process,
     topics: frame.clients.find((each) => each.id === client)?.produces ?? [],
@@ -100,12 +135,22 @@ function toWorker({ id, process, client, tasks = [] }: WorkerState, frame: Frame
 
 /** It gets no link to a topic in `grouped`, because it may be a former member that has stopped. */
 function toReader(
-  { id, process, produces, consumes }: ClientState,
+  { id, process, produces, consumes, received }: ClientState,
   grouped: ReadonlySet<string>,
 ): Participant {
   const notes = produces.length > 0 ? ['also produces'] : []
   const topics = consumes.filter((topic) => !grouped.has(topic))
-  return { key: `c:${id}`, client: id, name: id, notes, process, topics, partitions: [] }
+  return {
+    key: `c:${id}`,
+    client: id,
+    name: id,
+    role: 'consumer',
+    held: received,
+    notes,
+    process,
+    topics,
+    partitions: [],
+  }
 }
 
 function toMember(
@@ -121,6 +166,8 @@ function toMember(
     key: `m:${group.id}:${memberId}`,
     client,
     name: worker === undefined ? client : `Worker ${worker.id}`,
+    role: 'consumer',
+    held: state?.received,
     notes: [describeAssignment(partitions, hasOneTopic), ...(producesToo ? ['also produces'] : [])],
     process: worker?.process ?? state?.process ?? 'running',
     topics: [],
@@ -128,7 +175,7 @@ function toMember(
   }
 }
 
-/** A box has room for three notes, so the tasks of a single connector share one. */
+/** The tasks of a single connector share its name. */
 function describeTasks(tasks: readonly string[]): readonly string[] {
   if (tasks.length === 0) return ['no tasks']
   // A task's ID has the same form as a partition's.

@@ -1,86 +1,142 @@
 import type { JSX } from 'preact'
-import { useMemo, useState } from 'preact/hooks'
-import type {
-  LogState,
-  PartitionState,
-  ReplicaState,
-} from '../../../../fixture/observer/model/frame.ts'
-import { cellText, describeCell, describeRecord, isTombstone, shorten } from './cell-text.ts'
-import { rem } from './geometry.ts'
-import { keyColour } from './key-colour.ts'
-import { positionOf, slotOf, type Column } from './log-columns.ts'
-import type { PartitionBox } from './partition-layout.ts'
-
-const SLOTS = {
-  unknown: ['…', 'too old to be shown'],
-  elided: ['…', 'not shown'],
-  gap: ['gap', 'removed by compaction'],
-  deleted: ['deleted', 'before the log start offset'],
-} as const
-
-interface RowProps {
-  readonly box: PartitionBox
-  readonly replica: ReplicaState
-}
+import { useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks'
+import type { LogState } from '../../../../fixture/observer/model/frame.ts'
+import { isTaught } from '../../state/context.ts'
+import type { RowBox } from './broker-layout.ts'
+import { shorten } from './cell-text.ts'
+import { rem, styleOf, type Point } from './geometry.ts'
+import { positionOf } from './log-columns.ts'
+import { Cell } from './record-cell.tsx'
+import { describeSlot, Log, Ruler, TruncatedRecords, type RowProps } from './replica-log.tsx'
+import { factsOf, type Lane, type Note } from './row-layout.ts'
 
 interface ReplicaRowProps extends RowProps {
-  /** Whether a network partition separates it from the row above, and from the leader. */
-  readonly isCutAbove: boolean
+  readonly origin: Point
   readonly isCutFromLeader: boolean
-}
-
-/** The controller decides the role, so a failed leader keeps it until it is fenced. */
-function roleOf(
-  { broker, down, log }: ReplicaState,
-  { leader, isr }: PartitionState,
-): readonly [text: string, tone: string] {
-  if (down !== undefined) return [broker === leader ? `${down} leader` : down, 'down']
-  if (broker === leader) return ['leader', 'leader']
-  if (log?.isLeader === true) return ['stale leader', 'stale']
-  return isr.includes(broker) ? ['follower', 'follower'] : ['not in ISR', 'behind']
+  /** Whether the list of its records opens upwards. */
+  readonly isLow: boolean
 }
 
 export function ReplicaRow(props: ReplicaRowProps): JSX.Element {
-  const { box, replica, isCutAbove, isCutFromLeader } = props
-  const { broker, log } = replica
-  const [hasFocus, setHasFocus] = useState(false)
+  const { row, taught, isCutFromLeader, isLow } = props
+  const { partition, replica, rect, cells, style, facts, lanes, notes, columns, hasRuler } = row
+  const [isOpen, setIsOpen] = useState(false)
+  const role = roleOf(row)
+  const name = `${partition.id} on broker ${replica.broker}, ${role.text}${isCutFromLeader ? ', cut off from the leader' : ''}`
+  const place = `${styleOf(rect, props.origin)};--row:${rem(cells.height)};--label:${rem(cells.x - rect.x)};--cell:${style.cellWidth.toFixed(3)}rem;--zoom:${style.zoom.toFixed(2)}`
+
   // A frame replaces the whole partition, although usually only one of its logs has changed.
-  const cells = useMemo(
-    () => (log === null ? <span class="log-note">log unknown</span> : <Log box={box} log={log} />),
-    [JSON.stringify([log, box.columns]), box.cellWidth, box.characters, box.hasTwoLines],
-  )
-  const [role, tone] = roleOf(replica, box.partition)
-  const name = `${box.partition.id} on broker ${broker}, ${role}`
-  const cut = isCutFromLeader ? ', cut off from the leader' : ''
-  return (
-    <div class={`replica ${tone}${isCutAbove ? ' cut' : ''}`}>
-      <div
-        class="replica-row"
-        role="img"
-        aria-label={`${name}${cut}: ${describeLog(log)}`}
-        tabIndex={0}
-        onFocus={() => setHasFocus(true)}
-        onBlur={() => setHasFocus(false)}
-        onKeyDown={({ key }) => key === 'Escape' && setHasFocus(false)}
-      >
-        <div class="replica-name">
-          <b>
-            {box.hasTwoLines ? 'Broker ' : 'B'}
-            {broker}
-            {isCutFromLeader && <span class="problem"> ✂</span>}
-          </b>
-          <span class="role">{role}</span>
+  const content = JSON.stringify([replica, columns, style, facts, lanes, notes, row.incidents])
+  return useMemo(
+    () => (
+      <div class={`replica ${isTaught(taught, 'replica') ? role.tone : ''}`} style={place}>
+        {hasRuler && <Ruler row={row} taught={taught} />}
+        <div
+          class="replica-row"
+          role="img"
+          aria-label={`${name}: ${describeLog(replica.log)}`}
+          tabIndex={0}
+          onFocus={() => setIsOpen(true)}
+          onBlur={() => setIsOpen(false)}
+          onKeyDown={({ key }) => key === 'Escape' && setIsOpen(false)}
+          // A click on the rest of the broker opens the broker's menu.
+          onClick={(event) => event.stopPropagation()}
+        >
+          {style.label !== 'header' && <ReplicaName row={row} taught={taught} />}
+          <Log row={row} taught={taught} />
         </div>
-        {cells}
+        <TruncatedRecords row={row} />
+        {notes.map((note) => (
+          <NoteBox key={note.incident?.id ?? 'stall'} row={row} note={note} />
+        ))}
+        {!style.isTerse &&
+          lanes.map((lane) => <OffsetLane key={lane.group} row={row} lane={lane} />)}
+        {facts.length > 0 && (
+          <p class="facts">
+            {facts.map(({ text, tone }, index) => (
+              <span key={index} class={tone}>
+                {text}
+              </span>
+            ))}
+          </p>
+        )}
+        <div role="status" class={isLow ? 'low' : undefined}>
+          {isOpen && <RowDetails row={row} taught={taught} />}
+        </div>
       </div>
-      <TruncatedRow box={box} replica={replica} />
-      <div role="status">{hasFocus && log !== null && <RecordList box={box} log={log} />}</div>
+    ),
+    [content, place, name, hasRuler, partition.stall, taught, isLow, isOpen && partition],
+  )
+}
+
+/** The controller decides the role, so a failed leader keeps it until it is fenced. */
+export function roleOf({ replica, partition }: RowBox): {
+  readonly text: string
+  readonly tone: string
+} {
+  const { broker, down, log } = replica
+  const isLeader = broker === partition.leader
+
+  if (down !== undefined) return { text: isLeader ? `${down} leader` : down, tone: 'down' }
+  if (isLeader) return { text: 'leader', tone: 'leader' }
+  if (log?.isLeader === true) return { text: 'stale leader', tone: 'stale' }
+  return partition.isr.includes(broker)
+    ? { text: 'follower', tone: 'follower' }
+    : { text: 'not in ISR', tone: 'behind' }
+}
+
+export function ReplicaName({ row, taught }: RowProps): JSX.Element {
+  const { partition, replica, style } = row
+  const { text, tone } = roleOf(row)
+  const hasRoles = isTaught(taught, 'replica')
+  const isLeader = replica.broker === partition.leader
+  const hasRoom = style.label === 'header' || (style.label === 'long' && style.hasTwoLines)
+  const isNumbered = isTaught(taught, 'partition')
+
+  // The broker's header already says that it is down.
+  const role =
+    tone === 'down'
+      ? isLeader && 'leader'
+      : tone === 'behind' && !isTaught(taught, 'isr')
+        ? 'behind'
+        : text
+  const symbol = isLeader
+    ? partition.stall === undefined
+      ? '★'
+      : '⚠'
+    : tone === 'behind' || tone === 'stale'
+      ? '!'
+      : ''
+
+  return (
+    <div
+      class={`replica-name ${hasRoles ? tone : ''}`}
+      title={hasRoles ? `${partition.id}, ${text}` : partition.id}
+    >
+      <b>
+        {style.label === 'short' ? (
+          `P${partition.partition}`
+        ) : (
+          <>
+            <span>{partition.topic}</span>
+            {isNumbered && `-${partition.partition}`}
+          </>
+        )}
+        {hasRoles && !hasRoom && <i>{symbol}</i>}
+      </b>
+      {hasRoles && hasRoom && role !== false && (
+        <span class="role">
+          {isLeader && '★ '}
+          {role}
+        </span>
+      )}
     </div>
   )
 }
 
 function describeLog(log: LogState | null): string {
   if (log === null) return 'log unknown'
+
   const { start, end, highWatermark, lastStable } = log
   return [
     ...(start > 0 ? [`log start offset ${start}`] : []),
@@ -89,106 +145,79 @@ function describeLog(log: LogState | null): string {
   ].join(', ')
 }
 
-interface LogProps {
-  readonly box: PartitionBox
-  readonly log: LogState
-}
+/** Everything for which the row has no room, for the keyboard, for touch and for screen readers. */
+function RowDetails({ row, taught }: RowProps): JSX.Element {
+  const { partition, columns, lanes } = row
+  const lines = columns.flatMap((column) => describeSlot({ row, taught }, column) ?? [])
+  const facts = [
+    partition.id,
+    ...factsOf(partition, taught).map(({ text }) => text),
+    ...lanes.map(describeLane),
+  ]
 
-function Log({ box, log }: LogProps): JSX.Element {
-  const { columns, cellWidth } = box
-  const bar = (name: string, offset: number): JSX.Element | false => {
-    const position = positionOf(columns, offset)
-    return position >= 0 && <i class={name} style={{ left: rem(position * cellWidth) }} />
-  }
-  if (positionOf(columns, log.end) <= 0 && (columns[0]?.from ?? 0) > 0) {
-    return <span class="log-note">◂ ends at offset {log.end}</span>
-  }
   return (
-    <div class="cells">
-      {columns.map((column) => cellOf(box, log, column))}
-      {bar('high-watermark', log.highWatermark)}
-      {log.lastStable < log.highWatermark && bar('last-stable', log.lastStable)}
+    <div class="row-details" onClick={(event) => event.stopPropagation()}>
+      <b>{facts.join(' · ')}</b>
+      {partition.stall !== undefined && <p>{partition.stall}</p>}
+      <ul>
+        {lines.map((line) => (
+          <li key={line}>{line}</li>
+        ))}
+      </ul>
     </div>
   )
 }
 
-function cellOf(box: PartitionBox, log: LogState, column: Column): JSX.Element | null {
-  const slot = slotOf(log, column)
-  if (slot.kind === 'free') return null
-  const { from } = column
-  const epoch = log.epochs.findLast(([epoch, start]) => epoch > 0 && start === from)?.[0]
-  const tag = epoch !== undefined && <i class="epoch">e{epoch}</i>
-  const pending = from >= log.highWatermark ? ' pending' : ''
-  if (slot.kind !== 'record') {
-    return (
-      <div key={from} class={`cell ${slot.kind}${pending}`} title={describeSlot(log, column) ?? ''}>
-        <span>{slot.kind === 'deleted' && box.cellWidth < 3.1 ? 'del.' : SLOTS[slot.kind][0]}</span>
-        {tag}
-      </div>
-    )
-  }
-  const { cell } = slot
-  const [first = '', second] = cellText(cell, box.hasTwoLines)
-  const kind = cell.marker === undefined ? (cell.transaction ?? 'plain') : 'marker'
+function NoteBox({ row, note }: { readonly row: RowBox; readonly note: Note }): JSX.Element {
+  const { text, incident, offset, records } = note
+  const box = useRef<HTMLDivElement>(null)
+
+  useLayoutEffect(() => {
+    if (incident !== undefined) box.current?.scrollIntoView({ block: 'nearest' })
+  }, [])
+
   return (
     <div
-      key={from}
-      class={`cell ${kind}${isTombstone(cell) ? ' tombstone' : ''}${pending}`}
-      style={{ '--key': keyColour(cell.key) }}
-      title={describeCell(cell, log.highWatermark)}
+      ref={box}
+      class={`note ${incident === undefined ? 'stall' : `incident ${incident.kind}`}`}
+      style={{ '--height': rem(note.height) }}
+      role="note"
     >
-      <span class={cell.key === null ? undefined : 'key'}>{shorten(first, box.characters)}</span>
-      {second !== undefined && <span>{shorten(second, box.characters)}</span>}
-      {tag}
-    </div>
-  )
-}
-
-function describeSlot(log: LogState, column: Column): string | null {
-  const [slot, { from, to }] = [slotOf(log, column), column]
-  if (slot.kind === 'free') return null
-  if (slot.kind === 'record') return describeCell(slot.cell, log.highWatermark)
-  const offsets = to - from > 1 ? `offsets ${from} to ${to - 1}` : `offset ${from}`
-  return `${offsets}, ${SLOTS[slot.kind][1]}`
-}
-
-/** The full text of the cells, for the keyboard, for touch and for screen readers. */
-function RecordList({ box, log }: LogProps): JSX.Element {
-  const lines = box.columns.flatMap((column) => describeSlot(log, column) ?? [])
-  return (
-    <ul class="record-list">
-      {lines.length === 0 && <li>{describeLog(log)}</li>}
-      {lines.map((line) => (
-        <li key={line}>{line}</li>
+      {offset !== undefined && (
+        <i style={{ left: rem(distanceTo(row, offset) + row.style.cellWidth / 2) }} />
+      )}
+      <p>{text}</p>
+      {records.map((record, index) => (
+        <Cell key={index} cell={record} characters={7} mark={incident?.kind} />
       ))}
-    </ul>
+    </div>
   )
 }
 
-/** The removed records get a row of their own, because others soon take their offsets. */
-function TruncatedRow({ box, replica: { broker, truncation } }: RowProps): JSX.Element | null {
-  if (truncation === undefined) return null
-  const { from: end, to: start, records = [] } = truncation
-  const label = `Broker ${broker} truncated its log from offset ${end} to ${start}`
+/** The flag points at the boundary before the next record that the group will read. */
+function OffsetLane({ row, lane }: { readonly row: RowBox; readonly lane: Lane }): JSX.Element {
+  const { width } = row.rect
+  const x = distanceTo(row, lane.offset ?? -1)
+  const isReversed = x > width / 2 + 1
+  const style = isReversed ? { paddingRight: rem(width - x) } : { paddingLeft: rem(x) }
+
   return (
-    <div
-      class="truncated-row"
-      role="img"
-      aria-label={[label, ...records.map(describeRecord)].join('; ')}
-    >
-      <span class="replica-name">{end - start < 1000 && end - start} truncated</span>
-      <div class="cells">
-        {box.columns.map(({ from, to }) => {
-          if (to <= start || from >= end) return <div key={from} class="cell free" />
-          const record = records.find(({ offset }) => offset === from && to === from + 1)
-          const text = record === undefined ? '…' : cellText(record, false).join()
-          return (
-            <div key={from} class="cell truncated" title={record ? describeRecord(record) : label}>
-              <span>{shorten(text, box.characters)}</span>
-            </div>
-          )
-        })}
-      </div>
-    </div>
+    <p class={isReversed ? 'lane reversed' : 'lane'} style={style} title={lane.group}>
+      {lane.offset !== null && (
+        <i class={positionOf(row.columns, lane.offset) < 0 ? 'pointer beyond' : 'pointer'} />
+      )}
+      <span class={lane.offset === null ? 'muted' : 'flag'}>{describeLane(lane)}</span>
+    </p>
   )
+}
+
+function describeLane({ group, isShareGroup, offset }: Lane): string {
+  const name = shorten(group, 18)
+  if (offset === null) return `${name}: no ${isShareGroup ? 'start' : 'committed'} offset`
+  return `${name} ${isShareGroup ? 'starts at' : 'committed'} ${offset}`
+}
+
+/** From the row's left edge to the boundary before an offset. */
+function distanceTo({ rect, cells, columns, style }: RowBox, offset: number): number {
+  return cells.x - rect.x + Math.max(0, positionOf(columns, offset)) * style.cellWidth
 }

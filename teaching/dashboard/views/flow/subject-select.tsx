@@ -1,6 +1,6 @@
 import type { JSX } from 'preact'
 import { useMemo } from 'preact/hooks'
-import { useDashboard } from '../../state/context.ts'
+import { isTaught, useDashboard } from '../../state/context.ts'
 import { linkTo } from '../../state/location.ts'
 import { shorten } from './cell-text.ts'
 import { formatSubject, type Subject } from './subject.ts'
@@ -9,7 +9,9 @@ import { formatSubject, type Subject } from './subject.ts'
 const MAX_OPTIONS = 200
 
 export function SubjectSelect({ subject }: { readonly subject: Subject }): JSX.Element {
-  const { topics, groups } = useDashboard().frame
+  const { frame, taught } = useDashboard()
+  const { topics, groups } = frame
+  const hasQuorum = subject.kind === 'quorum' || isTaught(taught, 'controller')
   const value = formatSubject(subject)
   return useMemo(() => {
     const sections = [
@@ -34,7 +36,7 @@ export function SubjectSelect({ subject }: { readonly subject: Subject }): JSX.E
         }}
       >
         <option value="">all topics</option>
-        <option value="quorum">controller quorum</option>
+        {hasQuorum && <option value="quorum">controller quorum</option>}
         {!isListed && 'name' in subject && option(subject.kind, subject.name)}
         {sections
           .filter(({ items }) => items.length > 0)
@@ -45,5 +47,5 @@ export function SubjectSelect({ subject }: { readonly subject: Subject }): JSX.E
           ))}
       </select>
     )
-  }, [topics, groups.map(({ id }) => id).join('\n'), value])
+  }, [topics, groups.map(({ id }) => id).join('\n'), value, hasQuorum])
 }

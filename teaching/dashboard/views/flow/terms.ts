@@ -1,17 +1,41 @@
+import type { Concept } from '../../../../fixture/observer/model/concepts.ts'
+import { isTaught } from '../../state/context.ts'
 import { isTombstone } from './cell-text.ts'
 import type { Layout } from './layout.ts'
 import { slotOf } from './log-columns.ts'
-import type { PartitionBox } from './partition-layout.ts'
+import type { Row } from './row-layout.ts'
 
 export interface Term {
   readonly name: string
   /** The class and the text of its sample in the legend. Without one, only the glossary has it. */
   readonly sample?: readonly [className: string, text: string]
   readonly meaning: string
+  /** The term is hidden until the course has taught this concept. */
+  readonly concept?: Concept
 }
 
 /** The rarer terms come first, because the legend may have no room for the last ones. */
 export const TERMS = {
+  lost: {
+    name: 'lost',
+    sample: ['cell marked lost', 'k'],
+    meaning: "The producer reported success, but the leader's log does not have the record.",
+  },
+  duplicated: {
+    name: 'duplicate',
+    sample: ['cell marked duplicated', 'k'],
+    meaning: 'A second copy of a record in the log.',
+  },
+  skipped: {
+    name: 'skipped',
+    sample: ['cell marked skipped', 'k'],
+    meaning: 'The group has moved past the record without processing it.',
+  },
+  repeated: {
+    name: 'processed twice',
+    sample: ['cell marked repeated', 'k'],
+    meaning: 'The group has processed the record more than once.',
+  },
   truncated: {
     name: 'truncated',
     sample: ['cell truncated', 'k'],
@@ -34,6 +58,7 @@ export const TERMS = {
       'It commits or aborts a transaction. It takes an offset, but applications never see it.',
   },
   lastStable: {
+    concept: 'transaction',
     name: 'last stable offset (LSO)',
     sample: ['last-stable', ''],
     meaning:
@@ -60,27 +85,31 @@ export const TERMS = {
     meaning: 'Messages between the two sides are blocked, in one direction or in both.',
   },
   stale: {
+    concept: 'replica',
     name: 'stale leader',
     meaning: 'The controller has replaced this leader, which does not know it yet.',
   },
   fenced: {
+    concept: 'controller',
     name: 'fenced',
     meaning: 'The controller considers the broker offline, so it leads no partition.',
   },
   record: {
     name: 'record: key, then value',
-    sample: ['cell plain', 'key'],
+    sample: ['cell', 'key'],
     meaning:
-      'A cell shows the key above the value, and has the colour of its key. Focus a row to read its records in full.',
+      'A cell shows the key above the value, and has the colour of its key. Select a row to list its records.',
   },
   highWatermark: {
+    concept: 'high-watermark',
     name: 'high watermark (HW)',
     sample: ['high-watermark', ''],
     meaning: 'All in-sync replicas have the records before it. Consumers can read only those.',
   },
   pending: {
+    concept: 'high-watermark',
     name: 'above the HW',
-    sample: ['cell plain pending', 'key'],
+    sample: ['cell pending', 'key'],
     meaning: 'This replica does not know yet that all in-sync replicas have the record.',
   },
   committed: {
@@ -94,30 +123,38 @@ export const TERMS = {
     meaning: 'The share group has finished with all records before this offset.',
   },
   epoch: {
+    concept: 'leader-epoch',
     name: 'start of a leader epoch',
     sample: ['epoch', 'e1'],
     meaning: 'Each leader election starts a new epoch, whose first record has this tag.',
   },
   message: {
+    concept: 'offset',
     name: 'key and offset in flight',
     sample: ['chip', 'key @3'],
-    meaning: 'A record in a request or a response. Select it to see the whole message.',
+    meaning: 'A record in a request or a response.',
   },
   ack: {
+    concept: 'acks',
     name: 'acknowledgement',
     sample: ['pill ack', '✓ ack'],
     meaning: 'The leader reports a successful write, and its offset. An error is red and has a ✕.',
   },
   isr: {
+    concept: 'isr',
     name: 'in-sync replicas',
     sample: ['', 'ISR'],
     meaning: 'The leader, and the followers that keep up with it.',
   },
   leader: {
-    name: 'leader, follower',
-    meaning: 'Each row is a replica on one broker. Clients use the leader, which followers copy.',
+    concept: 'replica',
+    name: 'leader',
+    sample: ['', '★'],
+    meaning:
+      'Each row is a replica on one broker. Clients use the leader, which followers copy. A crowded picture marks a stale leader or a follower that has fallen behind with !, and a stalled partition with ⚠.',
   },
   offset: {
+    concept: 'offset',
     name: 'offset',
     meaning: 'The position of a record in its partition, counted from 0.',
   },
@@ -132,7 +169,7 @@ export const TERMS = {
   },
 } as const satisfies Record<string, Term>
 
-export type TermName = keyof typeof TERMS
+type TermName = keyof typeof TERMS
 
 const BASIC: readonly TermName[] = [
   'record',
@@ -144,35 +181,44 @@ const BASIC: readonly TermName[] = [
   'offset',
 ]
 
-export function termsIn(layout: Layout, hasCuts: boolean): readonly TermName[] {
-  const hasFenced = layout.nodes.some(({ node }) => node.isBroker && node.isFenced)
-  return [
-    ...(layout.isQuorum ? (['quorum', 'observer'] as const) : BASIC),
-    ...(hasCuts ? (['cut'] as const) : []),
-    ...(hasFenced ? (['fenced'] as const) : []),
-    ...layout.partitions.flatMap(termsOfPartition),
-  ]
+/** The terms that the picture uses and the course has taught. */
+export function termsIn({ kind, nodes, taught }: Layout, hasCuts: boolean): readonly TermName[] {
+  const names = new Set<TermName>(kind === 'quorum' ? ['quorum', 'observer'] : BASIC)
+  if (hasCuts) names.add('cut')
+
+  for (const { node, rows } of nodes) {
+    if (node.isBroker && node.isFenced) names.add('fenced')
+    for (const row of rows) addTermsOfRow(row, names)
+  }
+
+  return [...names].filter((name) => {
+    const { concept }: Term = TERMS[name]
+    return concept === undefined || isTaught(taught, concept)
+  })
 }
 
-function termsOfPartition({ partition, rows, columns, lanes }: PartitionBox): readonly TermName[] {
-  const terms = new Set<TermName>(partition.replicas.length > 1 ? ['isr'] : [])
+function addTermsOfRow(
+  { partition, replica, columns, lanes, incidents }: Row,
+  terms: Set<TermName>,
+): void {
+  const { broker, down, log, truncation } = replica
+  if (partition.replicas.length > 1) terms.add('isr')
+  if (truncation !== undefined) terms.add('truncated')
+  for (const { kind } of incidents) terms.add(kind)
   for (const { isShareGroup } of lanes) terms.add(isShareGroup ? 'shareStart' : 'committed')
-  for (const { replica } of rows) {
-    const { broker, down, log, truncation } = replica
-    if (truncation !== undefined) terms.add('truncated')
-    if (log === null) continue
-    if (log.isLeader && broker !== partition.leader && down === undefined) terms.add('stale')
-    if (log.lastStable < log.highWatermark) terms.add('lastStable')
-    if (log.epochs.some(([epoch]) => epoch > 0)) terms.add('epoch')
-    for (const column of columns) {
-      const slot = slotOf(log, column)
-      if (slot.kind === 'gap' || slot.kind === 'deleted') terms.add(slot.kind)
-      if (slot.kind !== 'record') continue
-      const { marker, transaction } = slot.cell
-      if (marker !== undefined) terms.add('marker')
-      if (transaction === 'open' || transaction === 'aborted') terms.add(transaction)
-      if (isTombstone(slot.cell)) terms.add('tombstone')
-    }
+  if (log === null) return
+
+  if (log.isLeader && broker !== partition.leader && down === undefined) terms.add('stale')
+  if (log.lastStable < log.highWatermark) terms.add('lastStable')
+  if (log.epochs.some(([epoch]) => epoch > 0)) terms.add('epoch')
+
+  for (const column of columns) {
+    const slot = slotOf(log, column)
+    if (slot.kind === 'gap' || slot.kind === 'deleted') terms.add(slot.kind)
+    if (slot.kind !== 'record') continue
+    const { marker, transaction } = slot.cell
+    if (marker !== undefined) terms.add('marker')
+    if (transaction === 'open' || transaction === 'aborted') terms.add(transaction)
+    if (isTombstone(slot.cell)) terms.add('tombstone')
   }
-  return [...terms]
 }
