@@ -59,6 +59,7 @@ export const acksLesson = defineLesson({
         act: async () => {
           await env.replicated(TOPIC)
           stall = await env.stallFollowers(TOPIC)
+          env.showReader(TOPIC)
           return sendWithEach(env, producers, 'ok', 'order')
         },
       },

@@ -105,8 +105,8 @@ async function countReceipts(
   resumed: readonly string[],
 ): Promise<Observation> {
   const [committed, written] = await Promise.all([
-    env.read(OUTPUT, 'read_committed'),
-    env.read(OUTPUT, 'read_uncommitted'),
+    env.read(OUTPUT, 'read_committed', { isShown: isolation === 'read_committed' }),
+    env.read(OUTPUT, 'read_uncommitted', { isShown: isolation === 'read_uncommitted' }),
   ])
   const receipts = (isolation === 'read_committed' ? committed : written).map(({ key }) => key)
   const aborted = written.length - committed.length

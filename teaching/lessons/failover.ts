@@ -22,6 +22,7 @@ export const failoverLesson = defineLesson({
     const { acks } = settings['hasty-shop']
     await Promise.all([env.send(shop, TOPIC, keyed('safe', 1, 3)), hasty.partitionsFor(TOPIC)])
     await env.replicated(TOPIC)
+    env.showReader(TOPIC)
     return [
       {
         context: `\`shop\` has written three records with \`acks=all\`. Next, the followers stall, and \`hasty-shop\` sends \`risk-1\` and \`risk-2\` with \`acks=${acks}\`. The leader appends both, and then it crashes.`,

@@ -80,7 +80,7 @@ async function sendOrders(env: LessonEnvironment, shop: Producer, value: string)
 async function placeOrders(
   env: LessonEnvironment,
 ): Promise<Record<'old' | 'later', (key: string) => readonly number[]>> {
-  const records = await env.read(TOPIC)
+  const records = await env.read(TOPIC, 'read_committed', { isShown: false })
   const find = (customer: string, isLater: boolean): readonly number[] => {
     const own = records.filter(
       ({ key, value }) => key === customer && (value === LATER_ORDER) === isLater,

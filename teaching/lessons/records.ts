@@ -27,7 +27,7 @@ function producerRounds(env: LessonEnvironment, producer: Producer): readonly Ro
       await env.step(`The shop sends ${record.value}`)
       await env.send(producer, TOPIC, [record])
     }
-    const stored = await env.read(TOPIC)
+    const stored = await env.read(TOPIC, 'read_committed', { isShown: false })
     return stored.filter(({ value }) => records.some((record) => record.value === value))
   }
   return [
@@ -110,7 +110,9 @@ function consumerRounds(
       act: async () => {
         await env.send(producer, TOPIC, [{ key: 'carol', value: 'rice', partition: 2 }])
         await env.until('the kitchen to receive it', () => received.at(-1)?.value === 'rice')
-        const values = (await env.read(TOPIC)).map(({ value }) => value)
+        const values = (await env.read(TOPIC, 'read_committed', { isShown: false })).map(
+          ({ value }) => value,
+        )
         return { answer: count(values.length, 'record'), facts: [`In the topic: ${list(values)}`] }
       },
     },

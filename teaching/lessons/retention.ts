@@ -39,7 +39,10 @@ export const retentionLesson = defineLesson({
           await env.during('8 seconds to pass', () => env.sleep(WAIT_MS))
           const { log } = await env.partition(TOPIC)
           return {
-            answer: count((await env.read(TOPIC)).length, 'record'),
+            answer: count(
+              (await env.read(TOPIC, 'read_committed', { isShown: false })).length,
+              'record',
+            ),
             facts: [`Log start offset: ${log.start}`, `Log end offset: ${log.end}`],
           }
         },

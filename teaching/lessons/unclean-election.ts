@@ -63,6 +63,7 @@ export const uncleanElectionLesson = defineLesson({
         act: async () => {
           await env.kill(leader)
           stall?.remove()
+          env.showReader(TOPIC)
           return observeElection(env, leader)
         },
       },

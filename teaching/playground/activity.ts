@@ -18,6 +18,8 @@ export interface Activity {
   readonly stage: Stage
   /** Read after every event. The time before the first other phase is skipped. */
   readonly phase: 'preparing' | 'running' | 'waiting'
+  /** The ID of the incident that began the latest burst. Playing stops when it changes. */
+  readonly burst?: number
   /** Set while the activity itself waits for a condition. `resume` is called when the wait ends. */
   readonly waits?: { readonly current: Wait | null; resume(isMet: boolean): void }
   /** A recording has no messages. It calls this instead wherever a single step should stop. */

@@ -64,22 +64,38 @@ export class Player {
     return this.#playheadUs === this.#run.nowUs
   }
 
+  /** Whether the run is being repeated up to an action that it already has. */
+  get hasLaterActions(): boolean {
+    return (this.#run.spec.actions.at(-1)?.[0] ?? 0) > this.#playheadUs
+  }
+
   snapshot(): Snapshot {
     const past = this.isAtHead ? undefined : this.#timeline.snapshotAt(this.#playheadUs)
     return past ?? this.#timeline.capture(this.#run)
   }
 
-  async advance(us: number): Promise<void> {
-    if (this.#seek !== null) return this.#continueSeek(this.#seek)
-    this.message = null
-    const targetUs = Math.min(this.#playheadUs + us, MAX_TIME_US)
-    const waiting = this.#timeline.waitBetween(this.#playheadUs, targetUs)
-    if (waiting !== undefined || targetUs <= this.#run.nowUs) {
-      this.#playheadUs = waiting?.atUs ?? targetUs
-      return
+  /** Returns the ID of the incident at which it has stopped, or null. */
+  async advance(us: number): Promise<number | null> {
+    if (this.#seek !== null) {
+      await this.#continueSeek(this.#seek)
+      return null
     }
-    const captures = us <= CAPTURED_CALL.us && this.#lastEvents <= CAPTURED_CALL.events
-    await this.#play(targetUs, captures ? 0 : Infinity, () => false)
+
+    this.message = null
+    const burst = this.#burstAtPlayhead()
+    const targetUs = Math.min(this.#playheadUs + us, MAX_TIME_US)
+    const stop = this.#timeline.stopBetween(this.#playheadUs, targetUs)
+
+    if (stop !== undefined || targetUs <= this.#run.nowUs) {
+      this.#playheadUs = stop?.atUs ?? targetUs
+    } else {
+      const { activity } = this.#run
+      const captures = us <= CAPTURED_CALL.us && this.#lastEvents <= CAPTURED_CALL.events
+      await this.#play(targetUs, captures ? 0 : Infinity, () => activity.burst !== burst)
+    }
+
+    const reached = this.#burstAtPlayhead()
+    return reached === burst || this.hasLaterActions ? null : (reached ?? null)
   }
 
   async step(includesRoutine: boolean): Promise<void> {
@@ -134,6 +150,11 @@ export class Player {
     return this.#run.traceHash()
   }
 
+  #burstAtPlayhead(): Activity['burst'] {
+    const past = this.isAtHead ? undefined : this.#timeline.snapshotAt(this.#playheadUs)
+    return (past ?? this.#run.activity).burst
+  }
+
   /** Brings the simulation itself back to the playhead. */
   async #rewind(): Promise<void> {
     if (this.isAtHead) return
@@ -165,18 +186,24 @@ export class Player {
     if (isDone()) this.#seek = null
   }
 
-  /** Stops early when the budget is used up or the activity begins to wait for the viewer. */
+  /**
+   * Stops early when the budget is used up or the activity begins to wait for the viewer. It checks
+   * `isDone` at each snapshot and each burst of incidents.
+   */
   async #play(targetUs: number, captureFromUs: number, isDone: () => boolean): Promise<void> {
     const run = this.#run
     const { eventsRun } = run
     const budget = eventsRun + EVENTS_PER_CALL
+    let { burst } = run.activity
     let wasWaiting = run.activity.phase === 'waiting'
     const stop = (): boolean =>
       run.eventsRun >= budget ||
+      run.activity.burst !== burst ||
       (!wasWaiting && run.activity.phase === 'waiting' && !run.hasLaterActions)
     while (run.error === null && run.nowUs < targetUs && !stop() && !isDone()) {
       wasWaiting &&= run.activity.phase === 'waiting'
       await this.#runToArrival(targetUs, captureFromUs, stop)
+      burst = run.activity.burst
     }
     this.#playheadUs = run.nowUs
     this.#lastEvents = run.eventsRun - eventsRun

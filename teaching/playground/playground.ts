@@ -43,8 +43,10 @@ export class Playground implements PlaygroundApi {
     return this.#begin(spec, atMs === undefined ? (spec.actions.at(-1)?.[0] ?? 0) : toUs(atMs))
   }
 
-  advance(ms: number): Promise<Update> {
-    return this.#move((player) => player.advance(toUs(Math.min(ms, MAX_TIME_US / 1000))))
+  async advance(ms: number): Promise<Update> {
+    const player = this.#current()
+    const incident = await player.advance(toUs(Math.min(ms, MAX_TIME_US / 1000)))
+    return { ...this.#update(player), incident }
   }
 
   step(includesRoutine: boolean): Promise<Update> {
@@ -107,6 +109,7 @@ export class Playground implements PlaygroundApi {
       feed: snapshot.feed === before?.feed ? null : snapshot.feed,
       activity: snapshot.activity === before?.activity ? null : snapshot.activity,
       message: player.message,
+      incident: null,
     }
   }
 
@@ -116,10 +119,9 @@ export class Playground implements PlaygroundApi {
   }
 }
 
-function phaseOf({ targetUs, run, playheadUs }: Player, { phase }: Snapshot): Update['phase'] {
+function phaseOf({ targetUs, hasLaterActions }: Player, { phase }: Snapshot): Update['phase'] {
   if (targetUs !== null || phase === 'preparing') return 'seeking'
   // A run that is being repeated does not wait for an action that it already has.
-  const hasLaterActions = (run.spec.actions.at(-1)?.[0] ?? 0) > playheadUs
   return hasLaterActions ? 'running' : phase
 }
 

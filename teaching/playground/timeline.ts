@@ -15,6 +15,7 @@ export interface Snapshot {
   readonly feed: readonly FeedItem[]
   readonly activity: ActivityState
   readonly phase: Activity['phase']
+  readonly burst: Activity['burst']
 }
 
 export interface Arrival {
@@ -59,6 +60,7 @@ export class Timeline {
       feed: hasSameFeed ? last.feed : observer.feed.since(0),
       activity: last !== null && json === this.#activityJson ? last.activity : state,
       phase: activity.phase,
+      burst: activity.burst,
     }
     this.#last = snapshot
     this.#feedVersion = observer.feed.version
@@ -78,15 +80,14 @@ export class Timeline {
     return this.#snapshots.findLast((snapshot) => snapshot.atUs <= atUs)
   }
 
-  /** The first snapshot in the period at which the activity began to wait. */
-  waitBetween(afterUs: number, untilUs: number): Snapshot | undefined {
-    return this.#snapshots.find(
-      ({ atUs, phase }, index, all) =>
-        atUs > afterUs &&
-        atUs <= untilUs &&
-        phase === 'waiting' &&
-        all[index - 1]?.phase !== 'waiting',
-    )
+  /** The first snapshot in the period at which a wait or a burst of incidents began. */
+  stopBetween(afterUs: number, untilUs: number): Snapshot | undefined {
+    return this.#snapshots.find(({ atUs, phase, burst }, index, all) => {
+      if (atUs <= afterUs || atUs > untilUs) return false
+
+      const before = all[index - 1]
+      return (phase === 'waiting' && before?.phase !== 'waiting') || burst !== before?.burst
+    })
   }
 
   arrivalBefore(beforeUs: number, includesRoutine: boolean): Arrival | undefined {

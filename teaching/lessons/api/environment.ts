@@ -15,6 +15,7 @@ import {
   type NodeAction,
 } from './host.ts'
 import { LessonClient, type RunningConsumer } from './lesson-client.ts'
+import { LessonPicture } from './lesson-picture.ts'
 import { list } from './phrases.ts'
 import { encodeRecord, readPartitions, type LessonRecord, type NewRecord } from './records.ts'
 import type { Configs } from './settings.ts'
@@ -25,6 +26,7 @@ const MAX_TOPIC_LENGTH = 249
 const MAX_WAIT_LENGTH = 400
 const MAX_PARTITIONS = 12
 const MAX_CLIENTS = 32
+const ISOLATION_LEVELS = ['read_committed', 'read_uncommitted']
 const API_NAMES = new Set(apis.map(({ name }) => name))
 const CLIENT_NAME = /^[A-Za-z][\w.=-]{0,31}$/
 /** The simulator's machines, and the client IDs of nodes and workers. */
@@ -72,6 +74,7 @@ export class LessonEnvironment {
   readonly #host: LessonHost
   readonly #onWait: (what: string | null) => void
   readonly #clients = new Map<string, LessonClient>()
+  readonly #picture = new LessonPicture()
   readonly #faults: LessonFault[] = []
   /** Rejects when the attempt ends, or when background work fails. */
   readonly #ended = Promise.withResolvers<never>()
@@ -84,8 +87,10 @@ export class LessonEnvironment {
     this.#host = host
     this.#onWait = onWait
     this.#ended.promise.catch(() => undefined)
-    host.clients = () =>
-      [...this.#clients.values()].flatMap((each) => (each.name === HARNESS ? [] : each.describe()))
+    host.amendFrame = (frame) => {
+      const clients = [...this.#clients.values()].filter(({ name }) => name !== HARNESS)
+      return this.#picture.amend(host.counter.amend(frame), clients)
+    }
   }
 
   /**
@@ -179,24 +184,38 @@ export class LessonEnvironment {
   }
 
   /**
-   * Reads the topic from start to end with a consumer that the picture omits, and sorts by partition
-   * and offset. Every partition needs a leader.
+   * Reads the topic from start to end with a new consumer, and sorts by partition and offset. Every
+   * partition needs a leader. The picture shows the records in the consumer `reader`, unless
+   * `isShown` is false.
    */
   read(
     topic: string,
     isolation: IsolationLevel = 'read_committed',
+    options: { readonly isShown?: boolean } = {},
   ): Promise<readonly LessonRecord[]> {
     return this.during(`a consumer to read ${topic}`, async () => {
+      checkObject(`The read of ${topic}`, options, ['isShown'])
       const partitions = await this.#existingPartitions(topic)
       const harness = this.#process(HARNESS)
       const configs = { 'isolation.level': isolation, 'auto.offset.reset': 'earliest' }
       const consumer = harness.consumer(configs)
       try {
-        return await readPartitions(consumer, partitions)
+        const records = await readPartitions(consumer, partitions)
+        if (options.isShown !== false) this.#picture.showRead(topic, isolation, records)
+        return records
       } finally {
         void harness.release(consumer)
       }
     })
+  }
+
+  /** Adds the consumer of a later `read` to the picture now, so that a question can refer to it. */
+  showReader(topic: string, isolation: IsolationLevel = 'read_committed'): void {
+    checkText('The name of a topic', topic, MAX_TOPIC_LENGTH)
+    if (!ISOLATION_LEVELS.includes(isolation)) {
+      throw invalid('The isolation level', ISOLATION_LEVELS.join(' or '), isolation)
+    }
+    this.#picture.showRead(topic, isolation, [])
   }
 
   /** The brokers and controllers. */
@@ -393,7 +412,10 @@ export class LessonEnvironment {
    * @internal
    */
   async run<T>(work: () => Promise<T>, timeoutMs: number): Promise<T> {
-    const { clock } = this.host
+    const { clock, counter } = this.host
+    counter.incidents.clear()
+    this.#picture.emptyReaders()
+
     const { promise: timeout, reject } = Promise.withResolvers<never>()
     const timer = clock.after(timeoutMs, 'lesson.timeout', () => reject(timedOut(timeoutMs)))
     try {
@@ -419,7 +441,7 @@ export class LessonEnvironment {
     const { host } = this
     const known = this.#clients.get(name)
     if (known?.isRunning === true) return known
-    const client = new LessonClient(name, host.startProcess(name), this.#ended.reject)
+    const client = new LessonClient(name, host.startProcess(name), this.#ended.reject, host.counter)
     this.#clients.set(name, client)
     return client
   }

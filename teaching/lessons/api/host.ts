@@ -1,9 +1,10 @@
 import type { Frame, NodeState, PartitionState } from '../../../fixture/observer/model/frame.ts'
-import type { ClientState, Endpoint } from '../../../fixture/observer/model/traffic.ts'
+import type { Endpoint } from '../../../fixture/observer/model/traffic.ts'
 import type { ClientPorts } from '../../../src/client/index.ts'
 import type { Clock } from '../../../src/ports/clock.ts'
 import type { EventFields, EventKind } from '../../../src/ports/events.ts'
 import type { ApiName } from '../../../src/wire/request.ts'
+import type { LessonCounter } from './lesson-counter.ts'
 import type { Configs } from './settings.ts'
 
 /** The process that runs a lesson's own reads and admin requests. The picture omits it. */
@@ -99,8 +100,9 @@ export interface LessonHost {
   readonly stepMs: number
   /** The host may throw from its methods if the lesson has not asked for workers. */
   readonly connect: LessonConnect
-  /** Set by the environment. The host adds the result to its frames with `withClients`. */
-  clients: () => readonly ClientState[]
+  readonly counter: LessonCounter
+  /** Set by the environment, whose clients and incidents it adds to the host's frames. */
+  amendFrame: (frame: Frame) => Frame
   /** No running process has this name. It is `HARNESS`, or the client ID to show. */
   startProcess(name: string): HostProcess
   state(): Promise<ClusterState>
@@ -118,18 +120,4 @@ export interface LessonHost {
   loseResponse(process: string, api: ApiName, label: string): LessonFault
   /** Rolls and compacts the compacted logs of every running broker. */
   compact(): Promise<void>
-}
-
-/**
- * Adds what requests do not reveal: a producer that has not sent yet or has fallen silent, and
- * whether a process was killed or stopped.
- */
-export function withClients(frame: Frame, own: readonly ClientState[]): Frame {
-  const completed = own.map((client): ClientState => {
-    const seen = frame.clients.find(({ id }) => id === client.id)
-    const produces = client.produces.length > 0 ? client.produces : (seen?.produces ?? [])
-    return { ...seen, ...client, produces, consumes: seen?.consumes ?? [] }
-  })
-  const others = frame.clients.filter(({ id }) => !own.some((client) => client.id === id))
-  return { ...frame, clients: [...completed, ...others] }
 }

@@ -6,12 +6,19 @@ import {
   Admin,
   Consumer,
   isRetriableError,
-  Producer,
+  type Producer,
   ShareConsumer,
   type RebalanceListener,
 } from '../../../src/client/index.ts'
 import { checkConfigs } from './checks.ts'
 import type { HostProcess } from './host.ts'
+import type { LessonCounter } from './lesson-counter.ts'
+import {
+  ObservedConsumer,
+  ObservedProducer,
+  ObservedShareConsumer,
+  ProcessRecords,
+} from './observed-clients.ts'
 import { decodeRecord, type LessonRecord } from './records.ts'
 import type { Configs } from './settings.ts'
 
@@ -45,13 +52,20 @@ export class LessonClient {
   readonly #process: HostProcess
   readonly #onError: (error: unknown) => void
   readonly #clients = new Set<Closeable>()
+  readonly #records: ProcessRecords
   #state: 'running' | 'stopping' | 'stopped' | 'killed' = 'running'
 
   /** @internal */
-  constructor(name: string, process: HostProcess, onError: (error: unknown) => void) {
+  constructor(
+    name: string,
+    process: HostProcess,
+    onError: (error: unknown) => void,
+    counter: LessonCounter | null = null,
+  ) {
     this.name = name
     this.#process = process
     this.#onError = onError
+    this.#records = new ProcessRecords(name, counter)
   }
 
   get isRunning(): boolean {
@@ -59,19 +73,18 @@ export class LessonClient {
   }
 
   producer(configs: Configs = {}): Producer {
-    const options = { allowAutoTopicCreation: false }
-    return this.#track(new Producer(this.#merge(configs), this.#process.ports, options))
+    const { ports } = this.#process
+    return this.#track(new ObservedProducer(this.#merge(configs), ports, this.#records))
   }
 
   consumer(configs: Configs = {}): Consumer {
-    const all = this.#merge(configs)
-    return this.#track(
-      new Consumer({ 'allow.auto.create.topics': 'false', ...all }, this.#process.ports),
-    )
+    const all = { 'allow.auto.create.topics': 'false', ...this.#merge(configs) }
+    return this.#track(new ObservedConsumer(all, this.#process.ports, this.#records))
   }
 
   shareConsumer(configs: Configs): ShareConsumer {
-    return this.#track(new ShareConsumer(this.#merge(configs), this.#process.ports))
+    const { ports } = this.#process
+    return this.#track(new ObservedShareConsumer(this.#merge(configs), ports, this.#records))
   }
 
   admin(configs: Configs = {}): Admin {
@@ -83,20 +96,28 @@ export class LessonClient {
    * `group.id` assigns itself the topic's current partitions.
    */
   consume(topic: string, configs: Configs, options: ConsumeOptions = {}): RunningConsumer {
-    const consumer = this.consumer(configs)
+    const consumer = this.consumer(configs) as ObservedConsumer
     const records: LessonRecord[] = []
     const hasGroup = configs['group.id'] !== undefined
+    consumer.hasHandler = true
+    this.#records.consumes.add(topic)
     if (hasGroup) consumer.subscribe([topic], options)
+
     this.loop(async () => {
       if (!hasGroup && consumer.assignment().length === 0) {
         const { partitions } = await consumer.partitionsFor(topic)
         consumer.assign(partitions.map(({ partition }) => ({ topic, partition })))
       }
-      for (const record of (await consumer.poll(POLL_MS)).map(decodeRecord)) {
+
+      for (const polled of await consumer.poll(POLL_MS)) {
         if (!this.isRunning) return
+
+        const record = decodeRecord(polled)
         if (records.push(record) > KEPT_RECORDS) records.shift()
         try {
+          consumer.begin(polled)
           await options.onRecord?.(record, consumer)
+          consumer.finish(polled)
         } catch (error) {
           // The loop would ignore a retriable error, and skip the rest of the poll's records.
           return this.#fail(error)
@@ -131,22 +152,40 @@ export class LessonClient {
    * @internal
    */
   describe(): ClientState {
-    const producers = [...this.#clients].filter((client) => client instanceof Producer)
+    const { producers, consumes, waiting, received } = this.#records
+    const hasConsumer = [...this.#clients].some(
+      (client) => client instanceof Consumer || client instanceof ShareConsumer,
+    )
     const topics = producers.flatMap(({ cluster }) => [...cluster.metadata.topics.keys()])
     const [first, second] = producers
+
     return {
       id: this.name,
       process: this.#state === 'stopping' ? 'running' : this.#state,
       produces: [...new Set(topics)],
-      consumes: [],
+      consumes: [...consumes],
+      ...(first !== undefined && { waiting: waiting.state }),
+      ...(hasConsumer && { received: received.state }),
       ...(first !== undefined && second === undefined && { acks: requiredAcks(first.config) }),
     }
+  }
+
+  /** @internal */
+  readsCommitted(topic: string): boolean {
+    if (!this.isRunning) return false
+    return this.#consumers().some(
+      (each) => each.isReadCommitted && each.assignment().some((own) => own.topic === topic),
+    )
   }
 
   /** @internal */
   async release(client: Closeable): Promise<void> {
     this.#clients.delete(client)
     await client.close()
+  }
+
+  #consumers(): readonly ObservedConsumer[] {
+    return [...this.#clients].filter((client) => client instanceof ObservedConsumer)
   }
 
   async #repeat(body: () => Promise<void>): Promise<void> {
@@ -190,6 +229,7 @@ export class LessonClient {
   #end(how: 'killed' | 'stopped'): void {
     if (!this.isRunning) return
     this.#state = how
+    for (const consumer of this.#consumers()) consumer.abandon()
     this.#process.end(how)
   }
 }

@@ -1,8 +1,10 @@
 import type { Cluster } from '../../../fixture/index.ts'
 import { OWN_CLIENT_ID, workerScope, type ClusterSource } from '../../../fixture/internal.ts'
+import { attempt } from '../../../fixture/observer/messages/decode.ts'
 import type { Exhibit } from '../../../fixture/observer/model/exhibit.ts'
 import type { Frame } from '../../../fixture/observer/model/frame.ts'
-import type { ClientState, Endpoint } from '../../../fixture/observer/model/traffic.ts'
+import type { CutState, Endpoint } from '../../../fixture/observer/model/traffic.ts'
+import { withStalls } from '../../../fixture/observer/stall-cause.ts'
 import { KafketteError } from '../../../src/base/errors.ts'
 import type { EventKind } from '../../../src/ports/events.ts'
 import { NodeClock } from '../../../src/real/node-clock.ts'
@@ -10,7 +12,6 @@ import type { ApiName } from '../../../src/wire/request.ts'
 import type { LessonEnvironment } from '../api/environment.ts'
 import {
   HARNESS,
-  withClients,
   type ClusterState,
   type HostProcess,
   type LessonConnect,
@@ -19,6 +20,7 @@ import {
   type LessonHost,
   type NodeAction,
 } from '../api/host.ts'
+import { LessonCounter } from '../api/lesson-counter.ts'
 import type { LessonCluster } from '../api/lesson.ts'
 
 interface Stoppable {
@@ -32,18 +34,30 @@ export class FixtureHost implements LessonHost {
   readonly stepMs: number = 300
   /** Supplies the lesson's own view. It is called for every frame. */
   exhibits: () => readonly Exhibit[] = () => []
-  clients: () => readonly ClientState[] = () => []
+  amendFrame: (frame: Frame) => Frame = (frame) => frame
+  readonly counter: LessonCounter
   readonly #k: Cluster
   readonly #source: ClusterSource
   readonly #isAboutControllers: boolean
   readonly #abort = new AbortController()
   readonly #changes = new Set<Promise<unknown>>()
   readonly #owned: Promise<Stoppable>[] = []
+  /** The links that each fault of `stallFollowers` blocks, by its `id` in a frame. */
+  readonly #stalls = new Map<string, readonly CutState[]>()
 
   constructor(k: Cluster, source: ClusterSource, { controllers = 1 }: LessonCluster = {}) {
     this.#k = k
     this.#source = source
     this.#isAboutControllers = controllers > 1
+
+    // A broker that is starting has no view yet.
+    this.counter = new LessonCounter({
+      nowMs: () => source.nowMs(),
+      views: () =>
+        this.signal.aborted ? [] : k.brokers.flatMap((each) => attempt(() => each.view()) ?? []),
+    })
+    const unfollow = k.components.events.follow({}, (event) => this.counter.logs.onEvent(event))
+    this.signal.addEventListener('abort', unfollow)
   }
 
   /** Throws once the attempt has ended, so do not keep the value across an `await`. */
@@ -93,10 +107,15 @@ export class FixtureHost implements LessonHost {
 
   /** Adds what the brokers cannot know: the lesson's exhibits, and the state of its processes. */
   amend(frame: Frame): Frame {
-    return withClients({ ...frame, exhibits: this.exhibits() }, this.clients())
+    this.counter.update()
+
+    const stalled = frame.faults.flatMap(({ id }) => this.#stalls.get(id) ?? [])
+    const { partitions } = withStalls({ ...frame, cuts: [...frame.cuts, ...stalled] })
+    return this.amendFrame({ ...frame, partitions, exhibits: this.exhibits() })
   }
 
   state(): Promise<ClusterState> {
+    this.counter.update()
     return this.#source.frame()
   }
 
@@ -123,7 +142,7 @@ export class FixtureHost implements LessonHost {
   }
 
   stallFollowers(leader: number, followers: readonly number[], label: string): LessonFault {
-    return this.k.fault({
+    const fault = this.k.fault({
       api: 'Fetch',
       from: 'brokers',
       broker: leader,
@@ -133,6 +152,10 @@ export class FixtureHost implements LessonHost {
       optional: true,
       label,
     })
+
+    const links = followers.map((to) => ({ id: `${leader}>${to}`, from: leader, to }))
+    this.#stalls.set(`faults/${fault.id}`, links)
+    return fault
   }
 
   loseResponse(clientId: string, api: ApiName, label: string): LessonFault {

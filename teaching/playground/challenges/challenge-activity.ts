@@ -37,6 +37,9 @@ class ChallengeActivity implements Activity {
   #test: FaultTest | null = null
   #verdict: ChallengeState['verdict'] = 'open'
   #evidence: string | null = null
+  /** The burst of incidents, and the number of anomalies, that the checker saw last. */
+  #judgedBurst = 0
+  #judgedAnomalies = 0
 
   constructor(challenge: Challenge, seed: number) {
     const { producer, consumer } = challenge
@@ -56,10 +59,21 @@ class ChallengeActivity implements Activity {
     })
     this.stage = this.#activity.stage
     this.#judgeLater()
+
+    // The run pauses at an incident, where the verdict has to agree with the counter.
+    this.stage.backend.world.afterStep(() => {
+      if (this.burst === this.#judgedBurst || challenge.judge === 'fault-test') return
+      this.#judgedBurst = this.burst
+      this.#judge()
+    })
   }
 
   get phase(): Activity['phase'] {
     return this.#activity.phase
+  }
+
+  get burst(): number {
+    return this.#activity.burst
   }
 
   apply(action: Action): void {
@@ -118,17 +132,23 @@ class ChallengeActivity implements Activity {
       this.#test = null
       this.#verdict = result.isPassed ? 'solved' : 'failed'
       this.#evidence = result.text
-    } else if (this.#verdict === 'open' && this.#hasAnomaly()) {
-      const evidence = this.#readEvidence()
-      this.#evidence = evidence === null ? null : judge(evidence)
-      if (this.#evidence !== null) this.#verdict = 'solved'
+      return
     }
+
+    // A checker reads the whole log, which is worth it only once a counter has moved.
+    const anomalies = this.#countAnomalies()
+    const isUpToDate = this.#verdict === 'solved' && anomalies === this.#judgedAnomalies
+    const evidence = anomalies === 0 || isUpToDate ? null : this.#readEvidence()
+    if (evidence === null) return
+
+    this.#judgedAnomalies = anomalies
+    this.#evidence = judge(evidence) ?? this.#evidence
+    if (this.#evidence !== null) this.#verdict = 'solved'
   }
 
-  /** A checker reads the whole log, which is worth it only once a counter has moved. */
-  #hasAnomaly(): boolean {
+  #countAnomalies(): number {
     const { counts, groups } = this.#activity.sandbox.state()
-    return counts.lost + counts.duplicated > 0 || groups.some(({ skipped }) => skipped > 0)
+    return groups.reduce((sum, { skipped }) => sum + skipped, counts.lost + counts.duplicated)
   }
 
   #readEvidence(): Evidence | null {

@@ -1,6 +1,7 @@
 // Puts the results of `compareRecords`, which `kafkette chaos` and the fixture also use, into words.
+import type { PlacedRecord } from '../../../fixture/observer/ledger/record-counter.ts'
 import { compareRecords } from '../../../src/base/compare-records.ts'
-import type { PlacedRecord } from '../sandbox/record-counter.ts'
+import { count } from '../../lessons/api/phrases.ts'
 import { recordName } from '../sandbox/record-id.ts'
 
 const by = ({ id }: { readonly id: number }): number => id
@@ -16,7 +17,7 @@ export function findMissing(
   const offset = first.offset < 0 ? '' : ` at offset ${first.offset}`
   const where = `${offset} of ${first.topic}-${first.partition}`
   return (
-    `Missing: ${missing.length} of ${acknowledged.length} acknowledged records. ` +
+    `Missing: ${count(missing.length, 'acknowledged record')}. ` +
     `Record ${recordName(first.id)} was acknowledged${offset === '' ? '' : where} but is not in the log.`
   )
 }
@@ -29,7 +30,7 @@ export function findDuplicated(log: readonly PlacedRecord[]): string | null {
   if (first === undefined) return null
   const offsets = groups.find(({ id }) => id === first.id)?.found.map(({ offset }) => offset) ?? []
   return (
-    `Duplicated: ${duplicated.length} of ${log.length} records in the log. Record ${recordName(first.id)} ` +
+    `Duplicated: ${count(duplicated.length, 'record')}. Record ${recordName(first.id)} ` +
     `was sent once but is at offsets ${offsets.join(' and ')} of ${first.topic}-${first.partition}.`
   )
 }

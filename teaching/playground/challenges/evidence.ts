@@ -1,3 +1,8 @@
+import { LogReader } from '../../../fixture/observer/ledger/log-reader.ts'
+import type {
+  PlacedRecord,
+  RecordListener,
+} from '../../../fixture/observer/ledger/record-counter.ts'
 import type { HistoryRule } from '../../../scenarios/simulator/checks/history-rule.ts'
 import { HistoryIndex } from '../../../scenarios/simulator/checks/history-index.ts'
 import { outcomeOf } from '../../../scenarios/simulator/checks/history-rule.ts'
@@ -7,8 +12,6 @@ import { History } from '../../../scenarios/simulator/history/history.ts'
 import type { PollOperation } from '../../../scenarios/simulator/history/operation.ts'
 import { invariantLabel } from '../../../scenarios/simulator/invariants.ts'
 import type { GroupPlan } from '../../../scenarios/simulator/plan/workload-plan.ts'
-import { LogReader } from '../sandbox/log-reader.ts'
-import type { PlacedRecord, RecordListener } from '../sandbox/record-counter.ts'
 import { idOf, recordName } from '../sandbox/record-id.ts'
 
 export interface AcknowledgedRecord extends PlacedRecord {
@@ -57,7 +60,7 @@ export function readLogs({ cluster }: SimBackend, topic: string): Evidence['logs
     const replica = cluster.views.get(leader)?.partition(`${topic}-${partition}`)
     if (replica?.isLeader !== true || replica.leaderEpoch !== leaderEpoch) return null
     const { highWatermark } = replica.log
-    logs[partition] = new LogReader(cluster, leader, replica.log, (_topic, record) => idOf(record))
+    logs[partition] = new LogReader(replica, (_partition, record) => idOf(record))
       .read()
       .map((record) => ({
         ...record,

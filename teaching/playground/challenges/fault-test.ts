@@ -1,7 +1,7 @@
+import type { RecordLedger } from '../../../fixture/observer/ledger/record-ledger.ts'
 import type { SimBackend } from '../../../scenarios/simulator/cluster/sim-backend.ts'
 import type { Fault } from '../../../scenarios/simulator/plan/fault.ts'
 import { TOPIC } from '../sandbox/sandbox-activity.ts'
-import type { RecordLedger } from '../sandbox/record-ledger.ts'
 import type { SandboxProducer } from '../sandbox/sandbox-producer.ts'
 import { findDuplicated, findMissing } from './comparisons.ts'
 import type { Evidence } from './evidence.ts'

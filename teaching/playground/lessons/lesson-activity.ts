@@ -3,6 +3,7 @@ import { listSettings, type Configs } from '../../lessons/api/settings.ts'
 import { findLesson, isPortable, LESSONS, summaryOf } from '../../lessons/catalogue.ts'
 import { listLessons } from '../../lessons/runner/lesson-list.ts'
 import { LessonRunner, type Venue } from '../../lessons/runner/lesson-runner.ts'
+import type { IncidentLog } from '../../../fixture/observer/ledger/incident-log.ts'
 import type { Exhibit } from '../../../fixture/observer/model/exhibit.ts'
 import { EMPTY_FRAME } from '../../../fixture/observer/model/frame-patch.ts'
 import type { LessonSummary } from '../../../fixture/observer/model/lesson-state.ts'
@@ -47,6 +48,7 @@ export function lessonFactory(
 class LessonActivity implements Activity {
   readonly stage: Stage
   onStep: (() => void) | null = null
+  readonly #incidents: IncidentLog
   readonly #runner: LessonRunner
   /** Null for a recording. */
   readonly #faults: StudentFaults | null
@@ -61,6 +63,7 @@ class LessonActivity implements Activity {
     const lesson = findLesson(name, lessons)
     const host = new SimLessonHost(seed, lesson.cluster, { isIdle: isRecorded(name) })
     this.stage = host.stage
+    this.#incidents = host.counter.incidents
     if (isRecorded(name)) {
       this.stage.observer.amend = ({ atMs }) => ({ ...EMPTY_FRAME, atMs, exhibits: this.#exhibits })
     }
@@ -72,6 +75,10 @@ class LessonActivity implements Activity {
 
   get phase(): Activity['phase'] {
     return PHASES[this.#runner.progress?.phase ?? 'preparing']
+  }
+
+  get burst(): number {
+    return this.#incidents.burst
   }
 
   apply(action: Action): void {

@@ -2,7 +2,6 @@ import { readNodeStatus } from '../../../broker/index.ts'
 import {
   HARNESS,
   LESSON_PROPERTIES,
-  withClients,
   type ClusterState,
   type HostProcess,
   type LessonConnect,
@@ -11,10 +10,12 @@ import {
   type LessonHost,
   type NodeAction,
 } from '../../lessons/api/host.ts'
+import { LessonCounter } from '../../lessons/api/lesson-counter.ts'
+import { apiOf } from '../../lessons/api/produce-connections.ts'
 import type { LessonCluster } from '../../lessons/index.ts'
 import { ClusterObserver } from '../../../fixture/observer/cluster-observer.ts'
 import type { FaultState, Frame, WorkerState } from '../../../fixture/observer/model/frame.ts'
-import type { ClientState, Endpoint } from '../../../fixture/observer/model/traffic.ts'
+import type { Endpoint } from '../../../fixture/observer/model/traffic.ts'
 import type { Holds } from '../../../scenarios/simulator/cluster/holds.ts'
 import { nodeIdIn, processOf } from '../../../scenarios/simulator/replay/sim-nodes.ts'
 import { bootstrapServers } from '../../../scenarios/simulator/workload/client-link.ts'
@@ -24,7 +25,6 @@ import { Admin } from '../../../src/client/index.ts'
 import type { Clock } from '../../../src/ports/clock.ts'
 import type { EventKind, NodeEvent } from '../../../src/ports/events.ts'
 import type { Network } from '../../../src/ports/network.ts'
-import { apiByKey } from '../../../src/wire/messages/lookup.ts'
 import type { ApiName } from '../../../src/wire/request.ts'
 import type { Stage } from '../activity.ts'
 import { ConnectWorkers } from '../connect-workers.ts'
@@ -32,8 +32,6 @@ import { startStage, type StageShape } from '../stage.ts'
 
 const POLL_MS = 50
 const KEPT_EVENTS = 200
-/** A request starts with its size, which the API key follows. */
-const API_KEY_POSITION = 4
 
 interface SimFault extends LessonFault {
   hits: number
@@ -47,7 +45,8 @@ export class SimLessonHost implements LessonHost {
   readonly stage: Stage
   readonly clock: Clock
   readonly stepMs = 1000
-  clients: () => readonly ClientState[] = () => []
+  amendFrame: (frame: Frame) => Frame = (frame) => frame
+  readonly counter: LessonCounter
   readonly #holds: Holds
   readonly #connect: LessonConnect | null
   readonly #events = new Map<string, LessonEvent[]>()
@@ -71,6 +70,7 @@ export class SimLessonHost implements LessonHost {
     this.#workerCount = connectWorkers
     this.#holds = this.stage.backend.holds
     this.#connect = connectWorkers === 0 ? null : this.#startConnect(connectWorkers)
+    this.counter = this.#startCounter()
     this.stage.observer.amend = (frame) => this.#amend(frame)
     world.onEvent((event) => this.#keepEvent(event))
   }
@@ -207,6 +207,21 @@ export class SimLessonHost implements LessonHost {
     await this.#until(() => (this.#connect?.runningWorkers().length ?? 0) === this.#workerCount)
   }
 
+  #startCounter(): LessonCounter {
+    const { world, cluster } = this.stage.backend
+    const counter = new LessonCounter({
+      nowMs: () => world.scheduler.nowMs,
+      views: () => cluster.nodes.flatMap(({ name }) => cluster.view(name) ?? []),
+    })
+
+    world.onEvent((event) => counter.logs.onEvent(event))
+    world.afterStep((node) => {
+      const view = node === null ? null : cluster.view(node)
+      counter.update(view === null ? [] : [view])
+    })
+    return counter
+  }
+
   #startConnect(count: number): LessonConnect {
     const workers = new ConnectWorkers(this.stage, { plugins: [] })
     const numbers = Array.from({ length: count }, (_, index) => index + 1)
@@ -269,7 +284,7 @@ export class SimLessonHost implements LessonHost {
 
   #amend(frame: Frame): Frame {
     const faults = [...frame.faults, ...this.#faults.values()]
-    return withClients({ ...frame, faults }, this.clients())
+    return this.amendFrame({ ...frame, faults })
   }
 
   #addFault(label: string, undo: () => void): SimFault {
@@ -318,9 +333,4 @@ export class SimLessonHost implements LessonHost {
       await new Promise<void>((resolve) => this.clock.after(POLL_MS, 'lesson.poll', resolve))
     }
   }
-}
-
-/** The client writes one whole request at a time. */
-function apiOf(chunks: readonly Uint8Array[]): string | undefined {
-  return apiByKey(Buffer.concat(chunks).readInt16BE(API_KEY_POSITION))?.name
 }

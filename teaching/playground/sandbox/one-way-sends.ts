@@ -1,8 +1,11 @@
+import type {
+  CountedRecord,
+  RecordCounter,
+} from '../../../fixture/observer/ledger/record-counter.ts'
 import { totalBytes } from '../../../src/base/chunked-bytes.ts'
 import type { Connection, Network } from '../../../src/ports/network.ts'
 import { SimConnection } from '../../../src/sim/sim-connection.ts'
 import type { Scheduler } from '../../../src/sim/scheduler.ts'
-import type { RecordLedger } from './record-ledger.ts'
 
 const CHECK_US = 100_000
 
@@ -13,7 +16,7 @@ interface Stream {
 }
 
 interface Send {
-  readonly id: number
+  readonly record: CountedRecord
   /** How far each connection that may carry the record had been written when it was acknowledged. */
   readonly marks: readonly (readonly [stream: Stream, writtenBytes: number])[]
   /** The broker gets until the next check to append what it has read. */
@@ -26,13 +29,13 @@ interface Send {
  */
 export class OneWaySends {
   readonly #scheduler: Scheduler
-  readonly #ledger: RecordLedger
+  readonly #counter: RecordCounter
   #streams: Stream[] = []
   #sends: Send[] = []
 
-  constructor(scheduler: Scheduler, ledger: RecordLedger) {
+  constructor(scheduler: Scheduler, counter: RecordCounter) {
     this.#scheduler = scheduler
-    this.#ledger = ledger
+    this.#counter = counter
   }
 
   /** Returns a network that counts the bytes written to its connections. */
@@ -41,11 +44,11 @@ export class OneWaySends {
   }
 
   /** `sentUs` is when the record was passed to the producer. */
-  add(id: number, sentUs: number): void {
+  add(record: CountedRecord, sentUs: number): void {
     const streams = this.#streams.filter(({ lastWriteUs }) => lastWriteUs >= sentUs)
     const marks = streams.map((stream) => [stream, stream.writtenBytes] as const)
     if (this.#sends.length === 0) this.#checkLater()
-    this.#sends.push({ id, marks, hasLeftNetwork: false })
+    this.#sends.push({ record, marks, hasLeftNetwork: false })
   }
 
   #watchWrites(connection: Connection): Connection {
@@ -64,7 +67,7 @@ export class OneWaySends {
   /** The timer is not the client's, because the bytes outlive a client that is killed. */
   #checkLater(): void {
     this.#scheduler.after(CHECK_US, 'sandbox.one-way', () => {
-      for (const send of this.#sends) if (send.hasLeftNetwork) this.#ledger.acknowledge(send.id)
+      for (const send of this.#sends) if (send.hasLeftNetwork) this.#counter.endTransit(send.record)
       this.#sends = this.#sends.filter(({ hasLeftNetwork }) => !hasLeftNetwork)
       for (const send of this.#sends) {
         send.hasLeftNetwork = send.marks.every(

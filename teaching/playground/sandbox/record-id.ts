@@ -8,12 +8,6 @@ export function idHeaders(id: number): readonly ProducerHeader[] {
   return [{ key: ID_HEADER, value: String(id) }]
 }
 
-/** Returns the ID of any counted record, or null. */
-export type Identify = (
-  topic: string,
-  record: { readonly value: Buffer | null; readonly headers: readonly RecordHeader[] },
-) => number | null
-
 /** Null for a record that the sandbox did not send. */
 export function idOf(record: { readonly headers: readonly RecordHeader[] }): number | null {
   const value = record.headers.find(({ key }) => key === ID_HEADER)?.value

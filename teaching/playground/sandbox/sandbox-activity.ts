@@ -1,10 +1,10 @@
+import type { CounterOptions } from '../../../fixture/observer/ledger/record-counter.ts'
 import type { Action, ActivityState } from '../../../fixture/observer/model/playground.ts'
 import type { ConsumerSettings, ProducerSettings } from '../../../fixture/observer/model/sandbox.ts'
 import type { NewTopic } from '../../../scenarios/simulator/cluster/cluster-admin.ts'
 import { activeController } from '../../../scenarios/simulator/cluster/cluster-metadata.ts'
 import type { Activity, Stage } from '../activity.ts'
 import { startStage } from '../stage.ts'
-import type { CounterOptions } from './record-counter.ts'
 import type { SandboxProducer } from './sandbox-producer.ts'
 import { topicPlan } from './sandbox-topics.ts'
 import { Sandbox } from './sandbox.ts'
@@ -51,6 +51,10 @@ export class SandboxActivity implements Activity {
 
   get phase(): Activity['phase'] {
     return this.sandbox.counter.hasProcessed ? 'running' : 'preparing'
+  }
+
+  get burst(): number {
+    return this.sandbox.counter.incidents.burst
   }
 
   apply(action: Action): void {

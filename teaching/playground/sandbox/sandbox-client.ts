@@ -1,4 +1,5 @@
 import type { ClientRole } from '../../../fixture/observer/model/sandbox.ts'
+import type { ClientState } from '../../../fixture/observer/model/traffic.ts'
 import type { SimBackend } from '../../../scenarios/simulator/cluster/sim-backend.ts'
 import { CLIENT_PORT } from '../../../scenarios/simulator/plan/cluster-nodes.ts'
 import type { Actor } from '../../../scenarios/simulator/run/backend.ts'
@@ -6,20 +7,22 @@ import { clientProperties } from '../../../scenarios/simulator/workload/client-l
 import { ConfigError } from '../../../src/base/errors.ts'
 import type { Properties } from '../../../src/client/client-config.ts'
 import { KafkaError } from '../../../src/client/kafka-error.ts'
-import type { RecordCounter } from './record-counter.ts'
+import type { SandboxCounter } from './sandbox-counter.ts'
 
 const REQUEST_TIMEOUT_MS = 5000
 
 export interface ClientContext {
   readonly name: string
   readonly backend: SimBackend
-  readonly counter: RecordCounter
+  readonly counter: SandboxCounter
 }
 
 /** An application on its own machine. `stop` closes it, and the backend then removes the machine. */
 export interface ClientApplication extends Actor {
   readonly role: ClientRole
   readonly error: string | null
+  /** Its topic and its records, for the picture. */
+  describe(): Omit<ClientState, 'process'>
   /** Throws `ConfigError` for a setting or a value that the client does not have. */
   set(name: string, value: string): void
 }

@@ -1,4 +1,5 @@
 import type { AnyPlugin, SinkTask, SourceTask, SourceTaskContext } from '../../../connect/index.ts'
+import { DenseNumbers } from '../../../fixture/observer/ledger/dense-numbers.ts'
 import { SANDBOX_LIMITS, type SandboxConnector } from '../../../fixture/observer/model/sandbox.ts'
 import { createConnector } from '../../../scenarios/simulator/workload/connect/connect-plugins.ts'
 import { ConfigDef } from '../../../src/base/config-def.ts'
@@ -6,9 +7,8 @@ import { ConfigError } from '../../../src/base/errors.ts'
 import { getOrInsert } from '../../../src/base/get-or-insert.ts'
 import type { Stage } from '../activity.ts'
 import { ConnectWorkers } from '../connect-workers.ts'
-import { DenseNumbers } from './dense-numbers.ts'
-import type { RecordCounter } from './record-counter.ts'
 import { ID_HEADER, recordName } from './record-id.ts'
+import type { SandboxCounter } from './sandbox-counter.ts'
 
 const SOURCE_EVERY_MS = 500
 const CLASSES = { source: 'sandbox.CounterSourceConnector', sink: 'sandbox.CounterSinkConnector' }
@@ -20,7 +20,7 @@ export function isConnectTopic(name: string): boolean {
 /** The sandbox's Connect cluster, whose connectors report to the record counter. */
 export class SandboxConnectors {
   readonly #stage: Stage
-  readonly #counter: RecordCounter
+  readonly #counter: SandboxCounter
   readonly #connectors = new Map<string, SandboxConnector>()
   /** For each source, the ID of the record at each source offset. */
   readonly #ids = new Map<string, DenseNumbers>()
@@ -28,7 +28,7 @@ export class SandboxConnectors {
   #workerCount = 0
   #added = 0
 
-  constructor(stage: Stage, counter: RecordCounter) {
+  constructor(stage: Stage, counter: SandboxCounter) {
     this.#stage = stage
     this.#counter = counter
   }
@@ -100,7 +100,7 @@ export class SandboxConnectors {
         const { name, topic } = task
         const ids = getOrInsert(this.#ids, name, () => new DenseNumbers(Uint32Array))
         const position = next++
-        if (ids.get(position) === 0) ids.set(position, counter.ledger.nextId())
+        if (ids.get(position) === 0) ids.set(position, counter.ledger.nextId(name))
         const id = ids.get(position)
         const record = { topic, kafkaPartition: null, key: name, value: recordName(id) }
         const headers = [{ key: ID_HEADER, schema: null, value: String(id) }]
@@ -109,8 +109,10 @@ export class SandboxConnectors {
           { ...record, keySchema: null, valueSchema: null, timestampMs: null, headers, ...source },
         ]
       },
-      commitRecord: ({ headers }, stored) => {
-        if (stored !== null) counter.acknowledge({ ...stored, id: Number(headers[0]?.value) }, -1)
+      commitRecord: ({ headers, key }, stored) => {
+        const id = Number(headers[0]?.value)
+        const text = { key: typeof key === 'string' ? key : null, value: recordName(id) }
+        if (stored !== null) counter.acknowledge({ ...stored, id, ...text }, -1)
       },
       stop: () => {
         task = null
@@ -128,8 +130,9 @@ export class SandboxConnectors {
         for (const record of records) {
           const { originalTopic: topic, originalPartition: partition, offset } = record
           const headers = record.headers.map(({ key, value }) => ({ key, value: bytesOf(value) }))
-          const id = this.#counter.identify(topic, { headers, value: bytesOf(record.value) })
-          if (id !== null) this.#counter.process(group, { topic, partition, offset, id })
+          const content = { headers, key: bytesOf(record.key), value: bytesOf(record.value) }
+          const counted = this.#counter.identify({ topic, partition, offset, ...content })
+          if (counted !== null) this.#counter.process({ group }, counted)
         }
       },
       stop: () => undefined,

@@ -1,18 +1,20 @@
+import { ReceivedRecords } from '../../../fixture/observer/client-records.ts'
+import type { CountedRecord } from '../../../fixture/observer/ledger/record-counter.ts'
 import {
   CONSUMER_SETTINGS,
   type ClientRole,
   type ConsumerSettings,
   type GroupProtocol,
 } from '../../../fixture/observer/model/sandbox.ts'
+import type { ClientState } from '../../../fixture/observer/model/traffic.ts'
 import { present } from '../../../src/base/assert.ts'
 import { ConfigError } from '../../../src/base/errors.ts'
+import type { TopicPartition } from '../../../src/base/topic-partition.ts'
 import { parseClientConfig } from '../../../src/client/client-config.ts'
 import { ConsumerCore } from '../../../src/client/consumer/consumer-core.ts'
-import type { ConsumerRecord } from '../../../src/client/consumer/consumer-record.ts'
 import { NO_HOOKS } from '../../../src/client/consumer/rebalance-steps.ts'
 import { ShareConsumerCore } from '../../../src/client/share/share-consumer-core.ts'
 import type { NodePorts } from '../../../src/ports/ports.ts'
-import type { PlacedRecord } from './record-counter.ts'
 import {
   assertSetting,
   commonProperties,
@@ -21,6 +23,7 @@ import {
   type ClientApplication,
   type ClientContext,
 } from './sandbox-client.ts'
+import type { PolledRecord } from './sandbox-counter.ts'
 
 const POLL_MS = 1000
 const RETRY_MS = 500
@@ -35,14 +38,17 @@ export interface Subscription {
   readonly protocol: GroupProtocol
 }
 
-type PolledRecord = Pick<ConsumerRecord, 'topic' | 'partition' | 'offset' | 'value' | 'headers'>
+interface HeldRecord extends TopicPartition {
+  readonly offset: number
+  readonly counted: CountedRecord | null
+}
 
 interface Process {
   readonly ports: NodePorts
   readonly client: ConsumerCore | ShareConsumerCore
   readonly isAutoCommit: boolean
   /** Polled, and not yet processed. */
-  held: PolledRecord[]
+  held: HeldRecord[]
 }
 
 /** An application that polls, processes and commits in a loop. */
@@ -51,6 +57,7 @@ export class SandboxConsumer implements ClientApplication {
   readonly subscription: Subscription
   error: string | null = null
   readonly #context: ClientContext
+  readonly #received = new ReceivedRecords()
   #settings: ConsumerSettings
   #process: Process | null = null
   #isStopping = false
@@ -68,9 +75,14 @@ export class SandboxConsumer implements ClientApplication {
   }
 
   /** The records that this consumer will still process, unless it is killed. */
-  get held(): readonly PlacedRecord[] {
+  get held(): readonly CountedRecord[] {
     if (!this.#context.backend.world.node(this.name).isUp) return []
-    return this.#process?.held.flatMap((record) => this.#placed(record) ?? []) ?? []
+    return this.#process?.held.flatMap(({ counted }) => counted ?? []) ?? []
+  }
+
+  describe(): Omit<ClientState, 'process'> {
+    const consumes = [this.subscription.topic]
+    return { id: this.name, produces: [], consumes, received: this.#received.state }
   }
 
   start(ports: NodePorts): void {
@@ -114,7 +126,11 @@ export class SandboxConsumer implements ClientApplication {
       if (error !== null) this.error = `A poll failed: ${describeError(error)}`
       if (records === null) return void ports.clock.after(RETRY_MS, 'sandbox.poll', pollAgain)
       if (records.length === 0) return pollAgain()
-      process.held = [...records]
+
+      const { counter } = this.#context
+      this.#received.add(records)
+      process.held = records.map((record) => ({ ...record, counted: counter.identify(record) }))
+
       if (commit === 'before') return this.#commitFirst(process, pollAgain)
       if (commit !== 'after') this.error = null
       this.#work(process, commit === 'after' ? () => this.#commit(process, pollAgain) : pollAgain)
@@ -132,9 +148,10 @@ export class SandboxConsumer implements ClientApplication {
   }
 
   #finishRecord({ held }: Process): void {
-    const record = this.#placed(present(held.shift(), 'a held record'))
+    const { counted } = present(held.shift(), 'a held record')
     const { group, protocol } = this.subscription
-    if (record !== null) this.#context.counter.process(group, record, protocol !== 'share')
+    const processor = { group, client: this.name, isShared: protocol === 'share' }
+    if (counted !== null) this.#context.counter.process(processor, counted)
   }
 
   /** If the commit fails, another member may get the records, so they are polled again instead. */
@@ -196,12 +213,5 @@ export class SandboxConsumer implements ClientApplication {
     const client = new ConsumerCore(config, ports)
     client.subscribe({ kind: 'topics', topics: [topic] }, NO_HOOKS)
     return client
-  }
-
-  /** Null for a record that is not counted, such as one of a scenario's source connector. */
-  #placed(record: PolledRecord): PlacedRecord | null {
-    const { topic, partition, offset } = record
-    const id = this.#context.counter.identify(topic, record)
-    return id === null ? null : { topic, partition, offset, id }
   }
 }

@@ -1,8 +1,10 @@
+import { textOf, WaitingRecords } from '../../../fixture/observer/client-records.ts'
 import {
   PRODUCER_SETTINGS,
   type ClientRole,
   type ProducerSettings,
 } from '../../../fixture/observer/model/sandbox.ts'
+import type { ClientState } from '../../../fixture/observer/model/traffic.ts'
 import { ConfigError } from '../../../src/base/errors.ts'
 import { requiredAcks, type Properties } from '../../../src/client/client-config.ts'
 import { Producer } from '../../../src/client/producer/producer.ts'
@@ -38,17 +40,17 @@ export class SandboxProducer implements ClientApplication {
   readonly #context: ClientContext
   readonly #topic: string
   readonly #oneWay: OneWaySends
+  readonly #waiting = new WaitingRecords()
   #settings: ProducerSettings
   #process: { readonly ports: NodePorts; producer: Producer; timer: Timer | null } | null = null
   #generated = 0
-  #unfinished = 0
 
   constructor(context: ClientContext, topic: string, settings: ProducerSettings) {
     this.name = context.name
     this.#context = context
     this.#topic = topic
     this.#settings = settings
-    this.#oneWay = new OneWaySends(context.backend.world.scheduler, context.counter.ledger)
+    this.#oneWay = new OneWaySends(context.backend.world.scheduler, context.counter)
     context.counter.logs.follow(topic)
   }
 
@@ -56,10 +58,14 @@ export class SandboxProducer implements ClientApplication {
     return { role: 'producer', topic: this.#topic, settings: this.#settings }
   }
 
+  describe(): Omit<ClientState, 'process'> {
+    return { id: this.name, produces: [this.#topic], consumes: [], waiting: this.#waiting.state }
+  }
+
   start(given: NodePorts): void {
     const ports = { ...given, network: this.#oneWay.watch(given.network) }
     this.error = null
-    this.#unfinished = 0
+    this.#waiting.clear()
     this.#process = { ports, producer: this.#createProducer(ports), timer: null }
     this.#sendLater()
   }
@@ -73,7 +79,8 @@ export class SandboxProducer implements ClientApplication {
   }
 
   pending(): string | null {
-    return this.#unfinished === 0 ? null : `${this.#unfinished} sends have no result`
+    const { count } = this.#waiting.state
+    return count === 0 ? null : `${count} sends have no result`
   }
 
   set(name: string, value: string): void {
@@ -121,19 +128,22 @@ export class SandboxProducer implements ClientApplication {
     if (counter.ledger.isFull) this.error = FULL
     if (this.#process === null || counter.ledger.isFull) return
     const { producer } = this.#process
-    const id = counter.ledger.nextId()
+    const id = counter.ledger.nextId(this.name)
     const { key, value } = given ?? { key: this.#nextKey(id), value: recordName(id) }
     const topic = this.#topic
     const sentUs = backend.world.scheduler.nowUs
-    this.#unfinished += 1
+
+    const endWait = this.#waiting.add({ key, value })
     producer.produce({ topic, key, value, headers: idHeaders(id) }, (error, metadata) => {
-      this.#unfinished -= 1
+      endWait()
       this.error = error === null ? null : `A send failed: ${describeError(error)}`
       if (metadata === null) return counter.ledger.fail()
+
       const acks = requiredAcks(producer.config)
       const { partition, offset } = metadata
-      counter.acknowledge({ topic, partition, offset, id }, acks)
-      if (acks === 0) this.#oneWay.add(id, sentUs)
+      const record = { topic, partition, offset, id, ...textOf({ key, value }) }
+      counter.acknowledge(record, acks)
+      if (acks === 0) this.#oneWay.add(record, sentUs)
     })
   }
 

@@ -1,3 +1,9 @@
+import { withClients } from '../../../fixture/observer/client-records.ts'
+import type {
+  CounterOptions,
+  PlacedRecord,
+} from '../../../fixture/observer/ledger/record-counter.ts'
+import type { Frame } from '../../../fixture/observer/model/frame.ts'
 import type { Action } from '../../../fixture/observer/model/playground.ts'
 import {
   SANDBOX_LIMITS,
@@ -11,10 +17,10 @@ import {
 import type { SimBackend } from '../../../scenarios/simulator/cluster/sim-backend.ts'
 import { ConfigError } from '../../../src/base/errors.ts'
 import type { Stage } from '../activity.ts'
-import { RecordCounter, type CounterOptions, type PlacedRecord } from './record-counter.ts'
 import type { ClientApplication, ClientContext } from './sandbox-client.ts'
 import { isConnectTopic, SandboxConnectors } from './sandbox-connectors.ts'
 import { DEFAULT_CONSUMER, SandboxConsumer, type Subscription } from './sandbox-consumer.ts'
+import { SandboxCounter } from './sandbox-counter.ts'
 import { SandboxFaults } from './sandbox-faults.ts'
 import { DEFAULT_PRODUCER, SandboxProducer } from './sandbox-producer.ts'
 import { SandboxTopics } from './sandbox-topics.ts'
@@ -23,7 +29,7 @@ type ActionOf<Kind extends SandboxAction['kind']> = SandboxAction & { readonly k
 
 /** Lets a viewer change a stage's cluster and clients. Until then, it does not affect the trace. */
 export class Sandbox {
-  readonly counter: RecordCounter
+  readonly counter: SandboxCounter
   readonly topics: SandboxTopics
   readonly #backend: SimBackend
   readonly #faults: SandboxFaults
@@ -36,13 +42,14 @@ export class Sandbox {
   constructor(stage: Stage, options: CounterOptions = {}) {
     const { backend } = stage
     this.#backend = backend
-    this.counter = new RecordCounter(backend, options)
+    this.counter = new SandboxCounter(backend, (group) => this.heldBy(group), options)
     this.#faults = new SandboxFaults(backend)
     this.#connectors = new SandboxConnectors(stage, this.counter)
     const notify = (text: string, isError = false): void => {
       this.#notice = { text, isError }
     }
     this.topics = new SandboxTopics(backend, notify, isConnectTopic)
+    stage.observer.amend = (frame) => this.#amend(frame)
   }
 
   /** Throws `ConfigError`, and changes nothing, if the action is not possible now. */
@@ -57,9 +64,7 @@ export class Sandbox {
     const { cluster, clients } = this.#backend
     return {
       counts: counter.ledger.counts,
-      groups: counter.groups.map((group) =>
-        counter.groupCounts(group, new Set(this.heldBy(group).map(({ id }) => id))),
-      ),
+      groups: counter.groups.map((group) => counter.groupCounts(group)),
       nodes: cluster.nodes.map(({ name, nodeId, isBroker, isController }) => ({
         ...this.#machine(name, cluster.startFailure(name)),
         id: nodeId,
@@ -96,6 +101,13 @@ export class Sandbox {
     this.#assertMayJoin(subscription)
     const context = this.#nextClient('consumer')
     this.#start(new SandboxConsumer(context, subscription, { ...DEFAULT_CONSUMER, ...settings }))
+  }
+
+  #amend(frame: Frame): Frame {
+    const clients = [...this.#clients.values()]
+      .filter(({ name }) => !this.#backend.isRemoved(name))
+      .map((client) => ({ ...client.describe(), process: this.#faults.processOf(client.name) }))
+    return withClients(this.counter.amend(frame), clients)
   }
 
   #dispatch(action: Action): void {

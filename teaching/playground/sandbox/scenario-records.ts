@@ -1,16 +1,26 @@
+import {
+  ReceivedRecords,
+  textOf,
+  WaitingRecords,
+} from '../../../fixture/observer/client-records.ts'
+import type {
+  CountedRecord,
+  RecordCounter,
+} from '../../../fixture/observer/ledger/record-counter.ts'
+import type { ClientState } from '../../../fixture/observer/model/traffic.ts'
 import type { SimBackend } from '../../../scenarios/simulator/cluster/sim-backend.ts'
 import type { HistoryEntry } from '../../../scenarios/simulator/history/history.ts'
+import type { SendOperation } from '../../../scenarios/simulator/history/operation.ts'
 import { decodePayload } from '../../../scenarios/simulator/history/payload.ts'
 import { actorOf } from '../../../scenarios/simulator/history/process-name.ts'
 import { getOrInsert } from '../../../src/base/get-or-insert.ts'
-import type { RecordLedger } from './record-ledger.ts'
 
 /** How long a broker gets to append a record that it has read from the network. */
 const APPEND_MS = 100
 
 /** A record that was sent with acks=0, and that may still arrive. */
 interface OneWay {
-  readonly id: number
+  readonly record: CountedRecord
   readonly client: string
   /** When its client first had no unread data in the network. */
   readAtMs: number
@@ -19,16 +29,20 @@ interface OneWay {
 /** Enters the sends in a scenario's history into the ledger. Their values are unique within a run. */
 export class ScenarioRecords {
   readonly #backend: SimBackend
-  readonly #ledger: RecordLedger
+  readonly #counter: RecordCounter
   /** By topic and value. The end of the scenario bounds it. */
   readonly #ids = new Map<string, Map<string, number>>()
+  /** By client. */
+  readonly #waiting = new Map<string, WaitingRecords>()
+  readonly #received = new Map<string, ReceivedRecords>()
+  /** Ends the wait of each pending send, by the index of its invocation. */
+  readonly #pending = new Map<number, () => void>()
   #oneWay: OneWay[] = []
 
-  /** `onTopic` is called before the first record of a topic is sent. */
-  constructor(backend: SimBackend, ledger: RecordLedger, onTopic: (topic: string) => void) {
+  constructor(backend: SimBackend, counter: RecordCounter) {
     this.#backend = backend
-    this.#ledger = ledger
-    backend.history.onEntry((entry) => this.#onEntry(entry, onTopic))
+    this.#counter = counter
+    backend.history.onEntry((entry) => this.#onEntry(entry))
     backend.world.afterStep(() => {
       if (this.#oneWay.length > 0) this.#checkOneWay()
     })
@@ -39,17 +53,48 @@ export class ScenarioRecords {
     return this.#ids.get(topic)?.get(decodePayload(value)) ?? null
   }
 
-  #onEntry({ kind, operation, process }: HistoryEntry, onTopic: (topic: string) => void): void {
+  /** Adds the waiting and received records that the history has for the client. */
+  complete(client: ClientState): ClientState {
+    const waiting = this.#waiting.get(client.id)?.state
+    const received = this.#received.get(client.id)?.state
+    return { ...client, ...(waiting && { waiting }), ...(received && { received }) }
+  }
+
+  #onEntry(entry: HistoryEntry): void {
+    const { kind, operation, process } = entry
+
     // A probe is a request that a correct producer would never send.
-    if (operation.op !== 'send' || operation.expects !== undefined) return
-    const { topic, value, acks } = operation
-    if (!this.#ids.has(topic)) onTopic(topic)
+    if (operation.op === 'send' && operation.expects === undefined) this.#onSend(entry, operation)
+
+    if (operation.op === 'poll' && kind === 'ok') {
+      const { topic, partition, records = [] } = operation
+      const received = getOrInsert(this.#received, actorOf(process), () => new ReceivedRecords())
+      received.add(records.map((record) => ({ ...record, topic, partition })))
+    }
+  }
+
+  #onSend({ kind, process, of }: HistoryEntry, send: SendOperation): void {
+    const { topic, partition, offset = -1, value, acks } = send
+    const { ledger, logs } = this.#counter
+    const client = actorOf(process)
+
+    logs.follow(topic)
     const ids = getOrInsert(this.#ids, topic, () => new Map<string, number>())
-    const id = getOrInsert(ids, value, () => this.#ledger.nextId())
-    if (kind === 'invoke') return
-    if (kind !== 'ok') return this.#ledger.fail()
-    this.#ledger.acknowledge(id, acks === 0)
-    if (acks === 0) this.#oneWay.push({ id, client: actorOf(process), readAtMs: Infinity })
+    const id = getOrInsert(ids, value, () => ledger.nextId(client))
+
+    if (kind === 'invoke') {
+      const waiting = getOrInsert(this.#waiting, client, () => new WaitingRecords())
+      this.#pending.set(of, waiting.add(send))
+      return
+    }
+
+    this.#pending.get(of)?.()
+    this.#pending.delete(of)
+    if (kind !== 'ok') return ledger.fail()
+
+    const record = { topic, partition, offset, id, ...textOf(send) }
+    this.#counter.acknowledge(record, acks)
+    if (acks === 0) this.#oneWay.push({ record, client, readAtMs: Infinity })
   }
 
   /** This schedules no event, because the scenario's trace must stay the same. */
@@ -64,7 +109,7 @@ export class ScenarioRecords {
           send.readAtMs = nowMs
       }
       const isSettled = nowMs - send.readAtMs >= APPEND_MS
-      if (isSettled) this.#ledger.acknowledge(send.id)
+      if (isSettled) this.#counter.endTransit(send.record)
       return !isSettled
     })
   }

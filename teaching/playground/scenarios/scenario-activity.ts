@@ -90,6 +90,10 @@ class ScenarioActivity implements Activity {
     this.#resume(true)
   }
 
+  get burst(): number {
+    return this.#sandbox.counter.incidents.burst
+  }
+
   apply(action: Action): void {
     this.#sandbox.apply(action)
     if (this.phase === 'running') this.#isChanged = true

@@ -20,8 +20,7 @@ type Name = keyof typeof SOLUTIONS
 
 const SEEDS = Array.from({ length: Number(process.env['CHALLENGE_SEEDS'] ?? 3) }, (_, at) => at + 1)
 const EVIDENCE: Readonly<Record<Name, RegExp>> = {
-  'lose-a-record':
-    /^Missing: \d+ of \d+ acknowledged records\. Record #\d+ was acknowledged at offset/,
+  'lose-a-record': /^Missing: \d+ acknowledged records?\. Record #\d+ was acknowledged at offset/,
   'write-a-duplicate': /^Duplicated: .* is at offsets \d+ and \d+ of orders-0\.$/,
   'skip-a-record': /^delivery-semantics \(G6\): #\d+ .* was never delivered to billing/,
   'defeat-acks-all': /^acknowledged-writes-survive \(D1\): #\d+ was acknowledged at offset/,

@@ -8,10 +8,8 @@ import {
   type Evidence,
   type LeaderRecord,
 } from '../../../../../teaching/playground/challenges/evidence.ts'
-import {
-  RecordCounter,
-  type PlacedRecord,
-} from '../../../../../teaching/playground/sandbox/record-counter.ts'
+import type { PlacedRecord } from '../../../../../fixture/observer/ledger/record-counter.ts'
+import { SandboxCounter } from '../../../../../teaching/playground/sandbox/sandbox-counter.ts'
 import { idOf } from '../../../../../teaching/playground/sandbox/record-id.ts'
 import {
   SandboxActivity,
@@ -151,7 +149,7 @@ describe('the record counter', () => {
   it("counts a scenario's records as its own history and final read do", LONG, () => {
     const options = { probes: [], keepGoing: false, onEvent: null, createKafkajs: null }
     const run = new SimRun(uncleanElection.plan(1), options)
-    const { ledger } = new RecordCounter(run.backend, {})
+    const { ledger } = new SandboxCounter(run.backend, () => [])
     const steps = run.steps()
     let step = steps.next(true)
     while (step.done !== true) {

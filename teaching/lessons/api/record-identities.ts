@@ -1,0 +1,110 @@
+import { textOf } from '../../../fixture/observer/client-records.ts'
+import type { Identify } from '../../../fixture/observer/ledger/log-reader.ts'
+import type { RecordLedger } from '../../../fixture/observer/ledger/record-ledger.ts'
+import { getOrInsert } from '../../../src/base/get-or-insert.ts'
+import type { ConsumerRecord, ProducerRecord, RecordMetadata } from '../../../src/client/index.ts'
+
+const LOG_APPEND_TIME = 1
+
+export interface Send {
+  readonly id: number
+  readonly content: string
+  readonly timestampMs: number
+  /** The number of offsets at which it has been seen, including truncated ones. */
+  places: number
+  isAcknowledged: boolean
+}
+
+type Place = Pick<RecordMetadata, 'partition' | 'offset' | 'timestampMs'>
+
+/**
+ * Matches the records in the logs to a lesson's sends by topic, text and timestamp, because an ID
+ * header would change the lesson's records. Sends that agree in all three are interchangeable: each
+ * copy goes to one of them that lacks a copy, so only a surplus counts as a duplicate.
+ */
+export class RecordIdentities {
+  readonly #ledger: RecordLedger
+  readonly #byContent = new Map<string, Send[]>()
+  readonly #byPlace = new Map<string, Send>()
+
+  constructor(ledger: RecordLedger) {
+    this.#ledger = ledger
+  }
+
+  /** Null once the ledger is full. */
+  add(client: string, record: ProducerRecord, timestampMs: number): Send | null {
+    if (this.#ledger.isFull) return null
+
+    const content = contentOf(record.topic, record)
+    const send = {
+      id: this.#ledger.nextId(client),
+      content,
+      timestampMs,
+      places: 0,
+      isAcknowledged: false,
+    }
+    getOrInsert(this.#byContent, content, () => []).push(send)
+    return send
+  }
+
+  readonly identifyCopy: Identify = ({ topic, partition }, record, batch) => {
+    const content = contentOf(topic, record)
+    const place = keyOf(content, { ...record, partition })
+    const known = this.#byPlace.get(place)
+    if (known !== undefined) return known.id
+
+    const timestampMs = batch.timestampType === LOG_APPEND_TIME ? null : record.timestampMs
+    const send = this.#chooseOwner(this.#sendsOf(content, timestampMs))
+    if (send === undefined) return null
+
+    this.#byPlace.set(place, send)
+    send.places += 1
+    return send.id
+  }
+
+  /** Returns the ID that the response acknowledges. The logs must have been inspected. */
+  acknowledge(sent: Send, place: Place): number {
+    const { content, timestampMs } = sent
+    const candidates = [
+      this.#byPlace.get(keyOf(content, place)),
+      ...this.#sendsOf(content, timestampMs),
+    ]
+
+    const send = candidates.find((each) => each?.isAcknowledged === false) ?? sent
+    send.isAcknowledged = true
+    return send.id
+  }
+
+  /** Null for a record that none of the lesson's producers has sent. */
+  identifyPolled(record: ConsumerRecord): number | null {
+    return this.#byPlace.get(keyOf(contentOf(record.topic, record), record))?.id ?? null
+  }
+
+  #sendsOf(content: string, timestampMs: number | null): readonly Send[] {
+    const sends = this.#byContent.get(content) ?? []
+    return timestampMs === null ? sends : sends.filter((each) => each.timestampMs === timestampMs)
+  }
+
+  #chooseOwner(sends: readonly Send[]): Send | undefined {
+    const unplaced = sends.find(({ places }) => places === 0)
+    if (unplaced !== undefined) return unplaced
+
+    // A retry follows the order of the first attempt.
+    const retried = sends.toSorted(
+      (a, b) => Number(a.isAcknowledged) - Number(b.isAcknowledged) || a.places - b.places,
+    )
+    const missing = retried.find(({ id }) => this.#ledger.copiesOf(id) === 0)
+
+    // Once the ledger is full, a surplus copy may belong to a send that it does not have.
+    return missing ?? (this.#ledger.isFull ? undefined : retried[0])
+  }
+}
+
+function contentOf(topic: string, record: Pick<ProducerRecord, 'key' | 'value'>): string {
+  const { key, value } = textOf(record)
+  return JSON.stringify([topic, key, value])
+}
+
+function keyOf(content: string, { partition, offset, timestampMs }: Place): string {
+  return `${partition} ${offset} ${timestampMs} ${content}`
+}
