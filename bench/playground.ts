@@ -1,7 +1,7 @@
 // Measures the page of `kafkette demo --html`, opened from a file. It needs Chromium, which runs
 // headless at 1366×768 with software rendering and an empty cache.
 //
-// start: The time from the navigation until the running cluster of the first lesson, or of the
+// start: The time from the navigation until the running cluster of the first screen, or of the
 // sandbox, is painted.
 //
 // frames: Plays the sandbox with three brokers and 20 records per second. A frame counts only if
