@@ -4,7 +4,13 @@ const SLICE_MS = 20
 
 /** Lets a long loop share the event loop: `if (slices.isOver) await slices.next()`. */
 export class TimeSlices {
-  #endMs = monotonicMs() + SLICE_MS
+  readonly #sliceMs: number
+  #endMs: number
+
+  constructor(sliceMs: number = SLICE_MS) {
+    this.#sliceMs = sliceMs
+    this.#endMs = monotonicMs() + sliceMs
+  }
 
   get isOver(): boolean {
     return monotonicMs() >= this.#endMs
@@ -12,6 +18,6 @@ export class TimeSlices {
 
   async next(): Promise<void> {
     await nextTurn()
-    this.#endMs = monotonicMs() + SLICE_MS
+    this.#endMs = monotonicMs() + this.#sliceMs
   }
 }

@@ -77,6 +77,8 @@ export interface ParsedSchema {
   encodeJson(text: string, options?: EncodeOptions): Buffer
   /** The inverse of `encodeJson`. Returns one line. */
   decodeJson(payload: Buffer): string
+  /** The full name of a payload's message, which only Protobuf has. */
+  messageName?(payload: Buffer): string
 }
 
 export interface ParseOptions {

@@ -1,13 +1,14 @@
-import type { Offset, TimestampMs } from '../../base/ids.ts'
+import { present } from '../../base/assert.ts'
+import type { BrokerId, Offset, TimestampMs } from '../../base/ids.ts'
 import type { TopicPartition } from '../../base/topic-partition.ts'
 import { listOffsetsApi } from '../../wire/messages/02-list-offsets.ts'
 import { deleteRecordsApi } from '../../wire/messages/21-delete-records.ts'
 import { AdminOperations } from './admin-channel.ts'
 import { requestTopics } from '../by-topic.ts'
+import { fetchCall, type FetchedPartition, type FetchQuery } from './fetch-call.ts'
 import { requestFromLeaders } from './leader-calls.ts'
 import { FIRST_VERSION_WITH_ONE_OFFSET, type OffsetQuery } from '../consumer/offset-lookup.ts'
 import { countRecords, type OffsetRange, type RecordCount } from './record-count.ts'
-import { readTransactionOutcomes, type TransactionOutcomes } from './transaction-outcomes.ts'
 
 const CONSUMER_REPLICA_ID = -1
 
@@ -76,8 +77,15 @@ export class AdminRecords extends AdminOperations {
   }
 
   /** @internal */
-  transactions(range: OffsetRange): Promise<TransactionOutcomes> {
-    return readTransactionOutcomes(this.channel, range)
+  async fetch(leader: BrokerId, query: FetchQuery, timeoutMs: number): Promise<FetchedPartition> {
+    const what = `fetch from broker ${leader}`
+    const { body } = await this.channel.request({
+      ...fetchCall(query),
+      what,
+      to: leader,
+      timeoutMs,
+    })
+    return present(body.responses[0]?.partitions[0], 'the fetched partition')
   }
 
   /** Deletes the records before each offset and returns the new log start offsets. */

@@ -1,14 +1,11 @@
 import { present } from '../../base/assert.ts'
 import type { Offset } from '../../base/ids.ts'
 import type { TopicPartition } from '../../base/topic-partition.ts'
-import { fetchApi, type FetchResponse } from '../../wire/messages/01-fetch.ts'
 import type { AdminChannel } from './admin-channel.ts'
 import { FetchedData } from '../consumer/fetched-data.ts'
+import { fetchCall, type FetchedPartition } from './fetch-call.ts'
 import { requestFromLeaders } from './leader-calls.ts'
 
-const READ_UNCOMMITTED = 0
-const READ_COMMITTED = 1
-const LAST_VERSION_WITH_NAMES = 12
 const FETCH_BYTES = 65_536
 
 export interface OffsetRange extends TopicPartition {
@@ -57,26 +54,17 @@ export async function countRecords(
   return { committed, unstable: 0 }
 }
 
-export async function fetchFrom(
+async function fetchFrom(
   channel: AdminChannel,
   { topic, partition }: TopicPartition,
-  fetchOffset: Offset,
-  isCommittedOnly = true,
-): Promise<FetchResponse['responses'][number]['partitions'][number]> {
+  offset: Offset,
+): Promise<FetchedPartition> {
   const outcomes = await requestFromLeaders({
     channel,
     what: 'count records',
     items: [{ topic, partition }],
-    call: () => ({
-      api: fetchApi,
-      limits: { max: LAST_VERSION_WITH_NAMES },
-      body: () => ({
-        isolationLevel: isCommittedOnly ? READ_COMMITTED : READ_UNCOMMITTED,
-        topics: [
-          { topic, partitions: [{ partition, fetchOffset, partitionMaxBytes: FETCH_BYTES }] },
-        ],
-      }),
-    }),
+    call: () =>
+      fetchCall({ topic, partition, offset, maxBytes: FETCH_BYTES, isCommittedOnly: true }),
     read: ({ responses }) =>
       responses
         .flatMap(({ partitions }) => partitions)

@@ -87,6 +87,10 @@ class ProtobufSchema implements ParsedSchema {
     )
   }
 
+  messageName(payload: Buffer): string {
+    return splitPayload(this.file, payload)[0].fullName
+  }
+
   decodeJson(payload: Buffer): string {
     return printJsonMessage(this.#types, ...splitPayload(this.file, payload))
   }

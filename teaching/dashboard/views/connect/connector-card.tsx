@@ -1,23 +1,17 @@
 import type { JSX } from 'preact'
+import { useState } from 'preact/hooks'
 import type { WorkerState } from '../../../../fixture/observer/model/frame.ts'
-import type {
-  ConnectorRow,
-  RecordPage,
-  RecordRow,
-} from '../../../../fixture/observer/model/responses.ts'
+import type { ConnectorRow } from '../../../../fixture/observer/model/responses.ts'
 import { ActionButton } from '../../components/action-button.tsx'
 import { StateBadge } from '../../components/badge.tsx'
-import { Problem } from '../../components/problem.tsx'
+import { ConfirmDialog } from '../../components/confirm-dialog.tsx'
 import { Table } from '../../components/table.tsx'
 import { formatCount } from '../../format.ts'
 import { useDashboard } from '../../state/context.ts'
 import { linkTo } from '../../state/location.ts'
-import { usePolling, withQuery } from '../../state/requests.ts'
+import { request } from '../../state/requests.ts'
 import { totalsOf } from '../partition-totals.ts'
-import { Bytes } from '../record-table.tsx'
-
-const DEAD_LETTER_REFRESH_MS = 2000
-const SHOWN_DEAD_LETTERS = 5
+import { RecordBrowser } from '../records/record-browser.tsx'
 
 interface ConnectorCardProps {
   readonly connector: ConnectorRow
@@ -26,30 +20,17 @@ interface ConnectorCardProps {
 
 export function ConnectorCard({ connector: row, workers }: ConnectorCardProps): JSX.Element {
   const { name, type, className, connector, tasks, deadLetterTopic } = row
-  const isPaused = connector.state === 'PAUSED' || connector.state === 'STOPPED'
-  const button = (verb: string): JSX.Element => (
-    <ActionButton
-      verb={verb}
-      target={`connector ${name}`}
-      call={{
-        method: 'POST',
-        path: `control/connect/connectors/${encodeURIComponent(name)}/${verb.toLowerCase()}`,
-      }}
-    />
-  )
   const workerName = (address: string): string => {
     const worker = workers.find((each) => each.address === address)
     return worker === undefined ? `${address} (gone)` : `Worker ${worker.id}`
   }
+
   return (
     <article class="card connector" aria-label={`Connector ${name}`}>
       <div class="heading">
         <h3>{name}</h3>
         <span class="muted">{`${type} · ${className.split('.').at(-1)}`}</span>
-        <div class="buttons filters">
-          {button(isPaused ? 'Resume' : 'Pause')}
-          {button('Restart')}
-        </div>
+        <ConnectorActions name={name} state={connector.state} />
       </div>
       <Table
         noun={`instances of ${name}`}
@@ -61,12 +42,62 @@ export function ConnectorCard({ connector: row, workers }: ConnectorCardProps): 
         columns={[
           { title: 'Instance', cell: ({ title }) => title },
           { title: 'State', cell: ({ state }) => <StateBadge state={state} /> },
-          { title: 'Worker', cell: ({ worker }) => workerName(worker) },
+          { title: 'Worker', isSecondary: true, cell: ({ worker }) => workerName(worker) },
           { title: 'Error', kind: 'text', cell: ({ trace }) => <Trace trace={trace} /> },
         ]}
       />
       {deadLetterTopic !== null && <DeadLetters topic={deadLetterTopic} />}
     </article>
+  )
+}
+
+function ConnectorActions({
+  name,
+  state,
+}: {
+  readonly name: string
+  readonly state: string
+}): JSX.Element {
+  const [isDeleting, setIsDeleting] = useState(false)
+  const path = `control/connect/connectors/${encodeURIComponent(name)}`
+  const target = `connector ${name}`
+
+  const button = (verb: string): JSX.Element => (
+    <ActionButton
+      verb={verb}
+      target={target}
+      call={{ method: 'POST', path: `${path}/${verb.toLowerCase()}` }}
+    />
+  )
+  const remove = async (): Promise<string> => {
+    await request({ method: 'DELETE', path })
+    return `Deleted ${target}.`
+  }
+
+  return (
+    <div class="buttons filters">
+      {button(state === 'PAUSED' || state === 'STOPPED' ? 'Resume' : 'Pause')}
+      {button('Restart')}
+      <a
+        class="button"
+        aria-label={`Edit ${target}`}
+        href={linkTo('connect', name, { tab: 'config' })}
+      >
+        Edit
+      </a>
+      <button class="danger" aria-label={`Delete ${target}`} onClick={() => setIsDeleting(true)}>
+        Delete
+      </button>
+      {isDeleting && (
+        <ConfirmDialog
+          title={`Delete ${target}?`}
+          verb="Delete connector"
+          loss="This stops its tasks and permanently deletes its config, including its secrets. Its topics and offsets stay, so a new connector with this name continues from them."
+          onConfirm={remove}
+          onClose={() => setIsDeleting(false)}
+        />
+      )}
+    </div>
   )
 }
 
@@ -85,54 +116,13 @@ function Trace({ trace }: { readonly trace: string | null }): JSX.Element {
 function DeadLetters({ topic }: { readonly topic: string }): JSX.Element {
   const partitions = useDashboard().frame.partitions.filter((each) => each.topic === topic)
   const { offsets } = totalsOf(partitions)
-  const path = offsets === 0 ? null : withQuery('api/records', { topic })
-  const { value, error } = usePolling<RecordPage>(path, DEAD_LETTER_REFRESH_MS)
-  const origin = (record: RecordRow): string => {
-    const [from, partition, offset] = ['topic', 'partition', 'offset'].map((field) =>
-      errorHeader(record, field),
-    )
-    return from === undefined ? '–' : `${from}-${partition} at ${offset}`
-  }
+
   return (
     <>
       <h4>
         {formatCount(offsets, 'dead letter')} in <a href={linkTo('topics', topic)}>{topic}</a>
       </h4>
-      <Problem error={error} />
-      {value !== null && (
-        <Table
-          noun="dead letters"
-          rows={value.records}
-          pageSize={SHOWN_DEAD_LETTERS}
-          empty=""
-          columns={[
-            { title: 'Origin', cell: origin },
-            {
-              title: 'Value',
-              kind: 'text',
-              cell: (record) => <Bytes payload={record.value} absent="tombstone" />,
-            },
-            {
-              title: 'Error',
-              kind: 'text',
-              cell: describeError,
-            },
-          ]}
-        />
-      )}
+      {offsets > 0 && <RecordBrowser topic={topic} isEmbedded />}
     </>
   )
-}
-
-/** The message alone often only names the stage, so the root cause follows it. */
-function describeError(record: RecordRow): string {
-  const message = errorHeader(record, 'exception.message')
-  if (message === undefined) return 'Unknown without errors.deadletterqueue.context.headers.enable'
-  const lines = errorHeader(record, 'exception.stacktrace')?.split('\n') ?? []
-  const cause = lines.findLast((line) => line.startsWith('Caused by: '))
-  return `${message} ${cause?.replace(/^Caused by: (\S+: )?/, '') ?? ''}`
-}
-
-function errorHeader({ headers }: RecordRow, field: string): string | undefined {
-  return headers.find(({ name }) => name === `__connect.errors.${field}`)?.value?.text
 }
