@@ -7,7 +7,9 @@ import type { Configs, Lesson } from '../../../../teaching/lessons/index.ts'
 import { ConnectWorkers } from '../../../../teaching/playground/connect-workers.ts'
 import { Admin } from '../../../../src/client/index.ts'
 import { DEFAULTS, EXPECTED_ANSWERS } from '../../../support/lessons/expected-answers.ts'
+import { EXPECTED_INCIDENTS } from '../../../support/lessons/expected-incidents.ts'
 import { playLesson } from '../../../support/lessons/play-lesson.ts'
+import { listEarlyTerms } from '../../../support/lessons/untaught-terms.ts'
 import { itSampled, LONG } from '../../../support/tiers/long-tests.ts'
 
 const PORTABLE = LESSONS.filter(isPortable)
@@ -48,9 +50,12 @@ describe.each(PORTABLE)('lesson $name', (lesson) => {
 
   itSampled(variants)('uses its settings and gives the answers of %s', async (variant, changes) => {
     const usedConfigs = watchConfigs()
-    const { rounds } = await playLesson(lesson, { changes })
+    const { rounds, incidents } = await playLesson(lesson, { changes })
+    expect(incidents).toEqual(EXPECTED_INCIDENTS[lesson.name]?.[variant] ?? [])
     expect(rounds.map(({ answer }) => answer)).toEqual(EXPECTED_ANSWERS[lesson.name]?.[variant])
     for (const { answer, choices } of rounds) expect(choices).toContain(answer)
+    expect(listEarlyTerms(lesson.name, rounds)).toEqual([])
+
     const shown = listSettings(lesson.settings ?? {}, changes)
     for (const { name, value } of shown) expect(usedConfigs()).toContain(`${name}=${value}`)
   })
