@@ -15,23 +15,35 @@
 // the page has received a Produce message. ROUNDS pairs alternate their order. The processes are
 // replaced after three pairs, and their first pair is a warm-up.
 //
-//   npm run bench dashboard [page|throughput] [ROUNDS]
+// search: Searches 1,000,000 records in six partitions ROUNDS times, with the requests that the page
+// sends. They have UUID keys and values of 200 bytes, and only the oldest matches. Meanwhile a producer
+// times single writes to the same broker, and samples its resident memory without mapped files.
+//
+//   npm run bench dashboard [page|throughput|search] [ROUNDS]
 //
 // ROUNDS is 9 by default.
-import { buildPackage } from './support/contenders.ts'
+import { fileURLToPath } from 'node:url'
+import { buildPackage, BUILT_MAIN } from './support/contenders.ts'
 import { launchChromium } from './support/chromium.ts'
 import { flowWatcher, measurePage, VIEWPORT } from './support/dashboard-page.ts'
+import { measureSearch } from './support/dashboard-search.ts'
+import { printFigures } from './support/figures.ts'
 import { positiveInteger } from './support/options.ts'
 import { comparePairs } from './support/paired-starts.ts'
 
 const [part, rounds = '9'] = process.argv.slice(3)
-if (part !== undefined && part !== 'page' && part !== 'throughput') {
-  throw new Error(`Expected "page" or "throughput", not "${part}"`)
+if (part !== undefined && !['page', 'throughput', 'search'].includes(part)) {
+  throw new Error(`Expected "page", "throughput" or "search", not "${part}"`)
 }
+const runs = (name: string): boolean => (part ?? name) === name
+
 buildPackage()
+if (runs('search'))
+  printFigures(await measureSearch(fileURLToPath(BUILT_MAIN), positiveInteger(rounds)))
+
 await using browser = await launchChromium()
-if (part !== 'throughput') console.table(await measurePage(browser, positiveInteger(rounds)))
-if (part !== 'page') {
+if (runs('page')) console.table(await measurePage(browser, positiveInteger(rounds)))
+if (runs('throughput')) {
   await using page = await browser.newPage({ viewport: VIEWPORT })
   const watch = await flowWatcher(page)
   const sides = { plain: { flags: [], watch }, changed: { flags: ['--dashboard'], watch } }

@@ -1,0 +1,184 @@
+// Searches a topic as the dashboard's page does, for text that only its oldest record contains.
+import assert from 'node:assert/strict'
+import { randomUUID } from 'node:crypto'
+import { LaunchedProcess } from '../../fixture/launch/process/launched-process.ts'
+import { realPorts } from '../../fixture/launch/real-ports.ts'
+import type { RecordPage } from '../../fixture/observer/model/records.ts'
+import { schemaPrefix } from '../../platform/registry/client/wire-format.ts'
+import { parseAvroSchema } from '../../platform/registry/formats/avro/avro-schema.ts'
+import { Producer } from '../../src/client/index.ts'
+import { sleep } from '../../src/real/system-timers.ts'
+import { median, rounded, type Figures } from './figures.ts'
+import { anonymousResidentMib, cpuMs } from './process-figures.ts'
+
+const RECORDS = 1_000_000
+const VALUE_BYTES = 200
+const PARTITIONS = 6
+/** This many distinct records are sent at a time. They repeat, but not within a batch. */
+const DISTINCT_RECORDS = 10_000
+const NEEDLE = 'Zürich'
+const PROBE_INTERVAL_MS = 5
+const IDLE_MS = 2000
+const TIMEOUT_MS = 60_000
+const FIELDS = {
+  id: 'long',
+  customer: 'string',
+  city: 'string',
+  cents: 'int',
+  isPaid: 'boolean',
+  note: 'string',
+}
+const SCHEMA = JSON.stringify({
+  type: 'record',
+  name: 'Order',
+  fields: Object.entries(FIELDS).map(([name, type]) => ({ name, type })),
+})
+const CASES = [
+  { name: 'JSON', compression: 'none', isAvro: false },
+  { name: 'JSON, gzip', compression: 'gzip', isAvro: false },
+  { name: 'Avro', compression: 'none', isAvro: true },
+] as const
+
+type Encode = (order: object) => Buffer
+
+/** `main` is the path of the command line program. */
+export async function measureSearch(
+  main: string,
+  rounds: number,
+): Promise<ReadonlyMap<string, Figures>> {
+  const figures = new Map<string, Figures>()
+  for (const { name, compression, isAvro } of CASES) {
+    const args = [main, 'start', '--json', '--port', '0', '--dashboard', '--registry']
+    const server = new LaunchedProcess([process.execPath, ...args], { name: 'kafkette start' })
+    let producer: Producer | undefined
+
+    try {
+      const [line] = await server.waitForOutput(/.+\n/, 'stdout', TIMEOUT_MS)
+      const { bootstrapServers = '', dashboardUrl: url = '' } = JSON.parse(line) as Record<
+        string,
+        string
+      >
+      await call('PUT', `${url}/control/topics/orders`, { partitions: PARTITIONS })
+      await call('PUT', `${url}/control/topics/probe`, { partitions: 1 })
+
+      const properties = {
+        'bootstrap.servers': bootstrapServers,
+        'compression.type': compression,
+        'linger.ms': '0',
+      }
+      producer = new Producer(properties, realPorts())
+      await fill(
+        producer,
+        isAvro ? await registerSchema(url) : (order) => Buffer.from(JSON.stringify(order)),
+      )
+      figures.set(name, await measure(url, server.pid, producer, rounds))
+    } finally {
+      await producer?.close()
+      server.child.stdin.end()
+      await server.wait(TIMEOUT_MS)
+    }
+  }
+  return figures
+}
+
+async function registerSchema(dashboardUrl: string): Promise<Encode> {
+  const { url } = await call<{ url: string }>('GET', `${dashboardUrl}/control/registry`)
+  const { id } = await call<{ id: number }>('POST', `${url}/subjects/orders-value/versions`, {
+    schema: SCHEMA,
+  })
+  const schema = parseAvroSchema(SCHEMA)
+  return (order) => Buffer.concat([schemaPrefix(id), schema.encode(order)])
+}
+
+async function fill(producer: Producer, encode: Encode): Promise<void> {
+  const recordOf = (id: number, city: string): { topic: string; key: Buffer; value: Buffer } => {
+    const order = { id, customer: randomUUID(), city, cents: id * 7, isPaid: true, note: '' }
+    const note = ''.padEnd(VALUE_BYTES - encode(order).length, 'Leave it at the door. ')
+    return { topic: 'orders', key: Buffer.from(randomUUID()), value: encode({ ...order, note }) }
+  }
+  const records = Array.from({ length: DISTINCT_RECORDS }, (_, id) => recordOf(id, 'Lisbon'))
+
+  for (let sent = 0; sent < RECORDS; sent += DISTINCT_RECORDS) {
+    const next = sent === 0 ? records.with(0, recordOf(0, NEEDLE)) : records
+    await Promise.all(next.map((record) => producer.send(record)))
+  }
+}
+
+async function measure(
+  url: string,
+  pid: number,
+  producer: Producer,
+  rounds: number,
+): Promise<Figures> {
+  const idle = await probe(producer, pid, () => sleep(IDLE_MS))
+
+  const timesMs: number[] = []
+  const cpuBeforeMs = cpuMs(pid)
+  const busy = await probe(producer, pid, async () => {
+    for (let round = 0; round < rounds; round += 1) timesMs.push(await timeSearch(url))
+  })
+
+  return {
+    'search, median ms': Math.round(median(timesMs)),
+    'search, slowest ms': Math.round(Math.max(...timesMs)),
+    'server CPU per search, ms': Math.round((cpuMs(pid) - cpuBeforeMs) / rounds),
+    ...Object.fromEntries(
+      Object.keys(idle).flatMap((name) => [
+        [`${name}, no search`, idle[name]!] as const,
+        [`${name}, searching`, busy[name]!] as const,
+      ]),
+    ),
+  }
+}
+
+/** Times single acks=all writes to another topic during `work`, and samples the server's memory. */
+async function probe(producer: Producer, pid: number, work: () => Promise<void>): Promise<Figures> {
+  const latenciesMs: number[] = []
+  const done = new AbortController()
+  let peakMib = 0
+
+  const write = async (): Promise<void> => {
+    while (!done.signal.aborted) {
+      const startMs = performance.now()
+      await producer.send({ topic: 'probe', key: null, value: Buffer.alloc(VALUE_BYTES) })
+      latenciesMs.push(performance.now() - startMs)
+      peakMib = Math.max(peakMib, anonymousResidentMib(pid))
+      await sleep(PROBE_INTERVAL_MS)
+    }
+  }
+  await Promise.all([write(), work().finally(() => done.abort())])
+
+  latenciesMs.sort((a, b) => a - b)
+  return {
+    'peak MiB': Math.round(peakMib),
+    'produce p50 ms': rounded(median(latenciesMs)),
+    'produce p99 ms': rounded(latenciesMs[Math.floor(latenciesMs.length * 0.99)]!),
+    'produce max ms': rounded(latenciesMs.at(-1)!),
+  }
+}
+
+async function timeSearch(url: string): Promise<number> {
+  const startMs = performance.now()
+  const total = { scanned: 0, matches: 0 }
+  let before: string | null = null
+  do {
+    const query = { topic: 'orders', search: NEEDLE, transactions: true, before }
+    const page: RecordPage = await call('POST', `${url}/api/records/query`, query)
+    total.scanned += page.scanned
+    total.matches += page.records.length
+    before = page.older
+  } while (before !== null)
+
+  assert.deepEqual(total, { scanned: RECORDS, matches: 1 })
+  return performance.now() - startMs
+}
+
+async function call<Body>(method: string, url: string, body?: object): Promise<Body> {
+  const headers = { 'content-type': 'application/json' }
+  const response = await fetch(url, {
+    method,
+    ...(body && { headers, body: JSON.stringify(body) }),
+  })
+  if (!response.ok) throw new Error(`${method} ${url} failed: ${await response.text()}`)
+  return (await response.json()) as Body
+}
