@@ -116,8 +116,9 @@ async function openSandbox(browser: Browser, url: string): Promise<Page> {
   const page = await browser.newPage({ viewport: VIEWPORT })
   await page.goto(`${url}#flow?sandbox`)
   await page.locator('header').getByText('Running').waitFor()
-  await page.getByRole('button', { name: 'Producers' }).click()
+  await page.getByRole('button', { name: 'More actions for producer-1' }).click()
   await page.getByRole('group', { name: 'Records per second' }).getByText('20').click()
+  await page.keyboard.press('Escape')
   await sleep(WARM_UP_MS)
   return page
 }

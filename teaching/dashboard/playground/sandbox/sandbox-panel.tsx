@@ -1,7 +1,7 @@
 import type { JSX } from 'preact'
 import { useMemo, useRef } from 'preact/hooks'
 import type { SandboxState } from '../../../../fixture/observer/model/sandbox.ts'
-import { awaitsResult } from '../player.ts'
+import { awaitsResult, type Player } from '../player.ts'
 import { DEFAULT_SEED } from '../run-request.ts'
 import type { Playground } from '../use-playground.ts'
 import { ChallengeBrief, ControlsKey, ScenarioBrief } from './briefs.tsx'
@@ -40,8 +40,7 @@ interface PanelProps {
 
 function Panel({ playground, state, next }: PanelProps): JSX.Element {
   const { player, attempt, dismiss } = playground.controls
-  const { incident, activity } = playground.state
-  const { scenario } = activity
+  const { scenario } = playground.state.activity
   const { challenge } = state
   const root = useRef<HTMLElement>(null)
 
@@ -64,29 +63,11 @@ function Panel({ playground, state, next }: PanelProps): JSX.Element {
   return (
     <SandboxContext.Provider value={sandbox}>
       <section ref={root} class="sandbox" aria-labelledby="sandbox-title" tabIndex={-1}>
-        <div class="brief" role="group" aria-label="Description" tabIndex={0}>
-          <h2 id="sandbox-title">{challenge?.title ?? scenario?.name ?? 'Sandbox'}</h2>
-          <div role="alert">
-            {incident !== null && challenge?.verdict !== 'solved' && (
-              <p class="callout bad">{incident.text}</p>
-            )}
-          </div>
-          {challenge !== undefined && <ChallengeBrief challenge={challenge} />}
-          {scenario !== undefined && (
-            <ScenarioBrief scenario={scenario} onSeek={(atMs) => attempt(player.seek(atMs))} />
-          )}
-          {(challenge ?? scenario) === undefined && (
-            <p class="wide-only">
-              Send a record, kill a broker or cut a link, and see whether every record survives.
-            </p>
-          )}
-          <Notice notice={state.notice} />
-          {listProblems(state).map((problem) => (
-            <p key={problem} class="callout warn">
-              {problem}
-            </p>
-          ))}
-        </div>
+        <Brief
+          playground={playground}
+          state={state}
+          onContinue={() => proceed(continuation(player))}
+        />
         <Counter state={state} />
         {(scenario?.outcome ?? challenge?.explanation ?? null) === null && <ControlsKey />}
         <div class="guide-action">
@@ -102,6 +83,53 @@ function Panel({ playground, state, next }: PanelProps): JSX.Element {
       </section>
     </SandboxContext.Provider>
   )
+}
+
+interface BriefProps extends Omit<PanelProps, 'next'> {
+  readonly onContinue: () => void
+}
+
+function Brief({ playground, state, onContinue }: BriefProps): JSX.Element {
+  const { player, attempt } = playground.controls
+  const { incident, activity } = playground.state
+  const { scenario } = activity
+  const { challenge } = state
+  const isSolved = challenge?.verdict === 'solved'
+
+  return (
+    <div class="brief" role="group" aria-label="Description" tabIndex={0}>
+      <div class="standing">
+        <h2 id="sandbox-title">{challenge?.title ?? scenario?.name ?? 'Sandbox'}</h2>
+        {incident !== null && isSolved && (
+          <button type="button" class="quiet" onClick={onContinue}>
+            Continue
+          </button>
+        )}
+      </div>
+      <div role="alert">
+        {incident !== null && !isSolved && <p class="callout bad">{incident.text}</p>}
+      </div>
+      {challenge !== undefined && <ChallengeBrief challenge={challenge} />}
+      {scenario !== undefined && (
+        <ScenarioBrief scenario={scenario} onSeek={(atMs) => attempt(player.seek(atMs))} />
+      )}
+      {(challenge ?? scenario) === undefined && (
+        <p class="wide-only">
+          Send a record, kill a broker or cut a link, and see whether every record survives.
+        </p>
+      )}
+      <Notice notice={state.notice} />
+      {listProblems(state).map((problem) => (
+        <p key={problem} class="callout warn">
+          {problem}
+        </p>
+      ))}
+    </div>
+  )
+}
+
+function continuation(player: Player): NextAction {
+  return { label: 'Continue', run: async () => player.setMode('playing') }
 }
 
 /** Null if the next action is in the picture. */
@@ -121,11 +149,11 @@ function chooseNextAction({ state, controls, catalogue }: Playground): NextActio
     return { label, run: () => addressBar.begin({ setup, seed: DEFAULT_SEED }) }
   }
 
-  const play = async (): Promise<void> => player.setMode('playing')
+  const play = continuation(player)
   if (challenge?.hasTest === true && challenge.verdict !== 'testing') {
-    return { label: 'Run the test', run: () => player.act({ kind: 'run-test' }).then(play) }
+    return { label: 'Run the test', run: () => player.act({ kind: 'run-test' }).then(play.run) }
   }
-  if (mode === 'paused') return { label: 'Continue', run: play }
+  if (mode === 'paused') return play
   if (awaitsResult(state))
     return { label: 'Show the verdict', run: async () => player.setMode('skipping') }
 
@@ -134,13 +162,13 @@ function chooseNextAction({ state, controls, catalogue }: Playground): NextActio
   return { label: 'Repair everything', run: () => player.act({ kind: 'repair' }) }
 }
 
-function listProblems({ nodes, clients, connectors }: SandboxState): readonly string[] {
+/** A client's errors come and go with its retries, so only its menu shows them. */
+function listProblems({ nodes, connectors }: SandboxState): readonly string[] {
   const sources = [
     ...nodes.map(({ id, isBroker, error }) => ({
       name: `${isBroker ? 'Broker' : 'Controller'} ${id}`,
       error,
     })),
-    ...clients.filter(({ process }) => process === 'running'),
     ...connectors,
   ]
 
