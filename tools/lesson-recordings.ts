@@ -39,6 +39,7 @@ export async function recordRun(
   live: LiveLessons,
   name: string,
   changes: Configs = {},
+  onResult?: () => Promise<void>,
 ): Promise<RecordedRun> {
   const { runner } = live
   runner.start(name, changes)
@@ -54,6 +55,7 @@ export async function recordRun(
     const { steps, last } = stepsOf(present(live.replay, 'a recording'), shown)
     rounds.push({ ...text, explanation, answer, facts, steps })
     shown = last
+    await onResult?.()
     runner.advance(step)
   }
   return { changes, exhibits, rounds }

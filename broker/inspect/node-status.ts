@@ -1,5 +1,6 @@
 import type { RoleKind } from '../controller/quorum/quorum-state.ts'
 import type { AwaitedMember } from '../group/awaited-members.ts'
+import { ResourceType } from '../metadata/configs-image.ts'
 import type { MetadataImage } from '../metadata/image.ts'
 import { isInternalTopic } from '../metadata/topic-name.ts'
 import type { Partition } from '../replica/partition.ts'
@@ -47,6 +48,8 @@ export interface TopicStatus {
   readonly name: string
   readonly id: string
   readonly isInternal: boolean
+  /** The topic's own value of `unclean.leader.election.enable`, if it has one. */
+  readonly uncleanElection?: string
   readonly partitions: readonly PartitionStatus[]
 }
 
@@ -147,6 +150,9 @@ export function readMetadata(image: MetadataImage): MetadataStatus {
       name,
       id,
       isInternal: isInternalTopic(name),
+      uncleanElection: image.configs
+        .of(ResourceType.TOPIC, name)
+        .get('unclean.leader.election.enable'),
       partitions: [...partitions.values()].map(
         ({ partition, leader, leaderEpoch, replicas, isr }) => ({
           partition,

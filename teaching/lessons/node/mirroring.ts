@@ -249,6 +249,8 @@ async function processOnPrimary(setup: Setup, last: string): Promise<void> {
   await env.step(`${GROUP} processes the orders up to ${last}`)
   const client = env.client('billing-1')
   const isDone = consumeAndCommit(setup, client, TOPIC, watch.source.processed, last)
+  // The handler ignores the records after `last`, so the next consumer does not repeat them.
+  env.host.counter.exempt(GROUP)
   await env.until(`${GROUP} to process ${last}`, isDone)
   await env.during(`${GROUP} to stop`, () => client.stop())
 }

@@ -154,7 +154,7 @@ export class FixtureHost implements LessonHost {
     })
 
     const links = followers.map((to) => ({ id: `${leader}>${to}`, from: leader, to }))
-    this.#stalls.set(`faults/${fault.id}`, links)
+    this.#stalls.set(`/faults/${fault.id}`, links)
     return fault
   }
 

@@ -9,6 +9,7 @@ import type { RecordedRun } from '../../../teaching/playground/lessons/recorded-
 import { RECORDINGS } from '../../../teaching/playground/lessons/recordings.ts'
 import { recordRun } from '../../../tools/lesson-recordings.ts'
 import { DEFAULTS, EXPECTED_ANSWERS } from './expected-answers.ts'
+import { describeIncident, EXPECTED_INCIDENTS } from './expected-incidents.ts'
 
 /** `test:system` runs these. They stall, kill, lose a response, compact and have a recording. */
 export const QUICK_LESSONS = ['failover', 'idempotence', 'compaction', 'connect', 'schemas']
@@ -67,9 +68,21 @@ export function defaultAnswers(name: string) {
 export async function runLive(context: TestContext, name: string) {
   const recorded = NODE_LESSONS.find((lesson) => lesson.name === name)
   const { rounds } = await (recorded === undefined
-    ? recordRun((await startLive(context)).live, name)
+    ? checkIncidents(context, name)
     : checkRecording(context, recorded, {}))
   return rounds.map(({ answer }) => answer)
+}
+
+/** Runs a portable lesson, whose frames must show the same incidents as in the simulator. */
+async function checkIncidents(context: TestContext, name: string) {
+  const { live, source } = await startLive(context)
+  const incidents: string[] = []
+  const run = await recordRun(live, name, {}, async () => {
+    incidents.push(...live.amend(await source.frame()).incidents.map(describeIncident))
+  })
+
+  context.expect(incidents).toEqual(EXPECTED_INCIDENTS[name]?.[DEFAULTS] ?? [])
+  return run
 }
 
 /** Runs a lesson that needs Node, and compares its texts and answers with the page's recording. */

@@ -7,6 +7,7 @@ import type {
   Observation,
 } from '../../../teaching/lessons/index.ts'
 import { SimLessonHost } from '../../../teaching/playground/lessons/sim-host.ts'
+import { describeIncident } from './expected-incidents.ts'
 
 /** The runners allow an action no more. */
 const TIMEOUT_MS = 30_000
@@ -50,11 +51,13 @@ export async function playLesson(lesson: Lesson, options: PlayOptions = {}) {
   const { host, env, world } = sim
   onStart?.(host)
   const rounds: PlayedRound[] = []
+  const incidents: string[] = []
   for (const round of await sim.run(() => prepareLesson(lesson, env, changes), 2 * TIMEOUT_MS)) {
     await sim.idle(readingMs)
     const startMs = env.nowMs()
     const observation = await sim.run(round.act)
     rounds.push({ ...round, ...observation, durationMs: env.nowMs() - startMs })
+    incidents.push(...host.stage.observer.frame().incidents.map(describeIncident))
   }
-  return { rounds, traceHash: world.trace.hash() }
+  return { rounds, incidents, traceHash: world.trace.hash() }
 }
