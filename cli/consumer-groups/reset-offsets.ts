@@ -1,5 +1,6 @@
 import { hasErrorCode } from '../../src/base/errors.ts'
 import { topicPartitionKey, type TopicPartition } from '../../src/base/topic-partition.ts'
+import { clampToLog } from '../../src/client/admin/log-offsets.ts'
 import type { Admin } from '../../src/client/index.ts'
 import { readTextFile } from '../command-config.ts'
 import { withPlainMessage, printGroupError, withJavaClass } from '../groups/group-action.ts'
@@ -111,10 +112,8 @@ function newOffsets(scope: Scope): Promise<readonly NewOffset[]> {
     withOffsets(partitions, await offsets)
   if (options.has('to-offset')) {
     const offset = options.number('to-offset') ?? 0
-    return clampToLog(
-      admin,
-      partitions.map((each) => ({ ...each, offset })),
-    )
+    const wanted = partitions.map((each) => ({ ...each, offset }))
+    return withJavaClass(clampToLog(admin.records, wanted))
   }
   if (options.has('to-earliest')) return at(earliestOffsets(admin, partitions))
   if (options.has('to-latest')) return at(latestOffsets(admin, partitions))
@@ -146,7 +145,7 @@ async function shifted(
     const problem = `Cannot shift offset for partition ${key} since there is no current committed offset`
     throw new UsageError(problem)
   })
-  return clampToLog(admin, wanted)
+  return withJavaClass(clampToLog(admin.records, wanted))
 }
 
 /** The committed offsets, or the log end offset for a partition without one. */
@@ -168,21 +167,7 @@ async function fromFile({ admin, options, io, groupId }: Scope): Promise<readonl
     return []
   }
   await checkTopics(admin, planned)
-  return clampToLog(admin, planned)
-}
-
-/** Clamps each offset to the range of its log. */
-async function clampToLog(
-  admin: Admin,
-  offsets: readonly NewOffset[],
-): Promise<readonly NewOffset[]> {
-  const first = await earliestOffsets(admin, offsets)
-  const end = await latestOffsets(admin, offsets)
-  return offsets.map((each) => {
-    const key = topicPartitionKey(each.topic, each.partition)
-    const offset = Math.min(Math.max(each.offset, first.get(key) ?? 0), end.get(key) ?? Infinity)
-    return { ...each, offset }
-  })
+  return withJavaClass(clampToLog(admin.records, planned))
 }
 
 function withOffsets(

@@ -1,5 +1,6 @@
 import { topicPartitionKey, type TopicPartition } from '../../src/base/topic-partition.ts'
-import { OffsetSpec, type Admin, type OffsetFound } from '../../src/client/index.ts'
+import { findOffsets } from '../../src/client/admin/log-offsets.ts'
+import { OffsetSpec, type Admin } from '../../src/client/index.ts'
 import { withJavaClass } from '../groups/group-action.ts'
 import type { ToolIo } from '../kafka-tool.ts'
 import { findMissingPartitions } from './missing-partitions.ts'
@@ -51,20 +52,10 @@ export async function checkTopics(
 }
 
 /** The offset is -1 for a partition without a record at or after the time. */
-export async function offsetsOf(
+export function offsetsOf(
   admin: Admin,
   partitions: readonly TopicPartition[],
   timestampMs: number,
 ): Promise<Offsets> {
-  if (partitions.length === 0) return new Map()
-  const queries = partitions.map(({ topic, partition }) => ({ topic, partition, timestampMs }))
-  const results = await admin.records.offsets(queries)
-  const offsets = new Map<string, number>()
-  for (const [key, result] of results)
-    offsets.set(key, (await withJavaClass(settled(result))).offset)
-  return offsets
-}
-
-function settled(result: OffsetFound | Error): Promise<OffsetFound> {
-  return result instanceof Error ? Promise.reject(result) : Promise.resolve(result)
+  return withJavaClass(findOffsets(admin.records, partitions, timestampMs))
 }
