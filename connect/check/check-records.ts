@@ -25,13 +25,15 @@ export interface RecordResult {
   readonly needsServer: readonly string[]
 }
 
+/** `registry` names the converters' in-memory schema registry. Default: a new one. */
 export async function checkRecords(
   connectors: readonly CheckedConnector[],
   samples: readonly SampleRecord[],
+  registry?: string,
 ): Promise<ReadonlyMap<CheckedConnector, RecordResult>> {
   const sources = connectors.filter(({ plugin }) => plugin.kind === 'source')
   const sinks = connectors.filter(({ plugin }) => plugin.kind === 'sink')
-  const pipeline = new Pipeline(sinks)
+  const pipeline = new Pipeline(sinks, registry)
 
   const named = [...sinks.flatMap(topicsOf), ...samples].flatMap(({ topic }) => topic ?? [])
   const fromSources = await searchSources(pipeline, sources, [...new Set(named)])

@@ -100,6 +100,40 @@ export async function checkConnectorFiles(
   }
 }
 
+export interface RunningWorker {
+  readonly properties: Properties
+  readonly bundled: readonly AnyPlugin[]
+  /** The user's plugins that this process has already loaded. */
+  readonly plugins: readonly AnyPlugin[]
+  /** Whether the worker supplies `schema.registry.url` to converters that have none. */
+  readonly hasDefaultRegistry: boolean
+  /** The NAME of the `mock://NAME` registry that the check fills. */
+  readonly registry: string
+}
+
+/**
+ * Checks one connector for a worker that may run in another process. It therefore neither runs the
+ * worker's config providers nor loads its `plugin.path`, and reports what needs them as unchecked.
+ */
+export async function checkConnector(
+  definition: ConnectorDefinition,
+  { properties, bundled, plugins, hasDefaultRegistry, registry }: RunningWorker,
+): Promise<RecordResult & Pick<ConnectorResult, 'verdict' | 'findings'>> {
+  const settings = { properties, isComplete: true, isLocal: false, strict: true }
+  const offline = await createOfflineWorker(settings, bundled, plugins)
+  const converterDefaults: Properties = hasDefaultRegistry
+    ? { 'schema.registry.url': `mock://${registry}` }
+    : {}
+  const worker = { ...offline, config: { ...offline.config, converterDefaults } }
+
+  const findings = new Findings(definition, { strict: true, isAllowed: () => false })
+  const connector = await checkSettings(definition, worker, findings, {})
+  const records = connector && (await checkRecords([connector], [], registry)).get(connector)
+
+  const found = findings.list()
+  return { verdict: verdictOf(found), findings: found, ...(records ?? NO_RECORDS) }
+}
+
 async function readFiles(
   paths: readonly string[],
   general: Finding[],

@@ -51,7 +51,8 @@ export function createOfflinePlugins(
   for (const converter of Object.values(converters).filter(usesRegistry)) {
     const { setting, prefix, settings, plugin: own } = converter
     for (const name of Object.keys(offline)) if (name.startsWith(prefix)) delete offline[name]
-    const url: Properties = REGISTRY_URL in settings ? { [REGISTRY_URL]: `mock://${registry}` } : {}
+    const hasUrl = REGISTRY_URL in { ...worker.config.converterDefaults, ...settings }
+    const url: Properties = hasUrl ? { [REGISTRY_URL]: `mock://${registry}` } : {}
     Object.assign(offline, addPrefix(prefix, { ...settings, ...EMPTY_REGISTRY, ...url }))
     offline[setting] = own?.className ?? ''
   }

@@ -31,9 +31,10 @@ export class Pipeline {
   readonly #subscriptions: ReadonlyMap<CheckedConnector, (topic: string) => boolean>
   readonly #readers = new Map<string, readonly CheckedConnector[]>()
   readonly #scopes = new Map<string, Map<CheckedConnector, OfflineTask>>()
-  readonly #registry = `connect-check-${++registries}`
+  readonly #registry: string
 
-  constructor(sinks: readonly CheckedConnector[]) {
+  constructor(sinks: readonly CheckedConnector[], registry = `connect-check-${++registries}`) {
+    this.#registry = registry
     this.#subscriptions = new Map(sinks.map((sink) => [sink, subscriptionOf(sink)]))
   }
 

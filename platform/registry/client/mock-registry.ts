@@ -16,6 +16,10 @@ export function mockRegistryAt(url: string): MockRegistry {
   return registry
 }
 
+export function deleteMockRegistry(url: string): void {
+  registries.delete(url)
+}
+
 class MockRegistry {
   readonly #state = new RegistryState()
   /** Confluent's mock does not check compatibility either, so unrelated tests can share a name. */

@@ -37,6 +37,11 @@ export async function inspectConnectorFile(path: string): Promise<ConnectorFile>
   return await parse(path, readLimitedText(path), (source) => source)
 }
 
+/** Like `inspectConnectorFile`, for text that has no file name. */
+export async function inspectConnectorText(text: string): Promise<ConnectorFile> {
+  return await parse('text', text.replace(/^\uFEFF/, ''), (source) => source)
+}
+
 async function parse(
   path: string,
   text: string,
