@@ -288,7 +288,9 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   fixture: [
     'src/base',
     'connect/api/errors.ts',
+    'connect/check/index.ts',
     'connect/check/jars/plugin-jars.ts',
+    'connect/config/config-infos.ts',
     'src/ports',
     'src/real',
     'src/sim',

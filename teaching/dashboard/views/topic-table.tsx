@@ -26,11 +26,26 @@ export function TopicTable({ topics, view, pageSize }: TopicTableProps): JSX.Ele
           kind: 'text',
           cell: ({ name }) => <a href={linkTo(view, name)}>{name}</a>,
         },
-        { title: 'Partitions', kind: 'number', cell: (topic) => formatNumber(topic.partitions) },
-        { title: 'Replicas', kind: 'number', cell: (topic) => topic.replicationFactor },
+        {
+          title: 'Partitions',
+          kind: 'number',
+          isSecondary: true,
+          cell: (topic) => formatNumber(topic.partitions),
+        },
+        {
+          title: 'Replicas',
+          kind: 'number',
+          isSecondary: true,
+          cell: (topic) => topic.replicationFactor,
+        },
         { title: 'Offsets', kind: 'number', cell: (topic) => formatNumber(topic.offsets) },
-        { title: 'Size', kind: 'number', cell: (topic) => formatBytes(topic.sizeBytes) },
-        { title: 'Health', cell: (topic) => <HealthBadges totals={topic} /> },
+        {
+          title: 'Size',
+          kind: 'number',
+          isSecondary: true,
+          cell: (topic) => formatBytes(topic.sizeBytes),
+        },
+        { title: 'Health', kind: 'number', cell: (topic) => <HealthBadges totals={topic} /> },
       ]}
     />
   )

@@ -2,53 +2,81 @@ import type { JSX } from 'preact'
 import type { WorkerState } from '../../../../fixture/observer/model/frame.ts'
 import type { ConnectorRow } from '../../../../fixture/observer/model/responses.ts'
 import { StateBadge } from '../../components/badge.tsx'
+import { EmptyState } from '../../components/empty-state.tsx'
 import { usePage } from '../../components/pager.tsx'
 import { Problem } from '../../components/problem.tsx'
 import { ProcessButtons } from '../../components/action-button.tsx'
+import { ViewHeader } from '../../components/view-header.tsx'
 import { formatList } from '../../format.ts'
 import { useDashboard } from '../../state/context.ts'
+import { linkTo, useLocation } from '../../state/location.ts'
 import { usePolling } from '../../state/requests.ts'
 import { ConnectorCard } from './connector-card.tsx'
+import { EditConnector, NewConnector } from './connector-editor.tsx'
 
 export function ConnectView(): JSX.Element {
   const { workers } = useDashboard().frame
-  const canRespond = workers.some(({ process }) => process === 'running')
-  // A paused worker never responds, so a change of the workers restarts the polling.
-  const path = `api/connectors#${workers.map(({ process }) => process).join()}`
-  const { value, error } = usePolling<readonly ConnectorRow[]>(canRespond ? path : null)
-  const connectors = value ?? []
-  const { items, pager } = usePage(connectors, 10, 'connectors')
+  const { id, query } = useLocation()
+
   if (workers.length === 0) {
     return (
       <>
-        <h2>Connect</h2>
-        <p class="empty">
-          This cluster has no Connect workers. Start it with <code>--connect 2</code> or{' '}
-          <code>{'connect: { workers: 2 }'}</code>.
-        </p>
+        <ViewHeader title="Connect" />
+        <EmptyState title="This cluster has no Connect workers">
+          <p>
+            Start it with <code>--connect 2</code> or <code>{'connect: { workers: 2 }'}</code>, or
+            add a worker to its Compose file.
+          </p>
+        </EmptyState>
       </>
     )
   }
+
+  if (query.get('tab') !== 'config') return <Connectors selected={id} />
+  return id === null ? <NewConnector /> : <EditConnector key={id} name={id} />
+}
+
+/** The selected connector comes first. */
+function Connectors({ selected }: { readonly selected: string | null }): JSX.Element {
+  const { workers } = useDashboard().frame
+  const canRespond = workers.some(({ process }) => process === 'running')
+
+  // A paused worker never responds, so a change of the workers restarts the polling.
+  const path = `api/connectors#${workers.map(({ process }) => process).join()}`
+  const { value, error } = usePolling<readonly ConnectorRow[]>(canRespond ? path : null)
+  const connectors = (value ?? []).toSorted(
+    (a, b) => Number(b.name === selected) - Number(a.name === selected),
+  )
+  const { items, pager } = usePage(connectors, 10, 'connectors')
+
   return (
     <>
-      <section aria-labelledby="workers-title">
-        <h2 id="workers-title">Connect workers</h2>
-        <div class="cards nodes">
-          {workers.map((worker) => (
-            <WorkerCard key={worker.id} worker={worker} connectors={connectors} />
-          ))}
-        </div>
-      </section>
       <section aria-labelledby="connectors-title">
-        <h2 id="connectors-title">Connectors</h2>
+        <ViewHeader title="Connectors" id="connectors-title" detail={value?.length}>
+          {value !== null && (
+            <a class="button primary" href={linkTo('connect', undefined, { tab: 'config' })}>
+              New connector
+            </a>
+          )}
+        </ViewHeader>
         <Problem error={canRespond ? error : 'No worker is running, so these states may be old.'} />
         {value?.length === 0 && (
-          <p class="empty">There are no connectors. Create one through a worker's REST API.</p>
+          <EmptyState title="There are no connectors yet">
+            <p>Paste a config or choose a plugin, and Kafkette checks it before it runs.</p>
+          </EmptyState>
         )}
         {items.map((connector) => (
           <ConnectorCard key={connector.name} connector={connector} workers={workers} />
         ))}
         {pager}
+      </section>
+      <section aria-labelledby="workers-title">
+        <h2 id="workers-title">Workers</h2>
+        <div class="cards nodes">
+          {workers.map((worker) => (
+            <WorkerCard key={worker.id} worker={worker} connectors={connectors} />
+          ))}
+        </div>
       </section>
     </>
   )

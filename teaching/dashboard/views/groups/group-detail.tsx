@@ -8,9 +8,11 @@ import type {
 import { Badge, StateBadge } from '../../components/badge.tsx'
 import { Problem } from '../../components/problem.tsx'
 import { Table, type Column } from '../../components/table.tsx'
+import { ViewHeader } from '../../components/view-header.tsx'
 import { formatCount, formatList, formatNumber } from '../../format.ts'
 import { useDashboard, useTimeFormat } from '../../state/context.ts'
 import { usePolling } from '../../state/requests.ts'
+import { GroupActions } from './group-actions.tsx'
 import { LagChart } from './lag-chart.tsx'
 
 const LISTED_PARTITIONS = 24
@@ -29,9 +31,18 @@ const MEMBER_COLUMNS: readonly Column<Member>[] = [
         formatList(partitions, LISTED_PARTITIONS)
       ),
   },
-  { title: 'Member ID', kind: 'text', cell: ({ memberId }) => <small>{memberId}</small> },
+  {
+    title: 'Member ID',
+    isSecondary: true,
+    kind: 'text',
+    cell: ({ memberId }) => <small>{memberId}</small>,
+  },
 ]
-const HOST_COLUMN: Column<Member> = { title: 'Host', cell: ({ host }) => host ?? '–' }
+const HOST_COLUMN: Column<Member> = {
+  title: 'Host',
+  isSecondary: true,
+  cell: ({ host }) => host ?? '–',
+}
 
 const OFFSET_COLUMNS: readonly Column<OffsetRow>[] = [
   { title: 'Partition', kind: 'text', cell: ({ id }) => id },
@@ -40,6 +51,7 @@ const OFFSET_COLUMNS: readonly Column<OffsetRow>[] = [
 ]
 const STATUS_COLUMN: Column<OffsetRow> = {
   title: 'Lag status',
+  isSecondary: true,
   cell: ({ status }) => (status === null ? '–' : <StateBadge state={status} />),
 }
 
@@ -61,23 +73,40 @@ function offsetRows(group: GroupState, detail: GroupDetail | null): readonly Off
   }))
 }
 
-export function GroupDetailSection({ group }: { readonly group: GroupState }): JSX.Element {
-  const { page, frame, lagHistory } = useDashboard()
+interface GroupDetailProps {
+  readonly group: GroupState
+  /** Set if the group has the whole page. */
+  readonly parent?: { readonly title: string; readonly href: string }
+}
+
+export function GroupDetailSection({ group, parent }: GroupDetailProps): JSX.Element {
+  const { page } = useDashboard()
   const formatTime = useTimeFormat()
+
   const query = new URLSearchParams({ id: group.id, isShare: String(group.type === 'share') })
   const path = page.features === null ? null : `api/group?${query.toString()}`
   const { value: detail, error } = usePolling<GroupDetail>(path)
   const members: readonly Member[] =
     detail?.members ?? group.assignments?.map((each) => ({ ...each, clientId: each.client })) ?? []
-  const earlier = lagHistory.of(group.id).filter(({ atMs }) => atMs < frame.atMs)
-  const points = group.lag === null ? [] : [...earlier, { atMs: frame.atMs, lag: group.lag }]
+  const facts = (
+    <>
+      <StateBadge state={group.state} /> {group.type} · generation {group.generation}
+    </>
+  )
+
   return (
     <section aria-labelledby="group-title">
-      <div class="heading">
-        <h2 id="group-title">Group {group.id}</h2>
-        <span class="muted">generation {group.generation}</span>
-      </div>
+      <ViewHeader
+        title={parent === undefined ? `Group ${group.id}` : group.id || '""'}
+        id="group-title"
+        parent={parent}
+        detail={facts}
+      >
+        {parent !== undefined && <GroupActions group={group} />}
+      </ViewHeader>
       <Problem error={error} />
+      <GroupProgress group={group} detail={detail} />
+      <h3>Members</h3>
       <Table
         noun="members"
         rows={members}
@@ -88,27 +117,6 @@ export function GroupDetailSection({ group }: { readonly group: GroupState }): J
       {detail === null && members.length < group.members && (
         <p class="muted">{formatCount(group.members - members.length, 'more member')} not shown</p>
       )}
-      <div class="halves">
-        <div>
-          <h3>Total lag</h3>
-          <LagChart points={points} />
-        </div>
-        <div>
-          <h3>{group.type === 'share' ? 'Start offsets' : 'Offsets'}</h3>
-          <Table
-            noun="partitions"
-            rows={offsetRows(group, detail)}
-            pageSize={6}
-            empty="The group has no offsets."
-            columns={path === null ? OFFSET_COLUMNS : [...OFFSET_COLUMNS, STATUS_COLUMN]}
-          />
-          {group.omittedOffsets !== undefined && (
-            <p class="muted">
-              The total includes {formatCount(group.omittedOffsets, 'more partition')}.
-            </p>
-          )}
-        </div>
-      </div>
       <h3>Rebalances</h3>
       <Table
         noun="rebalance steps"
@@ -120,5 +128,40 @@ export function GroupDetailSection({ group }: { readonly group: GroupState }): J
         ]}
       />
     </section>
+  )
+}
+
+interface GroupProgressProps {
+  readonly group: GroupState
+  readonly detail: GroupDetail | null
+}
+
+function GroupProgress({ group, detail }: GroupProgressProps): JSX.Element {
+  const { page, frame, lagHistory } = useDashboard()
+  const earlier = lagHistory.of(group.id).filter(({ atMs }) => atMs < frame.atMs)
+  const points = group.lag === null ? [] : [...earlier, { atMs: frame.atMs, lag: group.lag }]
+
+  return (
+    <div class="halves">
+      <div>
+        <h3>Total lag</h3>
+        <LagChart points={points} />
+      </div>
+      <div>
+        <h3>{group.type === 'share' ? 'Start offsets' : 'Offsets'}</h3>
+        <Table
+          noun="partitions"
+          rows={offsetRows(group, detail)}
+          pageSize={6}
+          empty="The group has no offsets."
+          columns={page.features === null ? OFFSET_COLUMNS : [...OFFSET_COLUMNS, STATUS_COLUMN]}
+        />
+        {group.omittedOffsets !== undefined && (
+          <p class="muted">
+            The total includes {formatCount(group.omittedOffsets, 'more partition')}.
+          </p>
+        )}
+      </div>
+    </div>
   )
 }

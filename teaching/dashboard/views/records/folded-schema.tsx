@@ -1,6 +1,6 @@
 import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
-import { SchemaText } from '../topics/topic-schemas.tsx'
+import { SchemaText } from '../schemas/schema-text.tsx'
 
 interface FoldedSchemaProps {
   readonly subject: string

@@ -2,7 +2,7 @@ import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
 import { SelectField, TextField } from '../../components/fields.tsx'
 import { FORMAT_NAMES, formatNumber } from '../../format.ts'
-import { useSubject } from '../topics/topic-schemas.tsx'
+import { useSubject } from '../schemas/subjects.ts'
 import { restoreLineBreaks, subjectOf, type Encoding, type PartDraft } from './draft.ts'
 import { FoldedSchema } from './folded-schema.tsx'
 

@@ -5,7 +5,7 @@ import { IconButton } from '../../components/icon-button.tsx'
 import { Problem } from '../../components/problem.tsx'
 import { formatCount } from '../../format.ts'
 import { useDashboard } from '../../state/context.ts'
-import { useSubjects } from '../topics/topic-schemas.tsx'
+import { useSubjects } from '../schemas/subjects.ts'
 import { EMPTY_PART, isUnedited, withDefaultEncodings, type Draft } from './draft.ts'
 import { PartEditor } from './part-editor.tsx'
 
