@@ -4,12 +4,17 @@ import { eventually } from '../../support/eventually.ts'
 import { UserProject } from './user-project.ts'
 
 /** Runs the installed `kafkette start --dashboard` until the test ends. */
-export async function startDashboard(flags: string, files: Record<string, string> = {}) {
+export function startDashboard(flags: string, files: Record<string, string> = {}) {
+  return runDashboard(`start --port 0 ${flags}`, files)
+}
+
+/** The same for any command that has `--dashboard`. */
+export async function runDashboard(args: string, files: Record<string, string>) {
   const project = await UserProject.shared()
   for (const [name, text] of Object.entries(files)) project.write(name, text)
   // With --json, the cluster stops when its standard input closes.
   const command = project.start(
-    `tail -f /dev/null | TMPDIR=$PWD kafkette start --dashboard --port 0 --json ${flags} >ready`,
+    `tail -f /dev/null | TMPDIR=$PWD kafkette ${args} --dashboard --json >ready`,
   )
   onTestFinished(() => command[Symbol.asyncDispose]())
   const { dashboardUrl: url, bootstrapServers } = await eventually(
