@@ -85,6 +85,10 @@ describe('prepareLesson', () => {
     [[{ ...ROUND, answer: 'a' }], 'round 1 has the unknown field "answer"'],
     [[{ ...ROUND, view: 'flow' }], "view must be an array such as ['flow', 'orders']"],
     [[{ ...ROUND, resultView: ['flows'] }], 'resultView[0] must be one of flow, cluster'],
+    [[{ ...ROUND, code: 'send()' }], 'round 1: code must be an object, not "send()"'],
+    [[{ ...ROUND, code: { pyton: 'x' } }], 'unknown field "pyton" (did you mean "python"?)'],
+    [[{ ...ROUND, code: { java: ['x'] } }], 'code.java must be a string of 1 to 2000 characters'],
+    [[{ ...ROUND, code: { java: { lines: 'x' } } }], 'code.java.program must be a string'],
     [[{ ...ROUND, act: undefined }], 'round 1: act must be a function'],
   ])('rejects invalid rounds (%#)', async (rounds, message) => {
     await expect(prepare(rounds)).rejects.toThrow(message)

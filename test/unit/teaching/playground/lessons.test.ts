@@ -140,6 +140,7 @@ describe('a recorded lesson', () => {
     for (const [index, { question, answer, view }] of rounds.entries()) {
       if (index > 0) await student.nextRound()
       expect(student.progress).toMatchObject({ round: { question }, result: null })
+      expect(student.progress.round?.code).toHaveProperty('python.lines')
       expect(student.frame).toMatchObject({ nodes: [], clients: [] })
       expect(student.frame.exhibits[0]?.view).toBe(view?.[0])
       await student.predict()
