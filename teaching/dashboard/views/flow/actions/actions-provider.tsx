@@ -1,5 +1,5 @@
 import { createContext, type ComponentChildren, type JSX } from 'preact'
-import { useMemo, useState } from 'preact/hooks'
+import { useLayoutEffect, useMemo, useState } from 'preact/hooks'
 import type { Endpoint } from '../../../../../fixture/observer/model/traffic.ts'
 import { isTaught, useDashboard } from '../../../state/context.ts'
 import { useAction } from '../../../state/requests.ts'
@@ -40,6 +40,8 @@ export function ActionsProvider({ actions, children }: ActionsProviderProps): JS
     () => (offered === undefined ? null : { actions: offered, run, openMenu: setMenu }),
     [JSON.stringify(offered), playback?.runNumber],
   )
+
+  useLayoutEffect(() => setMenu(null), [playback?.runNumber, controls === null])
 
   const dialog = useMemo(() => {
     if (menu === null || controls === null) return null
