@@ -24,8 +24,8 @@ interface View {
 
 const VIEWS = {
   flow: {
-    partition: 'article.block',
-    control: (page) => page.getByRole('checkbox', { name: 'Followers' }),
+    partition: '.flow .replica',
+    control: (page) => page.getByRole('button', { name: 'Next partitions' }),
   },
   cluster: {
     partition: 'article.partition',
