@@ -1,6 +1,13 @@
 import type { NodeState } from '../../../../fixture/observer/model/frame.ts'
 import { placeBrokers, type BrokerInput, type NodeBox } from './broker-layout.ts'
-import { minWidthOf, moveDown, placeTeams, type ClientBox, type TeamBox } from './client-layout.ts'
+import {
+  minWidthOf,
+  moveDown,
+  placeTeams,
+  type ClientBox,
+  type ClientButtons,
+  type TeamBox,
+} from './client-layout.ts'
 import { bottomOf, clamp, rightOf, sum, type Rect, type Size } from './geometry.ts'
 import type { Participant, Team } from './participants.ts'
 
@@ -8,6 +15,7 @@ import type { Participant, Team } from './participants.ts'
 const RAIL = 1.3
 const GAP = 0.3
 const NODE_HEIGHT = 2.3
+const ABBREVIATED_WIDTH = 4.2
 const MAX_VOTERS = 7
 
 /** Everything that the picture should show. */
@@ -16,6 +24,7 @@ export interface Cast extends BrokerInput {
   readonly others: readonly NodeState[]
   readonly producers: readonly Participant[]
   readonly teams: readonly Team[]
+  readonly buttons: ClientButtons
 }
 
 export interface Arrangement {
@@ -49,7 +58,7 @@ export function arrangeAcross(cast: Cast, size: Size): Arrangement {
     const boxes = placeTeams(
       teams,
       { x, y: 0, width: side, height },
-      { isAcross: false, hasControls: cast.hasControls },
+      { isAcross: false, buttons: cast.buttons },
     )
     return moveDown(boxes, clamp((height + above - endOf(boxes)) / 2, 0, height - endOf(boxes)))
   }
@@ -73,28 +82,30 @@ export function arrangeAcross(cast: Cast, size: Size): Arrangement {
 export function arrangeDown(cast: Cast, size: Size): Arrangement {
   const { width } = size
   const { others, hasControls } = cast
-  const options = { isAcross: true, hasControls }
+
   const middle = { x: RAIL, width: width - 2 * RAIL }
 
   // The other nodes share the producers' row if it has room, and otherwise get a row of their own.
-  const nodesWidth = sum(others.map((node) => nodeWidthOf(node, hasControls) + GAP))
-  const isShared =
-    nodesWidth + cast.producers.length * minWidthOf(cast.producers, hasControls) <= width
+  const forProducers = cast.producers.length * minWidthOf(cast.producers)
+  const hasRoom = widthOf(others, true) + cast.producers.length * 13 <= width
+  const nodesWidth = widthOf(others, hasControls && hasRoom)
+  const isShared = nodesWidth + forProducers <= width
   const nodeRow = isShared || others.length === 0 ? 0 : NODE_HEIGHT + GAP
   const producersWidth = isShared ? width - nodesWidth : width
 
   const forBrokers =
     endOf(placeBrokers(cast, { ...middle, y: 0, height: 0 })) + 2 * cast.brokers.length
   const forClients = size.height - forBrokers - nodeRow - 2 * RAIL
+  const options = { isAcross: true, buttons: cast.buttons, isTight: forClients < 13 }
   const senders = placeTeams(
     producerTeams(cast),
-    { x: 0, y: 0, width: producersWidth, height: Math.max(4.8, forClients * 0.35) },
+    { x: 0, y: 0, width: producersWidth, height: Math.max(5.1, forClients * 0.35) },
     options,
   )
   const top = Math.max(endOf(senders), isShared && others.length > 0 ? NODE_HEIGHT : 0)
   const teams = placeTeams(
     cast.teams,
-    { x: 0, y: 0, width, height: Math.max(6.4, (forClients - top) * 0.6) },
+    { x: 0, y: 0, width, height: Math.max(6.8, (forClients - top) * 0.6) },
     options,
   )
 
@@ -175,25 +186,32 @@ function placeNodes(
   area: Omit<Rect, 'height'>,
   hasControls: boolean,
 ): readonly NodeBox[] {
-  const widthOf = (nodes: readonly NodeState[]): number =>
-    sum(nodes.map((node) => nodeWidthOf(node, hasControls) + GAP))
   const room = area.width + GAP
-  const nodes = all.filter((_, index) => widthOf(all.slice(0, index + 1)) * 0.85 <= room)
-  const stretch = Math.min(1.4, room / widthOf(nodes))
-  const left = area.x + (room - widthOf(nodes) * stretch) / 2
+  const isFolded = widthOf(all, hasControls) > room + 0.01
+  const isAbbreviated = widthOf(all, false) > room + 0.01
+  const measure = (nodes: readonly NodeState[]): number =>
+    isAbbreviated ? nodes.length * ABBREVIATED_WIDTH : widthOf(nodes, hasControls && !isFolded)
 
-  return nodes.map((node, index) =>
-    emptyBox(node, {
-      x: left + widthOf(nodes.slice(0, index)) * stretch,
+  const nodes = all.filter((_, index) => measure(all.slice(0, index + 1)) <= room + 0.01)
+  const stretch = Math.min(1.4, room / measure(nodes))
+  const left = area.x + (room - measure(nodes) * stretch) / 2
+
+  return nodes.map((node, index) => ({
+    ...emptyBox(node, {
+      x: left + measure(nodes.slice(0, index)) * stretch,
       y: area.y,
-      width: widthOf([node]) * stretch - GAP,
+      width: measure([node]) * stretch - GAP,
       height: NODE_HEIGHT,
     }),
-  )
+    isFolded,
+    isAbbreviated,
+  }))
 }
 
-function nodeWidthOf({ id, isBroker }: NodeState, hasControls: boolean): number {
-  return (isBroker ? 5 : 6.2) + String(id).length * 0.55 + (hasControls ? 4.2 : 0)
+/** The width of a row of small nodes, with a gap after each. */
+function widthOf(nodes: readonly NodeState[], hasControls: boolean): number {
+  const names = nodes.map(({ id, isBroker }) => (isBroker ? 4.9 : 6.2) + String(id).length * 0.55)
+  return sum(names) + nodes.length * (GAP + (hasControls ? 4.2 : 0))
 }
 
 function emptyBox(node: NodeState, rect: Rect): NodeBox {

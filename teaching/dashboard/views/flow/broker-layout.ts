@@ -11,7 +11,7 @@ const PADDING = 0.3
 /** The room for a broker's name and controls if they are beside its logs. */
 const SIDE_HEADER = { width: 4.6, height: 4 }
 const MIN_GAP = 0.3
-const MAX_GAP = 1.6
+const MAX_GAP = 4.5
 const TWO_LINE_ROW = 1.75
 const MAX_ROW = 5.5
 const MIN_CELL = 2.9
@@ -24,7 +24,7 @@ interface Density extends Pick<RowOptions, 'rulers' | 'isTerse'> {
 
 /** The first density that fits is used. */
 const DENSITIES: readonly Density[] = [
-  { rulers: 'all', isTerse: false, minRow: 2 },
+  { rulers: 'all', isTerse: false, minRow: 1.9 },
   { rulers: 'leader', isTerse: false, minRow: 1.3 },
   { rulers: 'leader', isTerse: true, minRow: 1.2 },
 ]
@@ -35,6 +35,10 @@ export interface NodeBox {
   readonly rect: Rect
   /** The place of its name, state and controls. */
   readonly header: Rect
+  /** Set if its controls have no room, so that the whole box is the button of its menu. */
+  readonly isFolded?: boolean
+  /** Set if it has room only for a name like B1. */
+  readonly isAbbreviated?: boolean
   readonly rows: readonly RowBox[]
 }
 
@@ -84,7 +88,7 @@ function placeAtDensity(
   const { brokers, partitions } = input
   const replicas = partitions.flatMap((each) => replicasOf(each, input.showsFollowers))
   const isBeside = density.isTerse && brokers.length > 1 && replicas.length >= 3 * brokers.length
-  const headerHeight = input.hasControls ? 2.3 : 1.6
+  const headerHeight = (input.hasControls ? 2.1 : 1.4) + (density.rulers === 'all' ? 0.2 : 0)
   const top = isBeside ? PADDING / 2 : headerHeight
   const bottom = isBeside ? PADDING / 2 : PADDING
   const left = isBeside ? SIDE_HEADER.width : PADDING
@@ -98,7 +102,7 @@ function placeAtDensity(
   const lines = sum(rows.map(({ above, below }) => above + below))
   const free = area.height + MIN_GAP - brokers.length * (top + bottom + MIN_GAP) - lines
   const spare = (free - rows.length * TWO_LINE_ROW) / brokers.length
-  const extraGap = clamp(spare / 3, 0, MAX_GAP - MIN_GAP)
+  const extraGap = clamp(Math.max(spare / 4, spare - 4), 0, MAX_GAP - MIN_GAP)
   const cellWidth = logWidth / columnCount
   const share = (free - extraGap * (brokers.length - 1)) / rows.length
   const rowHeight = clamp(share, density.minRow, Math.min(MAX_ROW, cellWidth * 1.4))

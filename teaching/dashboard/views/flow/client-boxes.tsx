@@ -23,21 +23,19 @@ export function Client({ box, origin }: ClientProps): JSX.Element {
   return useMemo(
     () => (
       <article class={`client ${role} ${process}`} style={style} aria-label={`${name}, ${note}`}>
-        <header class={box.hasControlsBelow ? 'stacked' : undefined}>
+        <header class={box.controls}>
           <div title={`${name}, ${note}`}>
             <b>{name}</b>
-            {noteLines > 0 && <span class="status">{note}</span>}
+            {noteLines > 0 && <span class="status">{box.note}</span>}
           </div>
-          {box.hasControls && client !== null && (
-            <TargetControls target={{ kind: 'client', id: client }} />
-          )}
+          {client !== null && <TargetControls target={{ kind: 'client', id: client }} />}
         </header>
         {held !== undefined && tray !== null && (
           <HeldRecords held={held} tray={tray} isWaiting={role === 'producer'} />
         )}
       </article>
     ),
-    [style, name, note, held, box.hasControls, box.hasControlsBelow, JSON.stringify(tray)],
+    [style, name, note, held, client, box.controls, box.note, JSON.stringify(tray)],
   )
 }
 

@@ -1,4 +1,5 @@
 import type { GroupState } from '../../../../fixture/observer/model/frame.ts'
+import type { Endpoint } from '../../../../fixture/observer/model/traffic.ts'
 import { longestText } from './cell-text.ts'
 import { bottomOf, CHARACTER, clamp, countLines, sum, type Rect } from './geometry.ts'
 import type { Participant, Team } from './participants.ts'
@@ -7,8 +8,9 @@ import type { Participant, Team } from './participants.ts'
 const LINE = 0.95
 const PADDING = 0.3
 const CONTROLS_HEIGHT = 2.1
-const TRAY_LABEL_WIDTH = 5.2
+const TRAY_LABEL_WIDTHS = { waiting: 4.4, received: 5.2 } as const
 const NAME_CHARACTER = 0.55
+const CONTROLS_WIDTHS = { menu: 2, power: 4.2, send: 6.1 } as const
 const GAP = 0.25
 const MAX_WIDTH = 26
 
@@ -20,6 +22,7 @@ interface Detail {
 
 /** Clients lose detail before any of them is omitted. */
 const DETAILS: readonly Detail[] = [
+  { noteLines: 3, trayRows: 6, hasTwoLines: true },
   { noteLines: 3, trayRows: 4, hasTwoLines: true },
   { noteLines: 3, trayRows: 2, hasTwoLines: true },
   { noteLines: 3, trayRows: 2 },
@@ -33,8 +36,9 @@ export interface ClientBox {
   readonly participant: Participant
   readonly rect: Rect
   readonly noteLines: number
-  readonly hasControls: boolean
-  readonly hasControlsBelow: boolean
+  /** `folded` controls take no room: the whole box is the button of its menu. */
+  readonly controls: 'beside' | 'below' | 'folded'
+  readonly note: string
   readonly tray: Tray | null
 }
 
@@ -54,10 +58,15 @@ export interface TeamBox {
   readonly members: readonly ClientBox[]
 }
 
+/** The widest button of each client that has any. */
+export type ClientButtons = ReadonlyMap<Endpoint | null, keyof typeof CONTROLS_WIDTHS>
+
 export interface ClientOptions {
   /** Whether the clients form rows instead of one column. */
   readonly isAcross: boolean
-  readonly hasControls: boolean
+  readonly buttons: ClientButtons
+  /** Allows only one row of records, however high the area is. */
+  readonly isTight?: boolean
 }
 
 /** Fills `area` from the top. The first row of clients is kept even if it is too high. */
@@ -67,14 +76,13 @@ export function placeTeams(
   options: ClientOptions,
 ): readonly TeamBox[] {
   const fits = ({ rect }: TeamBox): boolean => bottomOf(rect) <= bottomOf(area)
-  const widest = minWidthOf(
-    all.flatMap(({ members }) => members),
-    options.hasControls,
-  )
+  const widest = minWidthOf(all.flatMap(({ members }) => members))
   const across = options.isAcross ? Math.max(1, Math.floor(area.width / widest)) : 1
   let boxes: readonly TeamBox[] = []
 
   for (const detail of DETAILS) {
+    if (options.isTight === true && detail.trayRows > 1) continue
+
     boxes = arrange(all, area, across, { ...options, ...detail })
     if (boxes.every(fits)) return boxes
   }
@@ -98,17 +106,15 @@ export function moveDown(teams: readonly TeamBox[], by: number): readonly TeamBo
   return teams.map((team) => ({ ...move(team), members: team.members.map(move) }))
 }
 
-/** The width at which each of these clients has room for its name and for its controls. */
-export function minWidthOf(clients: readonly Participant[], hasControls: boolean): number {
-  const widths = clients.map((each) =>
-    Math.max(each.name.length * NAME_CHARACTER, hasControls ? controlsWidthOf(each) : 0),
-  )
+/** The width at which each of these clients has room for its name. */
+export function minWidthOf(clients: readonly Participant[]): number {
+  const widths = clients.map(({ name }) => name.length * NAME_CHARACTER)
   return clamp(Math.max(0, ...widths) + 2 * PADDING + GAP, 5.6, 12)
 }
 
 /** The line below a client's name. */
-export function describeClient({ role, process, notes }: Participant): string {
-  const hasRole = role === 'producer' || notes.length === 0
+export function describeClient({ role, process, notes }: Participant, isBrief = false): string {
+  const hasRole = (role === 'producer' && !isBrief) || notes.length === 0
   return [...(process === 'running' ? (hasRole ? [role] : []) : [process]), ...notes].join(', ')
 }
 
@@ -153,7 +159,9 @@ function placeTeam(
   const inset = group === null ? 0 : GAP
   const step = (area.width - 2 * inset + GAP) / columns
   const headerLines =
-    group === null ? 0 : Math.min(2, Math.ceil((group.id.length * NAME_CHARACTER + 9) / area.width))
+    group === null
+      ? 0
+      : Math.min(2, Math.ceil((group.id.length * NAME_CHARACTER + 8.5) / area.width))
   const boxes: ClientBox[] = []
   let y = area.y + headerLines * LINE + inset
 
@@ -177,23 +185,33 @@ function placeClient(
 ): ClientBox {
   const inner = area.width - 2 * PADDING
   const nameWidth = participant.name.length * NAME_CHARACTER
-  const controlsWidth = options.hasControls ? controlsWidthOf(participant) : 0
-  const hasControlsBelow = options.hasControls && Math.max(4, nameWidth) + controlsWidth > inner
-  const textWidth = hasControlsBelow ? inner : inner - controlsWidth
+  const button = options.buttons.get(participant.client)
+  const controlsWidth = button === undefined ? 0 : CONTROLS_WIDTHS[button]
+  const fitsBeside =
+    Math.max(button === 'power' ? 6.5 : 4, nameWidth) + controlsWidth <= inner &&
+    options.noteLines > 0
+  const fitsBelow = button !== 'menu' && controlsWidth <= inner && options.noteLines > 1
+  const controls = button === undefined || fitsBeside ? 'beside' : fitsBelow ? 'below' : 'folded'
+  const textWidth = controls === 'beside' ? inner - controlsWidth : inner
 
-  const noteLines = Math.min(options.noteLines, countLines(describeClient(participant), textWidth))
+  const note = describeClient(
+    participant,
+    countLines(describeClient(participant), textWidth) > (options.isAcross ? 1 : options.noteLines),
+  )
+  const noteLines = Math.min(options.noteLines, countLines(note, textWidth))
   const text = (Math.min(2, Math.ceil(nameWidth / textWidth - 0.05)) + noteLines) * LINE
-  const head = hasControlsBelow
-    ? text + CONTROLS_HEIGHT
-    : Math.max(text, options.hasControls ? CONTROLS_HEIGHT : LINE)
+  const head =
+    controls === 'below'
+      ? text + CONTROLS_HEIGHT
+      : Math.max(text, textWidth < inner ? CONTROLS_HEIGHT : 1.15)
   const tray = trayOf(participant, inner, options)
 
   return {
     participant,
     rect: { ...area, height: head + (tray?.height ?? 0) + 2 * PADDING },
     noteLines,
-    hasControls: options.hasControls,
-    hasControlsBelow,
+    note,
+    controls,
     tray,
   }
 }
@@ -205,8 +223,10 @@ function trayOf(
 ): Tray | null {
   if (held === undefined) return null
 
-  const isLabelBeside = width > 11
-  const room = isLabelBeside ? width - TRAY_LABEL_WIDTH : width
+  const isLabelBeside = width > (detail.isTight === true && role === 'producer' ? 7.8 : 11)
+  const room = isLabelBeside
+    ? width - TRAY_LABEL_WIDTHS[role === 'producer' ? 'waiting' : 'received']
+    : width
   const columns = Math.max(1, Math.floor(room / (longestText(held.records) <= 7 ? 3.2 : 4.4)))
 
   // A producer's queue changes with every send, which must not move the picture.
@@ -229,8 +249,4 @@ function trayOf(
     isLabelBeside,
     height,
   }
-}
-
-function controlsWidthOf({ role }: Participant): number {
-  return role === 'producer' ? 6.1 : 4.2
 }

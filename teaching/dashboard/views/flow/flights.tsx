@@ -10,7 +10,7 @@ import { routesOf, spotOf, type Route } from './routes.ts'
 import { Token } from './token.tsx'
 
 /** The share of its path after which a blocked or lost message stops. */
-const BARRIER = 0.25
+const BARRIER = 0.2
 const COORDINATED: readonly Concept[] = ['group', 'controller', 'transaction']
 
 interface FlightsProps {
@@ -46,11 +46,18 @@ export function Flights(props: FlightsProps): JSX.Element {
     return () => cancelAnimationFrame(request)
   })
 
+  // The blocked messages of one sender would pile up, so the first one stands for all of them.
+  const blocked = flights.map(({ message }) => message).filter(({ status }) => status === 'blocked')
+  const visible = flights.filter(
+    ({ message }) =>
+      message.status !== 'blocked' || message === blocked.find(({ from }) => from === message.from),
+  )
+
   // A selected message stays in sight after it has arrived.
   const pinned = frame.messages.filter(
-    ({ id }) => id === selected && !flights.some(({ message }) => message.id === id),
+    ({ id }) => id === selected && !visible.some(({ message }) => message.id === id),
   )
-  const tokens = [...flights, ...pinned.map((message) => ({ message, progress: 1 }))]
+  const tokens = [...visible, ...pinned.map((message) => ({ message, progress: 1 }))]
     .flatMap((flight) => routesFor(flight.message).map((route) => ({ ...flight, route })))
     .slice(-MAX_FLIGHTS)
     .map((token) => ({
@@ -65,7 +72,9 @@ export function Flights(props: FlightsProps): JSX.Element {
     <div class="flights" aria-hidden="true">
       <svg class="lines" viewBox={`0 0 ${width} ${height}`}>
         {tokens
-          .filter(({ isMarked }) => hasTrails || isMarked)
+          .filter(
+            ({ message, isMarked }) => isMarked || (hasTrails && message.status !== 'blocked'),
+          )
           .map(({ key, route, isMarked }) => (
             <polyline
               key={key}

@@ -7,7 +7,7 @@ import { useHasControls } from './actions/target-controls.tsx'
 import { Flights } from './flights.tsx'
 import { FlowBar } from './flow-bar.tsx'
 import { rem } from './geometry.ts'
-import { useFrameBeforeArrival, usePrefersReducedMotion, useSize } from './hooks.ts'
+import { useButtons, useFrameBeforeArrival, usePrefersReducedMotion, useSize } from './hooks.ts'
 import { layOut, type Layout } from './layout.ts'
 import { Legend } from './legend.tsx'
 import { Picture } from './picture.tsx'
@@ -22,6 +22,7 @@ export function FlowView(): JSX.Element {
   const size = useSize(canvas)
   const isStill = usePrefersReducedMotion()
   const hasControls = useHasControls()
+  const buttons = useButtons()
 
   const [ownSelection, setOwnSelection] = useState<number | null>(null)
   const [ownRoutine, setOwnRoutine] = useState(false)
@@ -46,6 +47,7 @@ export function FlowView(): JSX.Element {
     taught,
     showsFollowers,
     hasControls,
+    buttons,
     page: chosen?.id === id ? chosen.page : undefined,
   }
 

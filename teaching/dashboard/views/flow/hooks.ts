@@ -1,6 +1,8 @@
 import type { RefObject } from 'preact'
-import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks'
+import { useContext, useEffect, useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks'
 import type { Frame } from '../../../../fixture/observer/model/frame.ts'
+import { ControlsContext } from './actions/actions-provider.tsx'
+import type { ClientButtons } from './client-layout.ts'
 import { GLIDE_MS } from './flight-schedule.ts'
 import type { Size } from './geometry.ts'
 
@@ -17,6 +19,22 @@ export function useSize(ref: RefObject<HTMLElement | null>): Size | null {
     return () => observer.disconnect()
   }, [ref])
   return size
+}
+
+/** The buttons for which the layout has to leave room. */
+export function useButtons(): ClientButtons {
+  const controls = useContext(ControlsContext)
+
+  return useMemo(
+    () =>
+      new Map(
+        controls?.actions.machines.map(({ endpoint, sender, verbs }) => [
+          endpoint,
+          sender !== undefined ? 'send' : verbs.length > 0 ? 'power' : 'menu',
+        ]),
+      ),
+    [controls],
+  )
 }
 
 export function usePrefersReducedMotion(): boolean {

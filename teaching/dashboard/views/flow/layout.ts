@@ -13,6 +13,7 @@ import {
   type Arrangement,
   type Cast,
 } from './arrangements.ts'
+import type { ClientButtons } from './client-layout.ts'
 import { clamp, sum, type Size } from './geometry.ts'
 import { participantsOf } from './participants.ts'
 import { pageOf, type PartitionPage } from './partition-page.ts'
@@ -41,8 +42,9 @@ export interface LayoutOptions {
   readonly page?: number | undefined
   /** By default, followers are hidden only if a group's partitions would not fit otherwise. */
   readonly showsFollowers?: boolean | undefined
-  /** Whether nodes and clients need room for their buttons. */
+  /** Whether nodes need room for their buttons. */
   readonly hasControls?: boolean
+  readonly buttons?: ClientButtons
 }
 
 /** Chooses what the picture shows, and how it is arranged. */
@@ -89,10 +91,14 @@ export function layOut(frame: Frame, options: LayoutOptions): Layout {
     groupsOf,
     incidents: frame.incidents,
     hasControls,
+    buttons: options.buttons ?? new Map(),
   }
 
-  const isDown = size.width < MIN_WIDTH_ACROSS || rows.length === 1
-  const scale = scaleOf(size, { width: isDown ? 40 : 60, height: 24 + 2 * rows.length })
+  const isDown = size.width < MIN_WIDTH_ACROSS || (brokers.length === 1 && rows.length <= 2)
+  const scale = scaleOf(size, {
+    width: isDown ? 40 : 60,
+    height: 24 + (isDown ? 6 : 2) * rows.length,
+  })
   const arranged = (isDown ? arrangeDown : arrangeAcross)(cast, shrink(size, scale))
   return { ...arranged, ...common, scale, omitted: listOmitted(cast, arranged) }
 }

@@ -7,7 +7,7 @@ import { pathBetween, pathFromClient, type Port } from './paths.ts'
 import { clientsOf } from './routes.ts'
 
 /** The diameter of a link's button. */
-export const HANDLE = 1.86
+const HANDLE = 1.86
 const HANDLE_SHARES = [0.5, 0.6, 0.4, 0.7, 0.3, 0.8, 0.2, 0.9, 0.1]
 /** On lines that begin together, only the far end tells them apart. */
 const FAR_SHARES = [0.93, 0.88, 0.8, 0.7, 0.6, 0.5]
@@ -23,7 +23,7 @@ export interface Link {
 }
 
 /** The place of the button that cuts or heals a link, or of the mark on a cut link. */
-export interface Handle extends Point, Pick<Link, 'to' | 'isCut'> {
+export interface Handle extends Point, Pick<Link, 'to' | 'path' | 'isCut'> {
   readonly from: Endpoint
 }
 
@@ -101,7 +101,8 @@ function areLinked(a: NodeBox, b: NodeBox, { kind, nodes }: Layout): boolean {
 /** At most one for each pair of machines. A machine's menu also has the links that get none. */
 export function handlesOf(links: readonly Link[], layout: Layout): readonly Handle[] {
   const cells = layout.nodes.flatMap(({ rows }) => rows.map(({ rect }) => rect))
-  const obstacles = [...cells, ...clientsOf(layout).map(({ rect }) => rect)]
+  const boxes = [...clientsOf(layout), ...layout.nodes.filter(({ rows }) => rows.length === 0)]
+  const obstacles = [...cells, ...boxes.map(({ rect }) => rect)]
   const handles: Handle[] = []
   const isFree = (point: Point): boolean =>
     handles.every((other) => distance(point, other) >= HANDLE * 1.1) &&
@@ -110,13 +111,14 @@ export function handlesOf(links: readonly Link[], layout: Layout): readonly Hand
   for (const link of links.toReversed()) {
     const { kind, from, to, path } = link
     const isOnRail = layout.kind === 'down' && path.length > 2
-    // Several lines share the right rail, where a button would not tell which of them it cuts.
-    if (from === null || (isOnRail && kind !== 'produce' && !link.isCut)) continue
+    // Where the lines of several senders share a rail, a button would not tell which one it cuts.
+    const isShared = isOnRail && (kind !== 'produce' || layout.producers.length > 1)
+    if (from === null || (isShared && !link.isCut)) continue
     if (handles.some((each) => each.from === from && each.to === to)) continue
 
-    const shares = isOnRail || kind === 'control' ? FAR_SHARES : HANDLE_SHARES
+    const shares = isOnRail || (kind === 'control' && path.length > 2) ? FAR_SHARES : HANDLE_SHARES
     const point = shares.map((share) => pointAt(path, share)).find(isFree)
-    if (point !== undefined) handles.push({ ...point, from, to, isCut: link.isCut })
+    if (point !== undefined) handles.push({ ...point, from, to, path, isCut: link.isCut })
   }
   return handles
 }

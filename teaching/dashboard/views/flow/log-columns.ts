@@ -42,7 +42,7 @@ export function columnsOf(
   const leaderEnd = replicas.find(({ broker }) => broker === leader)?.log?.end ?? end
   const isInSight = ([first]: readonly Column[]): boolean =>
     Math.min(stop, leaderEnd, ...pinned.map((offset) => offset + 1)) > (first?.from ?? 0)
-  if (isInSight(newest)) return newest
+  if (pinned.length === 0 && isInSight(newest)) return newest
   const exact = columnsBefore(partition, end, count)
   if (isInSight(exact)) return exact
   // In order of importance: where the logs end and part, and then what precedes the ends.

@@ -52,9 +52,9 @@ export function Node({ box, layout, nodes, cuts }: NodeProps): JSX.Element {
 
   return (
     <article class={classes.filter(Boolean).join(' ')} style={styleOf(rect)} aria-label={name}>
-      <header style={styleOf(header, rect)}>
+      <header class={box.isFolded === true ? 'folded' : undefined} style={styleOf(header, rect)}>
         <div class="node-name" title={status === '' ? name : `${name}: ${status}`}>
-          <b>{name}</b>
+          <b>{box.isAbbreviated === true ? name.charAt(0) + id : name}</b>
           {only !== undefined && <ReplicaName row={only} taught={taught} />}
           {isInRing && quorum !== null && (
             <>
@@ -103,5 +103,5 @@ function describeCuts(
   if (peers.size === 0) return []
   const others = nodes.filter((node) => node.id !== id)
   const isIsolated = others.length > 1 && others.every((node) => peers.has(node.id))
-  return [isIsolated ? '✂ isolated' : `✂ cut from ${formatList([...peers].map(String), 3)}`]
+  return [isIsolated ? '✂ isolated' : `✂ cut from ${formatList([...peers].map(String).sort(), 3)}`]
 }

@@ -42,9 +42,8 @@ export function pathFromClient(client: ClientBox, port: Port, layout: Layout): P
   const [start, turn] = enter(client.rect, gutter)
   if (!isBand && side === 'left') return roundCorners([start, turn, ...arrival.slice(1)])
 
-  // A single log that spans the space between the gutters is reached in a straight line.
-  const isAlone = port.box.rows.length === 1 && port.box.rect.height > rail.height - 0.01
-  if (isAlone) return [start, { x: start.x, y: side === 'left' ? rail.y : bottomOf(rail) }]
+  if (isAlone(port, layout))
+    return [start, { x: start.x, y: side === 'left' ? rail.y : bottomOf(rail) }]
   return roundCorners([start, turn, { ...turn, x: railX }, ...arrival])
 }
 
@@ -63,6 +62,12 @@ export function pathBetween(from: Port, to: Port, layout: Layout): Path {
   if (first < 0 && second < 0)
     return roundCorners([...enter(from.box.rect, top), ...enter(to.box.rect, top).toReversed()])
 
+  if (isAlone(from, layout)) return pathBetween(to, from, layout).toReversed()
+  if (isAlone(to, layout)) {
+    const [start] = enter(from.box.rect, top)
+    return [start, { ...start, y: bottomOf(top) }]
+  }
+
   // Replication is on the right and the controller on the left. Longer lines run further out.
   const isAcross = layout.kind === 'across'
   const side = isAcross && (first < 0 || second < 0) ? 'left' : 'right'
@@ -75,6 +80,11 @@ export function pathBetween(from: Port, to: Port, layout: Layout): Path {
     ...spurOf(from, side, railX, layout),
     ...spurOf(to, side, railX, layout).toReversed(),
   ])
+}
+
+/** A single log that spans the space between two gutters is reached in a straight line. */
+function isAlone({ box }: Port, { kind, gutters }: Layout): boolean {
+  return kind === 'down' && box.rows.length === 1 && box.rect.height > gutters.left.height - 0.01
 }
 
 /** From a port to the vertical line at `railX`. */

@@ -1,4 +1,4 @@
-import type { JSX } from 'preact'
+import { Fragment, type JSX } from 'preact'
 import { useMemo } from 'preact/hooks'
 import type { Frame } from '../../../../fixture/observer/model/frame.ts'
 import { Icon } from '../../components/icon.tsx'
@@ -65,15 +65,16 @@ function Links({ layout, cuts }: Omit<PictureProps, 'nodes'>): JSX.Element {
             />
           ))}
         </svg>
-        {handlesOf(links, layout).map(({ from, to, x, y, isCut }) => (
-          <div
-            key={JSON.stringify([from, to])}
-            class={isCut ? 'handle cut' : 'handle'}
-            style={{ left: rem(x), top: rem(y) }}
-          >
-            {isCut && <Icon name="brokenLink" />}
-            <TargetControls target={{ kind: 'link', from, to }} />
-          </div>
+        {handlesOf(links, layout).map(({ from, to, x, y, path, isCut }) => (
+          <Fragment key={JSON.stringify([from, to])}>
+            <div class={isCut ? 'handle cut' : 'handle'} style={{ left: rem(x), top: rem(y) }}>
+              {isCut && <Icon name="brokenLink" />}
+              <TargetControls target={{ kind: 'link', from, to }} />
+            </div>
+            <svg class="lines highlight" viewBox={`0 0 ${width} ${height}`} aria-hidden="true">
+              <polyline points={formatPath(path)} />
+            </svg>
+          </Fragment>
         ))}
       </>
     ),

@@ -29,7 +29,10 @@ export function ReplicaRow(props: ReplicaRowProps): JSX.Element {
   const content = JSON.stringify([replica, columns, style, facts, lanes, notes, row.incidents])
   return useMemo(
     () => (
-      <div class={`replica ${isTaught(taught, 'replica') ? role.tone : ''}`} style={place}>
+      <div
+        class={`replica ${isTaught(taught, 'replica') && partition.replicas.length > 1 ? role.tone : ''}`}
+        style={place}
+      >
         {hasRuler && <Ruler row={row} taught={taught} />}
         <div
           class="replica-row"

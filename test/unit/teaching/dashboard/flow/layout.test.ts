@@ -1,13 +1,21 @@
+import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { pointAt, type Rect } from '../../../../../teaching/dashboard/views/flow/geometry.ts'
-import { layOut, type Layout } from '../../../../../teaching/dashboard/views/flow/layout.ts'
-import { PartitionPicker } from '../../../../../teaching/dashboard/views/flow/partition-picker.ts'
-import { linksOf, routesOf } from '../../../../../teaching/dashboard/views/flow/routes.ts'
+import {
+  layOut,
+  type Layout,
+  type LayoutOptions,
+} from '../../../../../teaching/dashboard/views/flow/layout.ts'
+import { handlesOf, linksOf } from '../../../../../teaching/dashboard/views/flow/links.ts'
+import { routesOf, spotOf } from '../../../../../teaching/dashboard/views/flow/routes.ts'
+import { termsIn } from '../../../../../teaching/dashboard/views/flow/terms.ts'
 import { parseSubject } from '../../../../../teaching/dashboard/views/flow/subject.ts'
 import { EMPTY_FRAME } from '../../../../../fixture/observer/model/frame-patch.ts'
 import type { Frame, PartitionState } from '../../../../../fixture/observer/model/frame.ts'
+import type { IncidentState } from '../../../../../fixture/observer/model/incident.ts'
 import type { MessageState } from '../../../../../fixture/observer/model/traffic.ts'
 import {
+  cell,
   classroom,
   client,
   frameOf,
@@ -19,12 +27,14 @@ import {
   range,
 } from './frames.ts'
 
-/** Slightly less than what remains beside a lesson at 1024x768, in rem. */
-const SIZE = { width: 47, height: 31 }
+/** What remains beside a lesson at 1366x768, and above it at 390x844, in rem. */
+const LAPTOP = { width: 68, height: 42 }
+const PHONE = { width: 27, height: 26 }
 
-const draw = (frame: Frame, id: string | null = null, picker = new PartitionPicker()) =>
-  layOut(frame, { subject: parseSubject(id, frame), size: SIZE, picker })
-const shown = ({ partitions }: Layout) => partitions.map(({ partition }) => partition.id)
+const draw = (frame: Frame, id: string | null = null, options: Partial<LayoutOptions> = {}) =>
+  layOut(frame, { subject: parseSubject(id, frame), size: LAPTOP, ...options })
+const shown = ({ page }: Layout) => page.partitions.map(({ id }) => id)
+const rowsOf = ({ nodes }: Layout) => nodes.flatMap(({ rows }) => rows)
 const members = ({ teams }: Layout) => teams.flatMap((team) => team.members)
 const contains = ({ x, y, width, height }: Rect, point: { x: number; y: number }) =>
   point.x > x - 0.01 &&
@@ -32,31 +42,185 @@ const contains = ({ x, y, width, height }: Rect, point: { x: number; y: number }
   point.y > y - 0.01 &&
   point.y < y + height + 0.01
 
-function expectNoOverlap({ nodes, partitions, producers, teams }: Layout) {
-  const rects = [...nodes, ...partitions, ...producers, ...teams].map(({ rect }) => rect)
-  const page = { x: 0, y: 0, ...SIZE }
-  const outside = rects.filter(
-    (r) => !contains(page, r) || !contains(page, { x: r.x + r.width, y: r.y + r.height }),
-  )
-  const overlapping = rects.filter((a) =>
-    rects.some(
-      (b) =>
-        a !== b &&
-        a.x < b.x + b.width &&
-        b.x < a.x + a.width &&
-        a.y < b.y + b.height &&
-        b.y < a.y + a.height,
-    ),
-  )
+const encloses = (outer: Rect, r: Rect) =>
+  contains(outer, r) && contains(outer, { x: r.x + r.width, y: r.y + r.height })
+const overlap = (a: Rect, b: Rect) =>
+  Math.min(a.x + a.width, b.x + b.width) - Math.max(a.x, b.x) > 0.01 &&
+  Math.min(a.y + a.height, b.y + b.height) - Math.max(a.y, b.y) > 0.01
+
+function expectApart(rects: Rect[], container: Rect) {
+  const outside = rects.filter((rect) => !encloses(container, rect))
+  const overlapping = rects.filter((a) => rects.some((b) => a !== b && overlap(a, b)))
   expect({ outside, overlapping }).toEqual({ outside: [], overlapping: [] })
 }
 
+function expectNoOverlap({ kind, size, nodes, producers, teams, gutters }: Layout) {
+  const boxes = [...nodes, ...producers, ...teams].map(({ rect }) => rect)
+  expectApart([...boxes, ...(kind === 'quorum' ? [] : Object.values(gutters))], {
+    x: 0,
+    y: 0,
+    ...size,
+  })
+
+  for (const { rect, header, rows } of nodes)
+    expectApart([header, ...rows.map((row) => row.rect)], rect)
+  for (const team of teams)
+    expectApart(
+      team.members.map(({ rect }) => rect),
+      team.rect,
+    )
+}
+
+function loss(offsets: number[]): IncidentState {
+  const records = offsets.map((offset) => cell(offset))
+  const text = 'Records are lost: shop reported success, but the leader does not have them.'
+  return {
+    id: 1,
+    kind: 'lost',
+    atMs: 0,
+    partition: 'orders-0',
+    broker: 1,
+    records,
+    count: records.length,
+    text,
+  }
+}
+
+const between = (min: number, max: number) => fc.integer({ min, max })
+
+const anyFrame = fc
+  .record({
+    brokers: between(1, 9),
+    controllers: between(0, 3),
+    factor: between(1, 5),
+    partitions: between(1, 8),
+    end: between(0, 40),
+    producers: between(0, 6),
+    groups: fc.array(between(0, 5), { maxLength: 3 }),
+    prefix: fc.constantFrom('', 'consumer-', 'a-service-with-a-very-long-name-'),
+    hasTrouble: fc.boolean(),
+  })
+  .map(({ brokers, end, prefix, hasTrouble, ...counts }) => {
+    const partitions = range(0, counts.partitions).map((index) =>
+      partition(`orders-${index}`, [], {
+        leader: (index % brokers) + 1,
+        stall: hasTrouble ? 'The leader is down, and so is the controller.' : undefined,
+        replicas: range(0, Math.min(counts.factor, brokers)).map((rank) => ({
+          broker: ((index + rank) % brokers) + 1,
+          log: log(end),
+          truncation: hasTrouble && rank === 1 ? { from: end + 3, to: end } : undefined,
+        })),
+      }),
+    )
+    const groups = counts.groups.map((size, index) =>
+      group(
+        `g${index}`,
+        range(0, size).map((each) => [`${prefix}${index}.${each}`, ['orders-0']]),
+      ),
+    )
+    const held = { records: range(0, end % 13).map((offset) => cell(offset)), count: end }
+
+    return frameOf({
+      nodes: [
+        ...range(1, brokers + 1).map((id) => node(id)),
+        ...range(101, 101 + counts.controllers).map((id) => node(id, { isBroker: false })),
+      ],
+      partitions,
+      groups,
+      clients: [
+        ...range(0, counts.producers).map((each) =>
+          client(prefix + each, { produces: ['orders'], waiting: held }),
+        ),
+        ...groups.flatMap(({ assignments }) =>
+          assignments!.map((each) => client(each.client, { received: held })),
+        ),
+      ],
+      incidents: hasTrouble ? [loss(range(0, 7))] : [],
+    })
+  })
+
 describe('the layout', () => {
+  it('keeps boxes apart, and every message off them, for any cluster and size', () => {
+    const anySize = fc.record({ width: between(22, 110), height: between(16, 60) })
+
+    fc.assert(
+      fc.property(anyFrame, anySize, fc.boolean(), (frame, size, hasControls) => {
+        const buttons = new Map(
+          hasControls ? frame.clients.map(({ id }) => [id, 'send' as const]) : [],
+        )
+        const layout = draw(frame, null, { size, hasControls, buttons })
+        expectNoOverlap(layout)
+        expectNoOverlap(draw(frame, 'quorum', { size, hasControls }))
+
+        const points = [...frame.nodes, ...frame.clients]
+          .flatMap(({ id }) => [
+            message(1, id, 1),
+            message(2, id, frame.nodes.at(-1)!.id, { api: 'Metadata' }),
+          ])
+          .flatMap((each) => routesOf(each, layout))
+          .flatMap(({ path }) => range(0, 11).map((tenths) => pointAt(path, tenths / 10)))
+        const strays = points.filter((point) => {
+          // The largest label has the size of its gutter.
+          const { x, y, anchor, gutter } = spotOf(point, layout)
+          const label = {
+            ...gutter,
+            x: x - anchor.x * gutter.width,
+            y: y - anchor.y * gutter.height,
+          }
+          return !contains(gutter, point) || !encloses(gutter, label)
+        })
+        expect(strays).toEqual([])
+      }),
+      { seed: 1, numRuns: 200 },
+    )
+  })
+
+  it('fits nine replicas on a phone, between the producer and the consumers', () => {
+    const layout = draw(classroom(), null, { size: PHONE, hasControls: true })
+
+    expect(layout).toMatchObject({ kind: 'down', size: PHONE, omitted: [] })
+    expect(rowsOf(layout).map(({ columns }) => columns.length >= 5)).toEqual(Array(9).fill(true))
+  })
+
+  it.each([LAPTOP, PHONE])('gives each lost record a cell at a width of $width', (size) => {
+    const partitions = [partition('orders-0', [log(32), log(90)], { leader: 2 })]
+    const lost = [-1, ...range(20, 32)]
+    const [old, leader] = rowsOf(
+      draw(frameOf({ partitions, incidents: [loss(lost)] }), null, { size }),
+    )
+
+    const inLog = old!.columns.filter(({ from, to }) => to === from + 1 && lost.includes(from))
+    const offsets = [
+      ...inLog.map(({ from }) => from),
+      ...old!.notes[0]!.records.map(({ offset }) => offset),
+    ]
+    expect(offsets.sort((a, b) => a - b)).toEqual(lost)
+    expect(old!.notes[0]!.offset).toBe(20)
+    expect(leader).toMatchObject({ notes: [], columns: old!.columns, cells: { x: old!.cells.x } })
+  })
+
+  it('shows nothing that has not been taught', () => {
+    const nodes = [node(1), node(2), node(3), node(9, { isBroker: false })]
+    const layout = draw(classroom({ nodes }), null, { taught: [] })
+
+    expect(layout.nodes).toMatchObject(
+      Array(3).fill({ rows: [{ hasRuler: false, facts: [], lanes: [] }] }),
+    )
+    expect(layout).toMatchObject({ producers: [{ note: 'producer' }], teams: [{ group: null }] })
+    expect(termsIn(layout, false)).toEqual(['record'])
+  })
+
   it('fits three partitions of three replicas, a producer and a group of four', () => {
     const layout = draw(classroom())
     expect(layout.omitted).toEqual([])
-    expect(layout.partitions.map(({ rows }) => rows.length)).toEqual([3, 3, 3])
-    expect(layout.partitions.map(({ lanes }) => lanes[0]?.offset)).toEqual([3, 5, null])
+    expect(
+      layout.nodes.map(({ rows }) => rows.map((row) => row.partition.partition).join()),
+    ).toEqual(Array(3).fill('0,1,2'))
+    expect(rowsOf(layout).flatMap(({ lanes }) => lanes.map(({ offset }) => offset))).toEqual([
+      3,
+      5,
+      null,
+    ])
     expect(members(layout).map(({ participant }) => participant.notes[0])).toEqual([
       'partition 0',
       'partition 1',
@@ -105,7 +269,7 @@ describe('the layout', () => {
   })
 
   it('is empty for an empty cluster', () => {
-    expect(draw(EMPTY_FRAME)).toMatchObject({ nodes: [], partitions: [], teams: [], omitted: [] })
+    expect(draw(EMPTY_FRAME)).toMatchObject({ nodes: [], producers: [], teams: [], omitted: [] })
   })
 
   it('says what it omits', () => {
@@ -114,7 +278,7 @@ describe('the layout', () => {
       frameOf({
         partitions: range(0, 10_000).map((index) => partition(`t-${index}`, [state, state, state])),
         clients: range(0, 40).map((index) => client(`p${index}`, { produces: ['t'] })),
-        groups: range(0, 6).map((index) =>
+        groups: range(0, 12).map((index) =>
           group(
             `g${index}`,
             [
@@ -127,39 +291,29 @@ describe('the layout', () => {
       }),
     )
     expect(layout.omitted).toEqual([
-      '9,998 of 10,000 partitions',
-      '26 of 40 producers',
-      '2 of 6 groups',
-      '22 of 30 consumers',
-      'the offsets of 3 groups',
+      '22 of 40 producers',
+      '3 of 12 groups',
+      '51 of 60 consumers',
+      'the offsets of 9 groups',
     ])
     expectNoOverlap(layout)
   })
 
-  it('replaces only the row that a changed partition needs', () => {
-    const picker = new PartitionPicker()
+  it('pages through the partitions in order, and opens on one that has changed', () => {
     const healthy = range(0, 20).map((index) => partition(`t-${index}`, [log(3), log(3), log(3)]))
-    const withChange = (index: number, change: Partial<PartitionState>, atMs: number) => {
-      const partitions = healthy.with(index, { ...healthy[index]!, ...change })
-      return shown(draw(frameOf({ partitions, atMs }), null, picker))
-    }
-    expect(withChange(0, {}, 0)).toEqual(['t-0', 't-1', 't-2', 't-3'])
-    expect(withChange(17, { election: { leader: 2, isUnclean: false } }, 1)).toEqual([
-      't-0',
-      't-1',
-      't-2',
-      't-17',
-    ])
-    expect(withChange(0, {}, 2)).toEqual(['t-0', 't-1', 't-2', 't-17'])
-    expect(withChange(9, partition('t-9', [log(4), log(3), log(3)]), 3)).toEqual([
-      't-0',
-      't-1',
-      't-2',
-      't-9',
-    ])
+    const change: Partial<PartitionState> = { election: { leader: 2, isUnclean: false } }
+    const frame = frameOf({
+      partitions: healthy.with(17, { ...healthy[17]!, ...change }).toReversed(),
+    })
+
+    expect(range(0, 5).flatMap((page) => shown(draw(frame, 't', { page })))).toEqual(
+      healthy.map(({ id }) => id),
+    )
+    expect(shown(draw(frame))).toEqual(['t-16', 't-17', 't-18', 't-19'])
+    expect(draw(frame, 't', { page: 99 }).page.index).toBe(4)
   })
 
-  it('tells topics, groups and the quorum apart, and hides internal topics and controllers', () => {
+  it('tells topics, groups and the quorum apart, and hides internal topics', () => {
     const frame = frameOf({
       nodes: [node(1), node(9, { isBroker: false })],
       partitions: ['quorum-0', 'a-0', 'b-0', '__consumer_offsets-0'].map((id) =>
@@ -167,8 +321,8 @@ describe('the layout', () => {
       ),
       groups: [group('a', [['c', ['b-0']]]), group('topic:a', [['d', ['quorum-0']]])],
     })
-    expect(shown(draw(frame))).toEqual(['quorum-0', 'a-0', 'b-0'])
-    expect(draw(frame).nodes.map((box) => box.node.id)).toEqual([1])
+    expect(shown(draw(frame))).toEqual(['a-0', 'b-0', 'quorum-0'])
+    expect(draw(frame).nodes.map((box) => box.node.id)).toEqual([9, 1])
     const subjects = [
       'a',
       'group:a',
@@ -208,26 +362,27 @@ describe('a route', () => {
   const layout = draw(classroom())
   const ends = (each: MessageState, within = layout) =>
     routesOf(each, within).map(({ path }) => [pointAt(path, 0), pointAt(path, 1)] as const)
-  const cellCentre = (index: number, broker: number, column: number) => {
-    const { rect, labelWidth, cellWidth, rows } = layout.partitions[index]!
+  const rowEdge = (index: number, broker: number, side: 'left' | 'right') => {
+    const { rect, rows } = layout.nodes[broker - 1]!
+    const { y, height } = rows[index]!.cells
     return {
-      x: expect.closeTo(rect.x + labelWidth + (column + 0.5) * cellWidth),
-      y: expect.closeTo(rows[broker - 1]!.y),
+      x: expect.closeTo(rect.x + (side === 'left' ? 0 : rect.width)),
+      y: expect.closeTo(y + height / 2),
     }
   }
 
-  it('takes a record to the end of the log on the broker that it was sent to', () => {
+  it('takes a record to the replica on the broker that it was sent to', () => {
     const partitions = [
       { id: 'orders-1', records: [{ offset: -1, key: 'a', value: 'b' }], count: 1 },
     ]
     const [start, end] = ends(message(1, 'shop', 3, { partitions }))[0]!
     expect(contains(layout.producers[0]!.rect, start)).toBe(true)
-    expect(end).toEqual(cellCentre(1, 3, 5))
+    expect(end).toEqual(rowEdge(1, 3, 'left'))
   })
 
-  it('copies a record from its cell to the same offset of a follower', () => {
+  it('copies a record from the leader to a follower', () => {
     expect(ends(message(1, 1, 3, { api: 'Fetch' }))).toEqual([
-      [cellCentre(0, 1, 2), cellCentre(0, 3, 2)],
+      [rowEdge(0, 1, 'right'), rowEdge(0, 3, 'right')],
     ])
   })
 
@@ -244,12 +399,15 @@ describe('a route', () => {
       }),
     )
     const [, end] = ends(message(1, 1, 'app', { api: 'Fetch' }), shared)[0]!
-    expect(members(shared).map(({ rect }) => contains(rect, end))).toEqual([true, false])
+    expect(members(shared).map(({ rect }) => contains(rect, { ...end, x: rect.x }))).toEqual([
+      true,
+      false,
+    ])
   })
 
   it('takes an offset commit to the coordinator, and not to a replica', () => {
     const [, end] = ends(message(1, 'consumer-0', 2, { api: 'OffsetCommit' }))[0]!
-    expect(contains(layout.nodes[1]!.rect, end)).toBe(true)
+    expect(contains(layout.nodes[1]!.header, end)).toBe(true)
   })
 
   it('exists for the quorum only while it is the subject', () => {
@@ -270,7 +428,7 @@ describe('a route', () => {
       client('shop', { produces: ['orders'], process: 'killed' }),
       client('gone', { consumes: ['orders'] }),
     ]
-    const links = linksOf(draw(classroom({ clients })), [])
+    const links = linksOf(draw(classroom({ clients })), []).filter(({ kind }) => kind !== 'peer')
     expect(links.map(({ key }) => key)).toEqual(
       range(0, 3).map((n) => `m:billing:member-${n} orders-${n}`),
     )
@@ -278,7 +436,8 @@ describe('a route', () => {
 
   it('marks the links that a network partition cuts', () => {
     const links = linksOf(layout, [{ id: 'cut', from: 2, to: 'shop' }])
-    expect(links.length).toBe(6)
+    expect(links.length).toBe(9)
+    expect(handlesOf(links, layout).length).toBe(9)
     expect(links.filter(({ isCut }) => isCut).map(({ key }) => key)).toEqual(['p:shop orders-1'])
   })
 })

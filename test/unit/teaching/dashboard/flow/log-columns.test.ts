@@ -101,6 +101,18 @@ it('labels records, tombstones and markers', () => {
 })
 
 it.each([
+  ['f95a1c2e-7b1d-4c3a-9e55-0a1b2c3938d8', 12, 'f95a1c2e…'],
+  ['f95a1c2e-7b1d-4c3a-9e55-0a1b2c3938d8', 6, 'f95a1…'],
+  ['000000000000000000000000042', 6, '00…042'],
+  ['{"id":"f95a1c2e-7b1d-4c3a","total":39}', 12, 'total: 39'],
+  ['{"id":"f95a1c2e-7b1d-4c3a","total":39…', 12, '{…}'],
+  ['[{"total":39},{"total":40}]', 12, '[…]'],
+  ['The parcel has left the depot', 11, 'The parcel…'],
+])('abbreviates %s to %i characters', (value, length, expected) => {
+  expect(cellText(cell(0, { key: null, value }), true, length)).toEqual([expected])
+})
+
+it.each([
   [['alice', 'bob', 'carol', 'dave', 'erin', 'frank', null]],
   [range(0, 12).map((index) => `k${index}`)],
   [range(95, 105).map((index) => `customer-${index}`)],
