@@ -1,5 +1,5 @@
 import type { ComponentChildren, JSX } from 'preact'
-import { useRef, useState } from 'preact/hooks'
+import { useLayoutEffect, useRef, useState } from 'preact/hooks'
 import { messageOf } from '../format.ts'
 import { useDashboard } from '../state/context.ts'
 import { Dialog } from './dialog.tsx'
@@ -24,6 +24,11 @@ export function ConfirmDialog(props: ConfirmDialogProps): JSX.Element {
   const { reportError, reportSuccess } = useDashboard()
   const [isSent, setIsSent] = useState(false)
   const button = useRef<HTMLButtonElement>(null)
+
+  // The first field, or else Cancel, so that a stray Enter destroys nothing.
+  useLayoutEffect(() => {
+    button.current?.form?.querySelector<HTMLElement>('input, select, button')?.focus()
+  }, [])
 
   // The viewer may close the dialog before the response arrives.
   const confirm = async (values: FormValues): Promise<void> => {

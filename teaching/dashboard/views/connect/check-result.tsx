@@ -26,15 +26,19 @@ export function CheckResult({ check }: { readonly check: ConnectorCheck }): JSX.
   const bySetting = Map.groupBy(sorted, ({ setting }) => setting)
   const names = [...new Set([...bySetting.keys(), ...values.keys()])]
 
+  const coverage = (
+    <div class="muted">
+      {recordKinds.length > 0 && <p>Tried with generated records: {recordKinds.join(', ')}.</p>}
+      {needsServer.length > 0 && <p>Not checked without a server: {needsServer.join('; ')}.</p>}
+    </div>
+  )
+
   return (
     <>
-      <div class={`callout ${VERDICTS[verdict].tone}`} role="status">
+      <p class={`callout ${VERDICTS[verdict].tone}`} role="status">
         <strong>{VERDICTS[verdict].title}</strong>
-        {verdict !== 'failed' && recordKinds.length > 0 && (
-          <p>Generated records: {recordKinds.join(', ')}.</p>
-        )}
-        {needsServer.length > 0 && <p>Not checked without a server: {needsServer.join('; ')}.</p>}
-      </div>
+      </p>
+      {verdict !== 'failed' && coverage}
       <ul class="checked-settings">
         {names.map((name) => (
           <li key={name} aria-label={name ?? 'The connector'}>
@@ -52,6 +56,7 @@ export function CheckResult({ check }: { readonly check: ConnectorCheck }): JSX.
           </li>
         ))}
       </ul>
+      {verdict === 'failed' && coverage}
     </>
   )
 }

@@ -24,9 +24,10 @@ export function PluginPicker({ onPick }: { readonly onPick: (text: string) => vo
       <div class="plugins">
         {value
           ?.filter((plugin) => filter.matches(`${plugin.class} ${plugin.type}`))
+          .sort((a, b) => simpleName(a.class).localeCompare(simpleName(b.class)))
           .map((plugin) => (
             <button key={plugin.class} type="button" onClick={() => void run(() => pick(plugin))}>
-              {plugin.class.split('.').at(-1)}
+              {simpleName(plugin.class)}
               <small class="muted">
                 {plugin.type} · {plugin.class.split('.').slice(0, -1).join('.')}
               </small>
@@ -35,6 +36,10 @@ export function PluginPicker({ onPick }: { readonly onPick: (text: string) => vo
       </div>
     </>
   )
+}
+
+function simpleName(className: string): string {
+  return className.slice(className.lastIndexOf('.') + 1)
 }
 
 function templateOf(plugin: PluginRow, settings: readonly PluginSetting[]): string {
@@ -55,7 +60,7 @@ export function PluginSettings({ className }: { readonly className: string }): J
   return (
     <section>
       <div class="heading">
-        <h3>Settings of {className.split('.').at(-1)}</h3>
+        <h3>Settings of {simpleName(className)}</h3>
         {filter.input}
       </div>
       <Table

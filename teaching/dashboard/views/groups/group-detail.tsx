@@ -105,8 +105,6 @@ export function GroupDetailSection({ group, parent }: GroupDetailProps): JSX.Ele
         {parent !== undefined && <GroupActions group={group} />}
       </ViewHeader>
       <Problem error={error} />
-      <GroupProgress group={group} detail={detail} />
-      <h3>Members</h3>
       <Table
         noun="members"
         rows={members}
@@ -117,6 +115,7 @@ export function GroupDetailSection({ group, parent }: GroupDetailProps): JSX.Ele
       {detail === null && members.length < group.members && (
         <p class="muted">{formatCount(group.members - members.length, 'more member')} not shown</p>
       )}
+      <GroupProgress group={group} detail={detail} />
       <h3>Rebalances</h3>
       <Table
         noun="rebalance steps"
@@ -152,7 +151,7 @@ function GroupProgress({ group, detail }: GroupProgressProps): JSX.Element {
         <Table
           noun="partitions"
           rows={offsetRows(group, detail)}
-          pageSize={6}
+          pageSize={12}
           empty="The group has no offsets."
           columns={page.features === null ? OFFSET_COLUMNS : [...OFFSET_COLUMNS, STATUS_COLUMN]}
         />

@@ -6,7 +6,7 @@ import { useDashboard } from '../../state/context.ts'
 import type { LagPoint } from '../../state/lag-history.ts'
 
 const HEIGHT = 240
-const FONT = '15px system-ui, sans-serif'
+const FONT = '12px system-ui, sans-serif'
 
 export function LagChart({ points }: { readonly points: readonly LagPoint[] }): JSX.Element {
   const isTrace = useDashboard().trace !== undefined

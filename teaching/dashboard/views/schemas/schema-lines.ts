@@ -1,5 +1,5 @@
 import { diffArrays } from 'diff'
-import { formatJson } from '../format-json.ts'
+import { formatJson } from './format-json.ts'
 
 /** The time to compare two texts grows with the square of their differences. */
 export const MAX_CHANGED_LINES = 2000

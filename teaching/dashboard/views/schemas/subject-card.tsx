@@ -97,12 +97,35 @@ function VersionText({ subject, shown, base }: VersionTextProps): JSX.Element {
   const before = useDefinition(subject, base)
   if (value === null) return <p class="empty">{error ?? 'Loading…'}</p>
 
-  // A reference without a context belongs to that of its subject.
-  const context = /^:\.[^:]*:/.exec(subject)?.[0] ?? ''
   return (
     <>
       <Problem error={before.error} />
-      {value.references?.map(({ name, subject: target, version }) => (
+      <References subject={subject} shown={value} base={before.value} />
+      <SchemaChanges
+        schema={value.schema}
+        before={before.value?.schema}
+        canCopy={shown.fields === undefined}
+      />
+    </>
+  )
+}
+
+interface ReferencesProps {
+  readonly subject: string
+  readonly shown: SchemaDefinition
+  readonly base: SchemaDefinition | null
+}
+
+/** Two versions may have the same text, and differ only here. */
+function References({ subject, shown, base }: ReferencesProps): JSX.Element {
+  const current = new Set(shown.references?.map((each) => JSON.stringify(each)))
+  const dropped = base?.references?.filter((each) => !current.has(JSON.stringify(each)))
+  // A reference without a context belongs to that of its subject.
+  const context = /^:\.[^:]*:/.exec(subject)?.[0] ?? ''
+
+  return (
+    <>
+      {shown.references?.map(({ name, subject: target, version }) => (
         <p key={name}>
           Reference <code>{name}</code>:{' '}
           <a
@@ -114,11 +137,11 @@ function VersionText({ subject, shown, base }: VersionTextProps): JSX.Element {
           </a>
         </p>
       ))}
-      <SchemaChanges
-        schema={value.schema}
-        before={before.value?.schema}
-        canCopy={shown.fields === undefined}
-      />
+      {dropped?.map((each) => (
+        <p key={each.name} class="muted">
+          No longer references {each.subject} v{each.version} as <code>{each.name}</code>
+        </p>
+      ))}
     </>
   )
 }

@@ -13,6 +13,8 @@ import { TopicTable } from '../topic-table.tsx'
 import { CreateTopicDialog } from './topic-dialogs.tsx'
 import { TopicPage } from './topic-page.tsx'
 
+const NAME_ORDER = new Intl.Collator('en', { numeric: true })
+
 export function TopicsView(): JSX.Element {
   const { id } = useLocation()
   const state = useDashboard().frame.topics.find((topic) => topic.id === id)
@@ -36,7 +38,7 @@ function TopicList(): JSX.Element {
   const isUserTopic = isUserTopicOf(frame)
   const topics = totalsByTopic(frame.partitions)
     .filter(({ name }) => showsInternal || isUserTopic(name))
-    .sort((a, b) => a.name.localeCompare(b.name))
+    .sort((a, b) => NAME_ORDER.compare(a.name, b.name))
 
   return (
     <>

@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { expect, it } from 'vitest'
-import { formatJson } from '../../../../teaching/dashboard/views/format-json.ts'
+import { formatJson } from '../../../../teaching/dashboard/views/schemas/format-json.ts'
 
 it('indents JSON without changing a number or a string', () => {
   expect(
