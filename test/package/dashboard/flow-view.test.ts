@@ -2,17 +2,19 @@
 import { expect, it, onTestFinished } from 'vitest'
 import { checkPage, collectTexts, MARKUP, openPage } from '../support/browser.ts'
 import { startDashboard, waitForFirstMessage } from '../support/dashboard.ts'
+import { findPictureProblems } from '../support/picture.ts'
 
 it('draws clients, records, transactions, offsets, messages and a killed broker', async () => {
   const { url, control, kafka } = await startDashboard('--brokers 3')
   await control('PUT', 'topics/orders', { partitions: 3 })
-  const page = await openPage(url, { viewport: { width: 1366, height: 768 } })
-  const partition = page.getByRole('article', { name: 'Partition orders-0' })
-  const leader = partition.getByRole('img', { name: /, leader:/ })
+  const page = await openPage(`${url}/#flow`, { viewport: { width: 1366, height: 768 } })
+  const picture = page.getByRole('region', { name: 'Flow' }).locator('.stage')
+  const leader = picture.getByRole('img', { name: /^orders-0 .*, leader:/ })
   const legend = page.getByRole('list', { name: 'Legend' })
   await leader.waitFor()
 
-  const [shop, till] = [kafka('shop').producer(), kafka('till').producer({ transactionalId: 't' })]
+  const shop = kafka('shop').producer()
+  const till = kafka('till').producer({ transactionalId: 't' })
   const consumer = kafka(MARKUP).consumer({ groupId: 'billing', maxWaitTimeInMs: 100 })
   const clients = [shop, till, consumer]
   const disconnect = async () => void (await Promise.all(clients.map((each) => each.disconnect())))
@@ -30,13 +32,13 @@ it('draws clients, records, transactions, offsets, messages and a killed broker'
   const transaction = await till.transaction()
   await transaction.send(record('bob', 'tea'))
   await shop.send(record('alice', null))
-  await partition
+  await picture
     .getByRole('img', { name: 'leader: log end offset 3, high watermark 3, last stable offset 1' })
     .waitFor()
   await transaction.abort()
   await consumer.subscribe({ topic: 'orders', fromBeginning: true })
   await consumer.run({ eachMessage: async () => {} })
-  await partition.getByText(/billing committed [34]/).waitFor()
+  await picture.getByText(/billing committed [34]/).waitFor()
   await page
     .getByRole('article', { name: 'Group billing' })
     .getByText('partitions 0, 1, 2')
@@ -44,7 +46,7 @@ it('draws clients, records, transactions, offsets, messages and a killed broker'
 
   await leader.focus()
   await expect
-    .poll(() => partition.getByRole('listitem').allInnerTexts())
+    .poll(() => picture.getByRole('listitem').allInnerTexts())
     .toEqual([
       expect.stringContaining('offset 0, key alice, value </script><img'),
       'offset 1, key bob, value tea, aborted transaction',
@@ -59,7 +61,7 @@ it('draws clients, records, transactions, offsets, messages and a killed broker'
   expect(await style(0, 'backgroundColor')).toBe(await style(2, 'backgroundColor'))
   expect(await legend.innerText()).toMatch(/aborted.*transaction marker.*tombstone/s)
 
-  await page.locator('summary', { hasText: 'Messages' }).press('Enter')
+  await page.getByRole('button', { name: 'View', exact: true }).press('Enter')
   await shop.send(record('carol', 'cake'))
   await page.getByRole('button', { name: /Produce request from shop.*key carol/ }).press('Enter')
   await page.getByText(/^Produce request v\d+/).waitFor()
@@ -69,8 +71,25 @@ it('draws clients, records, transactions, offsets, messages and a killed broker'
   await disconnect()
   const killed = /on broker (\d)/.exec((await leader.getAttribute('aria-label'))!)![1]
   await page.getByRole('button', { name: `Kill broker ${killed}` }).click()
-  await partition.getByText('new leader').waitFor()
-  await partition.getByRole('img', { name: `on broker ${killed}, killed` }).waitFor()
+  await picture
+    .getByRole('img', { name: new RegExp(`^orders-0 on broker [^${killed}], leader`) })
+    .waitFor()
+  await picture.getByText('new leader').first().waitFor()
+  await picture
+    .getByRole('article', { name: `Broker ${killed}` })
+    .getByRole('img', { name: `orders-0 on broker ${killed}, killed` })
+    .waitFor()
+  expect(await findPictureProblems(page)).not.toContainEqual(expect.stringContaining('covers'))
+
+  await control('PUT', 'topics/wide', { partitions: 12, replicationFactor: 1 })
+  await page.setViewportSize({ width: 390, height: 844 })
+  await page.getByRole('combobox', { name: 'Subject' }).selectOption('topic:wide')
+  await picture.getByRole('img', { name: /^wide-0 / }).waitFor()
+  await page.getByRole('button', { name: 'Next partitions' }).click()
+  await picture.getByRole('img', { name: /^wide-11 / }).waitFor()
+  expect(await findPictureProblems(page)).toEqual([])
+  await checkPage(page, 'flow-phone')
+
   await page.getByRole('combobox', { name: 'Subject' }).selectOption('quorum')
   await page.getByText('active controller', { exact: true }).waitFor()
   await checkPage(page, 'flow-quorum')

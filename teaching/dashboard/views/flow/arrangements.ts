@@ -152,7 +152,7 @@ export function arrangeQuorum(
 ): Arrangement {
   const voters = all.filter(isVoter).slice(0, MAX_VOTERS)
   const observers = all.filter((node) => !isVoter(node))
-  const box = { width: Math.min(12, width / 2 - 1.2), height: hasControls ? 7 : 5.4 }
+  const box = { width: Math.min(12, width / 2 - 1.2), height: hasControls ? 7.6 : 5.4 }
   const levels = Math.floor(voters.length / 2)
   const footer = observers.length > 0 ? NODE_HEIGHT + 3 : 0
   const height = Math.max(visible, (levels + 1) * (box.height + GAP) + footer)

@@ -68,6 +68,8 @@ export interface BrokerInput extends Pick<
   /** The brokers that have a replica in the picture. */
   readonly brokers: readonly NodeState[]
   readonly partitions: readonly PartitionState[]
+  /** Whether all pages have the same topic. */
+  readonly hasOneTopic: boolean
   readonly hasControls: boolean
 }
 
@@ -143,14 +145,14 @@ function placeAtDensity(
 }
 
 function chooseLabel(
-  { brokers, partitions }: BrokerInput,
+  { brokers, partitions, hasOneTopic }: BrokerInput,
   rowCount: number,
   width: number,
 ): Pick<LogStyle, 'label'> & { readonly labelWidth: number } {
   if (rowCount === brokers.length) return { label: 'header', labelWidth: 0 }
 
   const wanted = Math.max(...partitions.map(({ id }) => id.length)) * CHARACTER * 1.1 + 1.5
-  const hasOneTopic = partitions.every(({ topic }) => topic === partitions[0]?.topic)
+
   if (hasOneTopic && width < 24) return { label: 'short', labelWidth: 2.5 }
   return { label: 'long', labelWidth: clamp(wanted, 5.4, width * 0.3) }
 }

@@ -38,7 +38,7 @@ export function longestText(cells: readonly LogCell[]): number {
 /** A hexadecimal ID keeps its start, like a commit hash, and JSON keeps a field that fits. */
 function abbreviate(text: string, length: number): string {
   if (text.length <= length) return text
-  if (HEX_ID.test(text)) return `${text.slice(0, Math.min(8, length - 1))}…`
+  if (HEX_ID.test(text)) return `${text.slice(0, Math.min(8, length - 2))}…`
   if (/^\[\s*[[{"\d]/.test(text)) return '[…]'
 
   if (/^\{\s*"/.test(text)) {

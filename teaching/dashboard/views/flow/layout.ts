@@ -89,6 +89,7 @@ export function layOut(frame: Frame, options: LayoutOptions): Layout {
     brokers,
     others,
     groupsOf,
+    hasOneTopic: all.every(({ topic }) => topic === all[0]?.topic),
     incidents: frame.incidents,
     hasControls,
     buttons: options.buttons ?? new Map(),
@@ -114,7 +115,7 @@ function pageSizeOf(
     : 1
   const room = height - (width < MIN_WIDTH_ACROSS ? 18 : 8)
 
-  return Math.max(clamp(Math.floor(9 / rows), 1, 6), Math.floor(room / (rows * 1.8 + 2.9)))
+  return Math.max(clamp(Math.floor(9 / rows), 1, 6), Math.floor(room / (rows * 2.3 + 2.9)))
 }
 
 /** In the order of their first partitions, so that unreplicated partitions appear in order. */
@@ -150,7 +151,14 @@ function listOmitted(cast: Cast, { nodes, producers, teams }: Arrangement): read
     cast.teams.map(({ group, members }) => Math.max(group?.members ?? 0, members.length)),
   )
 
+  const unsampled = cast.partitions.filter(({ replicas }) =>
+    replicas.every(({ log }) => log !== null && log.end > log.start && log.tail === undefined),
+  )
+
   return [
+    ...(unsampled.length > 0
+      ? [`the keys and values of ${formatCount(unsampled.length, 'partition')}`]
+      : []),
     ...describeOmitted(nodes.length, cast.brokers.length + cast.others.length, 'node'),
     ...describeOmitted(producers.length, cast.producers.length, 'producer'),
     ...describeOmitted(

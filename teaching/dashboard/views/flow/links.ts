@@ -8,6 +8,7 @@ import { clientsOf } from './routes.ts'
 
 /** The diameter of a link's button. */
 const HANDLE = 1.86
+const MAX_LINKS_WITH_HANDLES = 6
 const HANDLE_SHARES = [0.5, 0.6, 0.4, 0.7, 0.3, 0.8, 0.2, 0.9, 0.1]
 /** On lines that begin together, only the far end tells them apart. */
 const FAR_SHARES = [0.93, 0.88, 0.8, 0.7, 0.6, 0.5]
@@ -113,7 +114,8 @@ export function handlesOf(links: readonly Link[], layout: Layout): readonly Hand
     const isOnRail = layout.kind === 'down' && path.length > 2
     // Where the lines of several senders share a rail, a button would not tell which one it cuts.
     const isShared = isOnRail && (kind !== 'produce' || layout.producers.length > 1)
-    if (from === null || (isShared && !link.isCut)) continue
+    const isTangled = links.filter((each) => each.kind === kind).length > MAX_LINKS_WITH_HANDLES
+    if (from === null || ((isShared || isTangled) && !link.isCut)) continue
     if (handles.some((each) => each.from === from && each.to === to)) continue
 
     const shares = isOnRail || (kind === 'control' && path.length > 2) ? FAR_SHARES : HANDLE_SHARES

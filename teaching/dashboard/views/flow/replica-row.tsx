@@ -121,7 +121,9 @@ export function ReplicaName({ row, taught }: RowProps): JSX.Element {
           `P${partition.partition}`
         ) : (
           <>
-            <span>{partition.topic}</span>
+            <span>
+              <bdi>{partition.topic}</bdi>
+            </span>
             {isNumbered && `-${partition.partition}`}
           </>
         )}

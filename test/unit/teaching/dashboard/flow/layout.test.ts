@@ -273,7 +273,7 @@ describe('the layout', () => {
   })
 
   it('says what it omits', () => {
-    const state = log(3)
+    const state = log(3, { tail: undefined })
     const layout = draw(
       frameOf({
         partitions: range(0, 10_000).map((index) => partition(`t-${index}`, [state, state, state])),
@@ -291,9 +291,10 @@ describe('the layout', () => {
       }),
     )
     expect(layout.omitted).toEqual([
+      'the keys and values of 3 partitions',
       '22 of 40 producers',
-      '3 of 12 groups',
-      '51 of 60 consumers',
+      '1 of 12 groups',
+      '49 of 60 consumers',
       'the offsets of 9 groups',
     ])
     expectNoOverlap(layout)
@@ -306,11 +307,11 @@ describe('the layout', () => {
       partitions: healthy.with(17, { ...healthy[17]!, ...change }).toReversed(),
     })
 
-    expect(range(0, 5).flatMap((page) => shown(draw(frame, 't', { page })))).toEqual(
+    expect(range(0, 7).flatMap((page) => shown(draw(frame, 't', { page })))).toEqual(
       healthy.map(({ id }) => id),
     )
-    expect(shown(draw(frame))).toEqual(['t-16', 't-17', 't-18', 't-19'])
-    expect(draw(frame, 't', { page: 99 }).page.index).toBe(4)
+    expect(shown(draw(frame))).toEqual(['t-15', 't-16', 't-17'])
+    expect(draw(frame, 't', { page: 99 }).page.index).toBe(6)
   })
 
   it('tells topics, groups and the quorum apart, and hides internal topics', () => {

@@ -102,7 +102,7 @@ it('labels records, tombstones and markers', () => {
 
 it.each([
   ['f95a1c2e-7b1d-4c3a-9e55-0a1b2c3938d8', 12, 'f95a1c2e…'],
-  ['f95a1c2e-7b1d-4c3a-9e55-0a1b2c3938d8', 6, 'f95a1…'],
+  ['f95a1c2e-7b1d-4c3a-9e55-0a1b2c3938d8', 6, 'f95a…'],
   ['000000000000000000000000042', 6, '00…042'],
   ['{"id":"f95a1c2e-7b1d-4c3a","total":39}', 12, 'total: 39'],
   ['{"id":"f95a1c2e-7b1d-4c3a","total":39…', 12, '{…}'],
