@@ -120,9 +120,9 @@ export class SandboxFaults {
     return this.#backend.activeFaults
       .filter(({ row, node }) => {
         if (!NETWORK_PARTITIONS.includes(row.kind)) return false
-        const ends = splitTargets(peersOf(row)).flatMap((part) => this.#resolve(part))
-        if (node === target) return others.some((name) => ends.includes(name))
-        return others.includes(node) && ends.includes(target)
+        const ends = new Set(splitTargets(peersOf(row)).flatMap((part) => this.#resolve(part)))
+        if (node === target) return others.some((name) => ends.has(name))
+        return others.includes(node) && ends.has(target)
       })
       .map(({ row }) => row)
   }

@@ -211,7 +211,7 @@ async function pressByKeyboard(control: Locator) {
 
   for (let count = 0; count < 100; count += 1) {
     const position = await control.evaluate((element) =>
-      element.compareDocumentPosition(element.ownerDocument.activeElement),
+      element.compareDocumentPosition(element.ownerDocument.activeElement ?? element.ownerDocument),
     )
     if (position === 0) return keyboard.press('Space')
 

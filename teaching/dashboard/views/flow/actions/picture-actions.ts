@@ -121,6 +121,6 @@ export function cutsBetween(
   one: Machine,
   other: Machine,
 ): readonly CutState[] {
-  const ends = [one.endpoint, other.endpoint]
-  return cuts.filter(({ from, to }) => ends.includes(from) && ends.includes(to))
+  const ends = new Set([one.endpoint, other.endpoint])
+  return cuts.filter(({ from, to }) => ends.has(from) && ends.has(to))
 }
