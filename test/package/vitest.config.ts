@@ -3,7 +3,10 @@
 // are not part of `npm test`.
 import { defineConfig } from 'vitest/config'
 
-const LANGUAGES = ['test/package/languages.test.ts', 'test/package/bindings/*.test.ts']
+const LANGUAGES = [
+  'test/package/languages.test.ts',
+  'test/package/{bindings,lesson-code}/*.test.ts',
+]
 const SUITES: Readonly<Record<string, string[]>> = {
   languages: LANGUAGES,
   dashboard: ['test/package/dashboard/*.test.ts'],
@@ -16,6 +19,8 @@ export default defineConfig(({ mode }) => ({
     exclude: mode === 'languages' ? [] : LANGUAGES,
     globalSetup: ['test/package/support/global-setup.ts'],
     maxWorkers: 2,
+    // The lessons' programs mostly wait for their consumers.
+    ...(mode === 'languages' && { maxConcurrency: 20 }),
     // kafkajs 2.2.4 passes a negative delay to setTimeout.
     execArgv: ['--disable-warning=TimeoutNegativeWarning'],
     testTimeout: 600_000,

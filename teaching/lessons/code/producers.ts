@@ -243,7 +243,7 @@ function forEach(variable: string, items: readonly string[], body: Texts): Texts
 
   return {
     javascript: code`
-      for (const ${variable} of [${within(18, '    ').replaceAll('"', "'")}]) {
+      for (const ${variable} of [${within(21, '    ').replaceAll('"', "'")}]) {
         ${body.javascript}
       }`,
     python: code`

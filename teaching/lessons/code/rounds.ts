@@ -43,19 +43,19 @@ const READER: Configs = { 'group.id': 'reader', 'auto.offset.reset': 'earliest' 
 
 /** The student sees the shown fragments before predicting, so they must not state the outcome. */
 const LESSON_CODE: Readonly<Record<string, LessonCode>> = {
+  // A later lesson teaches `acks`. This one uses `all`, which is each client's default.
   records(chosen) {
     const topic = admin.createTopic('orders', { partitions: 3 })
     const alice = { topic: 'orders', partition: 0, key: 'alice', value: ['tea', 'cake', 'soup'] }
     const bob = { topic: 'orders', partition: 1, key: 'bob', value: 'pie' }
     const carol = { topic: 'orders', partition: 2, key: 'carol', value: 'rice' }
-    const producer = chosen('producer')
     const kitchen = consume('orders', chosen('consumer'), 'value')
 
     return [
-      [topic, show(...produce({ ...alice, print: 'offset' }, producer))],
-      [topic, seed(alice), createProducer(producer), show(send({ ...bob, print: 'offset' }))],
+      [topic, show(...produce({ ...alice, print: 'offset' }))],
+      [topic, seed(alice), createProducer(), show(send({ ...bob, print: 'offset' }))],
       [topic, seed(alice, bob), show(...kitchen)],
-      [topic, seed(alice, bob), createProducer(producer), show(send(carol)), kitchen],
+      [topic, seed(alice, bob), createProducer(), show(send(carol)), kitchen],
     ]
   },
 

@@ -31,13 +31,11 @@ export function countClicks(run: Run, windows: Configs, commits: Configs): reado
   }
   const configure: Fragment = {
     javascript: '',
-    python: subscribe(topic, group).python,
+    python: `${subscribe(topic, group).python}\n\n${emitInPython(run)}`,
     java: code`
       var props = new Properties();
       props.put("bootstrap.servers", servers);
       props.put("application.id", "click-count-${run}");
-      props.put("default.key.serde", Serdes.StringSerde.class);
-      props.put("default.value.serde", Serdes.StringSerde.class);
       props.put("state.dir", Files.createTempDirectory("counts").toString());`,
   }
   const start: Fragment = {
@@ -84,7 +82,9 @@ function buildTopology({ run, sizeMs, graceMs, commitMs }: ClickCount): Fragment
     python: '',
     java: code`
       var builder = new StreamsBuilder();
-      builder.stream("clicks-${run}")
+      var text = Serdes.String();
+      builder.stream("clicks-${run}",
+          Consumed.with(text, text))
         .groupByKey()
         .windowedBy(TimeWindows.ofSizeAndGrace(
           Duration.ofMillis(${sizeMs}),
@@ -103,18 +103,13 @@ function buildTopology({ run, sizeMs, graceMs, commitMs }: ClickCount): Fragment
   }
 }
 
-/** It does not imitate the record cache, whose behaviour is the answer of two rounds. */
 function countInPython({ run, sizeMs, graceMs }: ClickCount): string {
   const missing =
-    'confluent-kafka has no Streams API. A plain consumer counts in memory, with no record cache and no changelog.'
-  const printClosed = code`
-    for old in list(counts):
-        if (old + 1) * size + grace <= ms:
-            print(counts.pop(old))`
+    'confluent-kafka has no Streams API. A plain consumer counts in memory, and your own function emits the results.'
   const count = code`
     _, ms = record.timestamp()
     counts[ms // size] += 1
-    ${run === 'suppressed' ? printClosed : 'print(counts[ms // size])'}`
+    emit(counts, ms)`
 
   return code`
     ${comment(missing).python}
@@ -122,6 +117,17 @@ function countInPython({ run, sizeMs, graceMs }: ClickCount): string {
     grace = ${run === 'suppressed' && graceMs}
     counts = Counter()
     ${pollInPython(count)}`
+}
+
+/** The rounds ask when results are emitted, so only the full program has this function. */
+function emitInPython(run: Run): string {
+  if (run !== 'suppressed') return 'def emit(counts, ms):\n    print(counts[ms // size])'
+
+  return code`
+    def emit(counts, ms):
+        for window in list(counts):
+            if (window + 1) * size + grace <= ms:
+                print(counts.pop(window))`
 }
 
 /** Sends a click every 100 ms in the background. */

@@ -21,7 +21,7 @@ describe.each(LESSONS)('the client code of $name', ({ name }) => {
     const rounds = recorded ?? EXPECTED_ANSWERS[name]![DEFAULTS]!
 
     expect(variants[0]?.rounds).toHaveLength(rounds.length)
-    for (const { lines } of samples) expect(lines).toMatch(/^\w.*\(/m)
+    for (const { lines } of samples) expect(lines).toMatch(/\.\w+\(/)
   })
 
   it('shows only lines of the full program, and few enough for the panel', () => {
@@ -39,7 +39,7 @@ describe.each(LESSONS)('the client code of $name', ({ name }) => {
       const shown = variants.map(({ rounds }) => rounds.map((each) => each[language].lines).join())
       const lacksApi = name === 'share-groups' && language === 'javascript'
 
-      expect(new Set(shown).size, language).toBe(lacksApi ? 1 : variants.length)
+      expect(new Set(shown).size, `in ${language}`).toBe(lacksApi ? 1 : variants.length)
     }
   })
 })
