@@ -56,6 +56,8 @@ export interface Edge {
   lastRecordMs: number
   /** Null without committed offsets. */
   lag: number | null
+  /** Whether the lag omits partitions that have records, because their offsets are unknown. */
+  isLagPartial: boolean
   readonly errors: ClientError[]
 }
 
@@ -92,14 +94,14 @@ class GraphBuilder {
     for (const connector of connectors) {
       if (connector.state !== 'DELETED') this.#addService(connectorService(connector))
     }
-    for (const group of this.#cluster.groups) if (group.isConnect !== true) this.#addGroup(group)
+    for (const group of this.#cluster.groups) if (this.#consumes(group)) this.#addGroup(group)
     for (const flow of flows) if (this.#exists(flow.topic)) this.#addFlow(flow)
 
     // A failed lookup joins the edge that another error has created.
     const ordered = errors.toSorted(
       (a, b) => Number(kindOf(a) === 'lookup') - Number(kindOf(b) === 'lookup'),
     )
-    for (const error of ordered) this.#addError(error)
+    for (const error of ordered) if (this.#isProblem(error)) this.#addError(error)
 
     return {
       nodes: [...this.#topics.values(), ...this.#services.values()].sort(compareIds),
@@ -124,6 +126,15 @@ class GraphBuilder {
     }
   }
 
+  /** Connect workers and schema registries also form groups, but subscribe to nothing. */
+  #consumes({ id, offsets = [], assignments = [] }: GroupState): boolean {
+    return (
+      offsets.length > 0 ||
+      assignments.some(({ partitions }) => partitions.length > 0) ||
+      this.#application.groupLinks.some(({ group, topics }) => group === id && topics.length > 0)
+    )
+  }
+
   #addGroup(group: GroupState): void {
     const { assignments = [], offsets = [], lags = [] } = group
     const service = this.#addService(this.#index.ofGroup(group.id))
@@ -136,10 +147,16 @@ class GraphBuilder {
       }
     }
 
-    for (const [index, [partition]] of offsets.entries()) {
-      if (!this.#exists(topicOf(partition))) continue
-      const edge = this.#addEdge('fetch', service, topicOf(partition))
-      edge.lag = (edge.lag ?? 0) + (lags[index] ?? 0)
+    const lagOf = new Map(offsets.map(([partition], index) => [partition, lags[index]]))
+    for (const topic of new Set([...lagOf.keys()].map(topicOf))) {
+      if (!this.#exists(topic)) continue
+
+      const edge = this.#addEdge('fetch', service, topic)
+      for (const { id, replicas } of edge.topic.partitions) {
+        edge.lag = (edge.lag ?? 0) + (lagOf.get(id) ?? 0)
+        edge.isLagPartial ||=
+          !lagOf.has(id) && replicas.some(({ log }) => log !== null && log.end > log.start)
+      }
     }
   }
 
@@ -169,17 +186,21 @@ class GraphBuilder {
     return edge
   }
 
-  #addError(error: ClientError): void {
-    const { topic, lastMs } = error
-    const kind = kindOf(error)
+  #isProblem(error: ClientError): boolean {
+    const { atMs, flows } = this.#application
+    const { topic, group, lastMs } = error
+    if (this.#cluster.groups.some(({ id, isConnect }) => id === group && isConnect)) return false
+
     // Clients ask for a topic before they create it, and for the brokers' topics before those exist.
-    if (kind === 'lookup' && topic !== null && error.error.startsWith('UNKNOWN_TOPIC')) {
-      if (this.#exists(topic) || topic.startsWith('__')) return
-    }
+    const isMissing = kindOf(error) === 'lookup' && error.error.startsWith('UNKNOWN_TOPIC')
+    if (isMissing && topic !== null && (this.#exists(topic) || topic.startsWith('__'))) return false
 
-    const isOld = this.#application.atMs - lastMs >= RECENT_MS
-    if (isOld && this.#application.flows.some((flow) => resolves(flow, error))) return
+    return atMs - lastMs < RECENT_MS || !flows.some((flow) => resolves(flow, error))
+  }
 
+  #addError(error: ClientError): void {
+    const { topic } = error
+    const kind = kindOf(error)
     const service = this.#addService(this.#senderOf(error), error.clientId)
     service.errors.push(error)
     if (topic === null) return
@@ -245,6 +266,7 @@ class GraphBuilder {
       isActive: false,
       lastRecordMs: 0,
       lag: null,
+      isLagPartial: false,
       errors: [],
     }
     this.#edges.set(id, edge)

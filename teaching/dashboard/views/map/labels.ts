@@ -61,7 +61,7 @@ export function edgeLabel(edge: Edge): readonly Status[] {
   if (edge.isRateShared && edge.isActive) lines.push({ text: 'shared', tone: 'idle' })
   if (lag !== null) {
     lines.push({
-      text: `lag ${abbreviate(lag)}`,
+      text: `lag ${abbreviate(lag)}${edge.isLagPartial ? '+' : ''}`,
       tone: lag > 0 && hasNoMembers(edge.service) ? 'warn' : 'idle',
     })
   }

@@ -129,11 +129,13 @@ function PartEdges({ part, edges, selected }: PartEdgesProps): JSX.Element {
       </svg>
       {routes.map(({ id, label, edge }) => (
         <div key={id} class="map-label" style={styleOf(label)}>
-          {edgeLabel(edge).map(({ text, tone }, line) => (
-            <span key={line} data-tone={tone}>
-              {breakable(text)}
-            </span>
-          ))}
+          <p>
+            {edgeLabel(edge).map(({ text, tone }, line) => (
+              <span key={line} data-tone={tone}>
+                {breakable(text)}
+              </span>
+            ))}
+          </p>
         </div>
       ))}
     </div>
@@ -167,9 +169,11 @@ export function NodeLink({ node, selection, box }: NodeLinkProps): JSX.Element {
       aria-label={[`${KIND_NAMES[kind]} ${name}`, text].concat(error ?? []).join(', ')}
       aria-description={formatList(node.edges.map(describeEdge), DESCRIBED_EDGES)}
     >
-      <Icon name={icon} />
-      <strong>{name}</strong> <small>{text}</small>{' '}
-      {error !== undefined && <small>{breakable(error)}</small>}
+      <strong>
+        <Icon name={icon} />
+        {name}
+      </strong>{' '}
+      <small>{text}</small> {error !== undefined && <small>{breakable(error)}</small>}
     </a>
   )
 }

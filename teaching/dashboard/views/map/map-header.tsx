@@ -21,8 +21,8 @@ export function MapHeader({ graph, filter, onChange }: MapHeaderProps): JSX.Elem
 
   return (
     <ViewHeader
-      title={graph.nodes.find(({ id }) => id === focus)?.name ?? focus ?? 'Application'}
-      parent={focus === null ? undefined : { title: 'Application', href: linkTo('map') }}
+      title={graph.nodes.find(({ id }) => id === focus)?.name ?? focus ?? 'Map'}
+      parent={focus === null ? undefined : { title: 'Map', href: linkTo('map') }}
       detail={<span class="wide-only">Arrows show records per second</span>}
     >
       {(problems > 0 || showsOnlyProblems) && (
@@ -38,7 +38,7 @@ export function MapHeader({ graph, filter, onChange }: MapHeaderProps): JSX.Elem
       <input
         type="search"
         aria-label="Filter by name"
-        placeholder="Filter by name"
+        placeholder="Filter"
         value={filter.text}
         onInput={({ currentTarget }) => change({ text: currentTarget.value })}
       />

@@ -9,9 +9,15 @@ import {
 import { endsOf, type Edge, type Graph, type MapNode } from './graph.ts'
 import { ownErrorOf } from './labels.ts'
 
-const NODE = { minWidth: 9, maxWidth: 14, height: 3.3, lineHeight: 1.1 }
-/** The width of a name's character in a wide font, and of the icon and padding beside the name. */
-const NAME = { character: 0.62, margin: 3 }
+/** `margin` is the space beside the name. */
+const WIDE_NODE = { minWidth: 9, maxWidth: 16, margin: 2.8, height: 3.5 }
+const NARROW_NODE = { minWidth: 6.8, maxWidth: 11, margin: 1, height: 5.2 }
+/** Both fit a wide font. */
+const CHARACTER_WIDTH = 0.64
+const LINE_HEIGHT = 1.15
+/** A graph with more nodes is drawn with smaller gaps. */
+const MAX_ROOMY_NODES = 20
+const LABEL_GAP = 0.4
 const PART_GAP = 2
 
 export interface Point {
@@ -53,7 +59,7 @@ export interface Arrangement extends Size {
 export function shapeOf({ nodes, edges }: Graph, isVertical: boolean): Shape {
   return {
     isVertical,
-    nodes: nodes.map((node) => ({ id: node.id, ...nodeSize(node) })),
+    nodes: nodes.map((node) => ({ id: node.id, ...nodeSize(node, isVertical) })),
     edges: edges.map((edge) => {
       const [from, to] = endsOf(edge)
       return { id: edge.id, from: from.id, to: to.id, ...labelSize(edge) }
@@ -86,14 +92,15 @@ export function arrange(parts: readonly Part[], available: number): Arrangement 
   return { parts: placed, width, height }
 }
 
-function nodeSize(node: MapNode): Size {
-  const wanted = node.name.length * NAME.character + NAME.margin
+function nodeSize(node: MapNode, isVertical: boolean): Size {
+  const { minWidth, maxWidth, margin, height } = isVertical ? NARROW_NODE : WIDE_NODE
+  const wanted = node.name.length * CHARACTER_WIDTH + margin
   const hasError = ownErrorOf(node) !== undefined
-  const extraLines = Number(wanted > NODE.maxWidth) + 2 * Number(hasError)
+  const extraLines = Number(wanted > maxWidth) + 2 * Number(hasError)
 
   return {
-    width: hasError ? NODE.maxWidth : Math.min(NODE.maxWidth, Math.max(NODE.minWidth, wanted)),
-    height: NODE.height + extraLines * NODE.lineHeight,
+    width: hasError ? maxWidth : Math.min(maxWidth, Math.max(minWidth, wanted)),
+    height: height + extraLines * LINE_HEIGHT,
   }
 }
 
@@ -124,40 +131,78 @@ function splitShape(shape: Shape): Shape[] {
   return parts
 }
 
-function layOutPart({ nodes, edges, isVertical }: Shape): Part {
+function layOutPart(shape: Shape): Part {
+  const { nodes, edges, isVertical } = shape
   const graph = new DagreGraph<GraphLabel, NodeLabel, EdgeLabel>()
-  graph.setGraph({ rankdir: isVertical ? 'TB' : 'LR', nodesep: 1.4, edgesep: 1, ranksep: 2.4 })
+  const rowGap = nodes.length > MAX_ROOMY_NODES ? 0.8 : 3.2
+  graph.setGraph(
+    isVertical
+      ? { nodesep: 0.7, edgesep: 0.8, ranksep: 3.6, rankdir: 'LR' }
+      : { nodesep: rowGap, edgesep: rowGap / 2, ranksep: 3.2, rankdir: 'LR' },
+  )
 
-  // Dagre breaks cycles in the order of the nodes, so the sources of the records come first.
-  const targets = new Set(edges.map(({ to }) => to))
-  const ordered = nodes.toSorted((a, b) => Number(targets.has(a.id)) - Number(targets.has(b.id)))
-  for (const { id, width, height } of ordered) graph.setNode(id, { width, height })
-  for (const { from, to, width, height } of edges) {
-    graph.setEdge(from, to, { width, height, labelpos: 'c' })
-  }
-  layout(graph)
-
-  // Paths and the reading order are computed as if the map ran from left to right.
+  // A vertical map is laid out from left to right too, with its axes swapped.
   const turn = (box: Box): Box =>
     isVertical ? { x: box.y, y: box.x, width: box.height, height: box.width } : box
   const format = ({ x, y }: Point): string =>
     (isVertical ? [y, x] : [x, y]).map((value) => value.toFixed(2)).join(',')
 
-  const { width = 0, height = 0 } = graph.graph()
-  return {
-    width,
-    height,
-    nodes: nodes
-      .map(({ id }) => ({ id, ...boxOf(graph.node(id)) }))
-      .sort((a, b) => turn(a).x - turn(b).x || turn(a).y - turn(b).y),
-    edges: edges.map(({ id, from, to }) => {
-      const edge = graph.edge(from, to)
-      const bends = (edge.points ?? []).slice(1, -1).map((point) => turn(boxOf(point)))
-      const start = portOf(turn(boxOf(graph.node(from))), bends[0])
-      const end = portOf(turn(boxOf(graph.node(to))), bends.at(-1))
-      return { id, label: boxOf(edge), path: curveThrough([start, ...bends, end], format) }
-    }),
+  for (const node of nodes) graph.setNode(node.id, { ...turn(boxOf(node)) })
+
+  // Opposite edges share one route, because dagre would put them far apart.
+  const runsBack = findBackEdges(shape)
+  for (const edge of edges) {
+    const ends = runsBack(edge) ? { v: edge.to, w: edge.from } : { v: edge.from, w: edge.to }
+    const own = turn(boxOf(edge))
+    const other = boxOf(graph.hasEdge(ends) ? graph.edge(ends) : { height: -LABEL_GAP })
+    const height = own.height + LABEL_GAP + other.height
+    graph.setEdge(ends, { width: Math.max(own.width, other.width), height, labelpos: 'c' })
   }
+  layout(graph)
+
+  const routes = edges.map((edge) => {
+    const { id, from, to } = edge
+    const isBack = runsBack(edge)
+    const route = isBack ? graph.edge(to, from) : graph.edge(from, to)
+    const space = boxOf(route)
+    const own = turn(boxOf(edge))
+    const shift = ((isBack ? 1 : -1) * (space.height - own.height)) / 2
+
+    const bends = (route.points ?? []).slice(1, -1).map(({ x, y }) => ({ x, y: y + shift }))
+    if (isBack) bends.reverse()
+    const start = portOf(boxOf(graph.node(from)), bends[0])
+    const end = portOf(boxOf(graph.node(to)), bends.at(-1))
+
+    const label = turn({ ...own, x: space.x, y: space.y + shift })
+    return { id, label, path: curveThrough([start, ...bends, end], format) }
+  })
+
+  const boxes = nodes
+    .map(({ id }) => ({ id, box: boxOf(graph.node(id)) }))
+    .sort((a, b) => a.box.x - b.box.x || a.box.y - b.box.y)
+  const { width, height } = turn(boxOf(graph.graph()))
+  return { width, height, nodes: boxes.map(({ id, box }) => ({ id, ...turn(box) })), edges: routes }
+}
+
+/**
+ * Within a cycle, an edge runs back if it leads towards the sources of the records. Dagre's own
+ * depth-first search would unroll the cycles into one long chain.
+ */
+function findBackEdges({ nodes, edges }: Shape): (edge: Shape['edges'][number]) => boolean {
+  const outgoing = Map.groupBy(edges, ({ from }) => from)
+  const reach = (starts: readonly string[]): ReadonlySet<string> => {
+    const found = new Set(starts)
+    for (const id of found) for (const { to } of outgoing.get(id) ?? []) found.add(to)
+    return found
+  }
+
+  const ids = nodes.map(({ id }) => id)
+  const reachable = new Map(ids.map((id) => [id, reach([id])]))
+  const sources = ids.filter((id) => !edges.some(({ to }) => to === id))
+  const order = [...new Set([reach(sources), ...reachable.values()].flatMap((each) => [...each]))]
+
+  return ({ from, to }) =>
+    reachable.get(to)?.has(from) === true && order.indexOf(to) < order.indexOf(from)
 }
 
 function boxOf({ x = 0, y = 0, width = 0, height = 0 }: Partial<Box>): Box {
@@ -166,7 +211,7 @@ function boxOf({ x = 0, y = 0, width = 0, height = 0 }: Partial<Box>): Box {
 
 /** The point on the side that faces `next`. Edges to different rows get different points. */
 function portOf(box: Box, next: Point = box): Point {
-  const shift = Math.tanh((next.y - box.y) / (2 * box.height)) * box.height * 0.38
+  const shift = Math.tanh((next.y - box.y) / (2 * box.height)) * box.height * 0.3
   return { x: box.x + (Math.sign(next.x - box.x) * box.width) / 2, y: box.y + shift }
 }
 

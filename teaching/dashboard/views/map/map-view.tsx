@@ -48,6 +48,7 @@ function ApplicationMap({ application, graph, error }: ApplicationMapProps): JSX
   const [options, setOptions] = useState(NO_FILTER)
   const focus = query.get('focus')
   const filter: MapFilter = { ...options, focus }
+  useLayoutEffect(() => setOptions({ ...options, text: '', showsOnlyProblems: false }), [focus])
 
   const visible = visibleGraph(graph, filter)
   const selected = graph.nodes.find((node) => node.id === id)
@@ -116,7 +117,7 @@ interface WelcomeProps {
 
 function Welcome({ address, isPrimary }: WelcomeProps): JSX.Element {
   return (
-    <EmptyState title="No application has produced or consumed yet">
+    <EmptyState title="Connect your application">
       <p>
         Point your clients at these bootstrap servers. Their services and topics will appear here.
       </p>

@@ -5,7 +5,7 @@ import { Icon } from '../../components/icon.tsx'
 import { Table, type Column } from '../../components/table.tsx'
 import { formatCount, formatList, formatNumber } from '../../format.ts'
 import { linkTo } from '../../state/location.ts'
-import type { Edge, MapNode, ServiceNode, TopicNode } from './graph.ts'
+import { endsOf, type Edge, type MapNode, type ServiceNode, type TopicNode } from './graph.ts'
 import { formatAge, formatRate, KIND_NAMES, statusOf } from './labels.ts'
 import type { Selection } from './map-drawing.tsx'
 
@@ -212,6 +212,7 @@ function ServiceFacts({ service }: { readonly service: ServiceNode }): JSX.Eleme
 
 function Connections({ node, selection, nowMs }: DetailsProps): JSX.Element {
   const other = (edge: Edge): MapNode => (node.kind === 'topic' ? edge.service : edge.topic)
+  const isInput = (edge: Edge): boolean => endsOf(edge)[1] === node
   const columns: readonly Column<Edge>[] = [
     {
       title: node.kind === 'topic' ? 'Service' : 'Topic',
@@ -230,7 +231,11 @@ function Connections({ node, selection, nowMs }: DetailsProps): JSX.Element {
       kind: 'number',
       cell: ({ rate, records }) => formatNumber(rate === null ? null : records),
     },
-    { title: 'Lag', kind: 'number', cell: ({ lag }) => formatNumber(lag) },
+    {
+      title: 'Lag',
+      kind: 'number',
+      cell: ({ lag, isLagPartial }) => formatNumber(lag) + (isLagPartial ? '+' : ''),
+    },
     {
       title: 'Last record',
       isSecondary: true,
@@ -243,7 +248,7 @@ function Connections({ node, selection, nowMs }: DetailsProps): JSX.Element {
       <Table
         noun="connections"
         rows={node.edges.toSorted(
-          (a, b) => a.kind.localeCompare(b.kind) || a.id.localeCompare(b.id),
+          (a, b) => Number(isInput(b)) - Number(isInput(a)) || a.id.localeCompare(b.id),
         )}
         columns={columns}
         keyOf={({ id }) => id}

@@ -4,7 +4,7 @@ import { IconButton } from '../../components/icon-button.tsx'
 import type { Size } from './map-layout.ts'
 
 /** The map opens at a scale in this range, at which its text is readable. */
-const OPENING_SCALE = { min: 0.72, max: 1.35 }
+const OPENING_SCALE = { min: 0.68, max: 1.35 }
 const SCALE = { min: 0.05, max: 2.5, step: 1.25 }
 /** The margin around the drawing, in rem. */
 const MARGIN = 0.8
@@ -78,7 +78,7 @@ export function Viewport({
         onWheel={onWheel}
         onPointerMove={pan}
       >
-        <div class="map-sheet" style={style}>
+        <div class={isVertical ? 'map-sheet vertical' : 'map-sheet'} style={style}>
           <div style={{ transform: `scale(${scale})` }}>{children}</div>
         </div>
       </div>

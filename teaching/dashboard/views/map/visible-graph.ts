@@ -31,11 +31,13 @@ export interface VisibleGraph extends Graph {
 /** Keeps the nodes that match the filter, and their neighbours. */
 export function visibleGraph(graph: Graph, filter: MapFilter): VisibleGraph {
   const text = filter.text.trim().toLowerCase()
-  const allowed = new Set(graph.nodes.filter((node) => isAllowed(node, filter)))
+  const centre = graph.nodes.find(({ id }) => id === filter.focus)
+  const around = centre === undefined ? [] : [centre, ...nodesOf(centre.edges)]
+  const candidates = filter.focus === null ? graph.nodes : around
+  const allowed = new Set(candidates.filter((node) => isAllowed(node, filter)))
   const matches = new Set(
     [...allowed].filter(
       (node) =>
-        (filter.focus ?? node.id) === node.id &&
         (!filter.showsOnlyProblems || hasProblem(node)) &&
         namesOf(node).some((name) => name.toLowerCase().includes(text)),
     ),
