@@ -1,6 +1,6 @@
-// Takes the README's screenshot of the playground. It needs Chromium.
+// Takes the README's screenshots of the playground and the map. It needs Chromium.
 //
-//   node tools/dashboard-picture.ts && pngquant --force --ext .png docs/pictures/flow.png
+//   node tools/dashboard-picture.ts && pngquant --force --ext .png docs/pictures/{flow,map}.png
 import { mkdtempDisposableSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -10,6 +10,7 @@ import { renderPlayground } from '../fixture/dashboard/page.ts'
 import { encodeLink } from '../teaching/playground/link.ts'
 import { ROOT } from './build/manifest.ts'
 import { ensureDashboard } from './build/on-demand.ts'
+import { startShop } from './shop-application.ts'
 
 const consumer = {
   kind: 'add-consumer',
@@ -28,6 +29,8 @@ const link = encodeLink({
   ],
 })
 const SETTLE_MS = 1000
+/** After this long, the map's rates no longer include the application's start. */
+const WARM_UP_MS = 12_000
 const MAX_STEPS = 200
 
 ensureDashboard()
@@ -49,3 +52,10 @@ await page.keyboard.press('Escape')
 await page.getByRole('button', { name: 'Next message' }).blur()
 await page.mouse.move(0, 0)
 await page.screenshot({ path: join(ROOT, 'docs/pictures/flow.png') })
+
+await using shop = new AsyncDisposableStack()
+const { dashboardUrl } = await startShop(shop)
+await page.goto(`${dashboardUrl}/#map`)
+await page.getByRole('link', { name: 'Service checkout' }).waitFor()
+await page.waitForTimeout(WARM_UP_MS)
+await page.screenshot({ path: join(ROOT, 'docs/pictures/map.png') })

@@ -11,7 +11,7 @@ import { ownErrorOf } from './labels.ts'
 
 /** `margin` is the space beside the name. */
 const WIDE_NODE = { minWidth: 9, maxWidth: 16, margin: 2.8, height: 3.5 }
-const NARROW_NODE = { minWidth: 6.8, maxWidth: 11, margin: 1, height: 5.2 }
+const NARROW_NODE = { minWidth: 6.8, maxWidth: 11, margin: 1, height: 5.6 }
 /** Both fit a wide font. */
 const CHARACTER_WIDTH = 0.64
 const LINE_HEIGHT = 1.15
