@@ -25,9 +25,9 @@ export function ConfirmDialog(props: ConfirmDialogProps): JSX.Element {
   const [isSent, setIsSent] = useState(false)
   const button = useRef<HTMLButtonElement>(null)
 
-  // The first field, or else Cancel, so that a stray Enter destroys nothing.
+  // A dialog without a text field opens on Cancel, so that a stray Enter does not confirm it.
   useLayoutEffect(() => {
-    button.current?.form?.querySelector<HTMLElement>('input, select, button')?.focus()
+    button.current?.form?.querySelector<HTMLElement>('input, button')?.focus()
   }, [])
 
   // The viewer may close the dialog before the response arrives.

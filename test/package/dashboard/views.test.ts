@@ -134,7 +134,7 @@ it('starts sample traffic, and inspects a message', async () => {
   await page.getByRole('button', { name: 'Faults and events' }).click()
   await click(page, 'Start sample producer')
   await page.getByRole('button', { name: 'Stop sample producer' }).waitFor()
-  await page.getByText('Messages', { exact: true }).click()
+  await click(page, 'View')
   await page
     .getByRole('button', { name: /Produce request/ })
     .first()
