@@ -51,6 +51,7 @@ export const VIEWS: readonly View[] = [
     name: 'schemas',
     title: 'Schemas',
     Component: SchemasView,
+    concept: 'transaction',
     exists: (state, name) =>
       state.page.features?.registryUrl !== undefined || hasExhibit(state, name),
   },
