@@ -43,7 +43,7 @@ export const acksLesson = defineLesson({
     return [
       {
         ...SUCCESS,
-        context: `Three producers wait for no replica (0), the leader (1) or its followers too (all). Each will send ${LARGE_BYTES} bytes to a topic whose limit is ${settings.topic['max.message.bytes']}.`,
+        context: `\`acks=0\` waits for nothing, \`acks=1\` for the leader, and \`acks=all\` for its followers too. A producer of each kind will send ${LARGE_BYTES} bytes to a topic whose limit is ${settings.topic['max.message.bytes']}.`,
         action: 'Send the large records',
         explanation:
           'The leader rejects a batch that exceeds `max.message.bytes`. With `acks=0` it never sends a response, so success means only that the record left the producer. That application would never learn of a rejection.',

@@ -13,7 +13,7 @@ const TOPIC_CONFIGS = { 'retention.ms': '120000', 'segment.ms': '60000' }
 
 /**
  * Starts a producer that sends an order every `pauseMs` plus a round trip, and a consumer. Resolves
- * when the first orders are stored. The clients need no coordinator, which would delay the start.
+ * when the first orders have arrived. The clients need no coordinator, which would delay the start.
  */
 export function startWelcomeTraffic(env: LessonEnvironment, pauseMs: number): Promise<void> {
   return env.run(async () => {
@@ -22,7 +22,7 @@ export function startWelcomeTraffic(env: LessonEnvironment, pauseMs: number): Pr
 
     const shop = env.client('shop')
     const producer = shop.producer({ 'enable.idempotence': 'false' })
-    env.client('kitchen').consume(TOPIC, { 'auto.offset.reset': 'earliest' })
+    const kitchen = env.client('kitchen').consume(TOPIC, { 'auto.offset.reset': 'earliest' })
 
     let sent = 0
     const nextOrder = (): NewRecord => orderOf(sent++)
@@ -32,6 +32,7 @@ export function startWelcomeTraffic(env: LessonEnvironment, pauseMs: number): Pr
       await env.trySend(producer, TOPIC, nextOrder())
       await env.sleep(pauseMs)
     })
+    await env.until('the first orders', () => kitchen.records.length > 0)
   }, START_TIMEOUT_MS)
 }
 

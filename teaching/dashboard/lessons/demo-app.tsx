@@ -7,7 +7,7 @@ import { SANDBOX_LINK } from '../playground/address-bar.ts'
 import { ReplayApp } from '../replay/replay-app.tsx'
 import { Shell, type ShellProps } from '../shell.tsx'
 import { isTaught } from '../state/context.ts'
-import { linkTo } from '../state/location.ts'
+import { linkTo, useLocation } from '../state/location.ts'
 import { request, useAction, usePolling } from '../state/requests.ts'
 import { CatalogueButton } from './catalogue.tsx'
 import { LessonButton } from './lesson-button.tsx'
@@ -36,6 +36,10 @@ export function DemoApp(live: ShellProps): JSX.Element {
   const { state, error, commands } = useLessons()
   const course = useCourse(state?.lessons, state)
   const progress = state?.current ?? null
+
+  // Before the first lesson, a link to another view opens the whole dashboard.
+  const { view } = useLocation()
+  const taught = progress !== null || view === 'flow' || view === '' ? course.taught : undefined
 
   useLayoutEffect(() => {
     if (location.hash === '') location.replace(linkTo('flow'))
@@ -70,8 +74,8 @@ export function DemoApp(live: ShellProps): JSX.Element {
   return (
     <Shell
       {...live}
-      taught={course.taught}
-      isBare={progress === null && !course.showsAll}
+      taught={taught}
+      isBare={progress === null && taught !== undefined}
       tools={<Tools course={course} commands={commands} />}
       guide={state && guide}
     />

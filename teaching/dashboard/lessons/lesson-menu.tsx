@@ -17,7 +17,7 @@ export function LessonMenu({ progress, onRestart, onSettings }: LessonMenuProps)
 
   return (
     <>
-      <Menu label="Lesson options" isIconOnly>
+      <Menu label="Lesson options" icon="down" isIconOnly>
         {progress.settings.length > 0 && <button onClick={onSettings}>Settings</button>}
         <button onClick={() => setShowsGlossary(true)}>Glossary</button>
         <button onClick={onRestart}>Restart the lesson</button>

@@ -10,11 +10,13 @@ const LINK_TONES = { stopped: 'neutral', running: 'good', cut: 'bad' } as const
 export function MirrorView(): JSX.Element {
   const mirror = useDashboard().frame.exhibits.find((each) => each.view === 'mirror')?.mirror
   return (
-    <section aria-labelledby="mirror-title">
-      <h2 id="mirror-title">Mirroring</h2>
+    <section class="mirror" aria-labelledby="mirror-title">
+      <h2 id="mirror-title" class="visually-hidden">
+        Mirroring
+      </h2>
       {mirror !== undefined && (
         <>
-          <div class="cards mirror">
+          <div class="cards">
             <ClusterCard side={mirror.source} group={mirror.group} />
             <LinkCard mirror={mirror} />
             <ClusterCard side={mirror.target} group={mirror.group} />
@@ -36,14 +38,16 @@ function ClusterCard({ side, group }: ClusterCardProps): JSX.Element {
   return (
     <article class={`card ${isUp ? 'running' : 'stopped'}`} aria-label={`Cluster ${alias}`}>
       <div class="heading">
-        <h3>Cluster {alias}</h3>
+        <h3>
+          <span class="wide-only">Cluster</span> {alias}
+        </h3>
         <Badge tone={isUp ? 'good' : 'bad'}>{isUp ? 'running' : 'down'}</Badge>
       </div>
       <dl>
-        <dt>Topic</dt>
-        <dd>{log === null ? 'none' : <code>{log.topic}</code>}</dd>
-        <dt>Log start offset</dt>
-        <dd>{formatNumber(log?.start ?? null)}</dd>
+        <dt class="wide-only">Topic</dt>
+        <dd>{log === null ? 'no topic' : <code>{log.topic}</code>}</dd>
+        <dt class="wide-only">Log start offset</dt>
+        <dd class="wide-only">{formatNumber(log?.start ?? null)}</dd>
         <dt>Offset of {group}</dt>
         <dd>{formatNumber(committed)}</dd>
       </dl>
@@ -63,12 +67,14 @@ function LinkCard({ mirror }: { readonly mirror: MirrorState }): JSX.Element {
       <dl>
         <dt>Lag</dt>
         <dd class={lag > 0 ? 'problem' : undefined}>{formatCount(lag, 'record')}</dd>
-        <dt>Checkpoint</dt>
-        <dd>
-          {checkpoint === null
-            ? 'none'
-            : `${formatNumber(checkpoint.upstreamOffset)} → ${formatNumber(checkpoint.offset)}`}
-        </dd>
+        {checkpoint !== null && (
+          <>
+            <dt>Checkpoint</dt>
+            <dd>
+              {formatNumber(checkpoint.upstreamOffset)} → {formatNumber(checkpoint.offset)}
+            </dd>
+          </>
+        )}
       </dl>
     </article>
   )

@@ -86,8 +86,16 @@ function LogCells({ offset, side, translated, children }: LogCellsProps): JSX.El
       <td class={`offset ${kind}`}>{formatNumber(offset)}</td>
       <td class={kind}>
         {children ?? 'end of log'}{' '}
-        {offset === translated && <Badge tone="accent">translated offset</Badge>}{' '}
-        {offset === side.committed && <Badge tone="accent">committed offset</Badge>}
+        {offset === translated && (
+          <Badge tone="accent">
+            translated<span class="wide-only"> offset</span>
+          </Badge>
+        )}{' '}
+        {offset === side.committed && (
+          <Badge tone="accent">
+            committed<span class="wide-only"> offset</span>
+          </Badge>
+        )}
       </td>
     </>
   )
@@ -98,8 +106,13 @@ function Value({ row }: { readonly row: MirrorRow }): JSX.Element {
 }
 
 function transferOf({ copy }: MirrorRow, source: MirrorSide): JSX.Element {
-  if (copy !== null) return <span class="muted">mirrored →</span>
-  return source.isUp ? <Badge tone="warn">not mirrored</Badge> : <Badge tone="bad">lost</Badge>
+  if (copy !== null)
+    return (
+      <span class="muted">
+        <span class="wide-only">mirrored</span> →
+      </span>
+    )
+  return source.isUp ? <Badge tone="warn">pending</Badge> : <Badge tone="bad">lost</Badge>
 }
 
 function processedCopy({ original }: MirrorRow): JSX.Element {

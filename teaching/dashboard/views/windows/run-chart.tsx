@@ -76,7 +76,7 @@ function WindowBand({ window, scale }: WindowProps): JSX.Element {
         height={`${Y.axis}%`}
       />
       <text class="title" x={scale.x(startMs)} dx="0.4em" y={`${Y.title}%`}>
-        Window {startMs / 1000}–{endMs / 1000} s
+        <tspan class="wide-only">Window</tspan> {startMs / 1000}–{endMs / 1000} s
       </text>
       {inputsMs.map((timeMs) => (
         <circle key={timeMs} class="input" cx={scale.x(timeMs)} cy={`${Y.input}%`} r="3" />

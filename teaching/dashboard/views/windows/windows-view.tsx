@@ -1,6 +1,7 @@
 import type { JSX } from 'preact'
 import type { WindowRun } from '../../../../fixture/observer/model/windows-state.ts'
 import { Badge } from '../../components/badge.tsx'
+import { EmptyState } from '../../components/empty-state.tsx'
 import { formatCount } from '../../format.ts'
 import { useDashboard } from '../../state/context.ts'
 import { RunChart } from './run-chart.tsx'
@@ -22,11 +23,13 @@ export function WindowsView(): JSX.Element {
   const spanMs = Math.max(MIN_SPAN_MS, ...runs.map(({ elapsedMs }) => elapsedMs + MARGIN_MS))
   return (
     <section class="windows" aria-labelledby="windows-title">
-      <h2 id="windows-title">Windows</h2>
+      <h2 id="windows-title" class="visually-hidden">
+        Windows
+      </h2>
       {runs.length === 0 && (
-        <p class="empty">
-          Each round runs a Kafka Streams application, and adds its timeline here.
-        </p>
+        <EmptyState title="No clicks yet">
+          <p>Each round runs a Kafka Streams application, and adds its timeline here.</p>
+        </EmptyState>
       )}
       {runs.length > 0 && (
         <ul class="marks" aria-label="Legend">
