@@ -23,7 +23,7 @@ let url: string
 beforeAll(async () => {
   const project = await UserProject.shared()
   project.write('careless.mjs', LESSON)
-  demo = project.start('kafkette demo careless.mjs keys')
+  demo = project.start('kafkette demo careless.mjs')
   await eventually(() => expect(demo.output).toContain('bootstrap servers'))
   url = /http:\S+/.exec(demo.output)![0]
   return () => demo[Symbol.asyncDispose]()
@@ -31,13 +31,11 @@ beforeAll(async () => {
 
 const panel = (page: Page) => page.getByRole('region', { name: 'Lesson', exact: true })
 const button = (page: Page, name: string) => panel(page).getByRole('button', { name })
+const openCatalogue = (page: Page) => page.getByRole('button', { name: /^Lessons/ }).click()
 
 async function start(page: Page, title: string) {
-  await panel(page).getByRole('button').first().waitFor()
-  if (await button(page, 'All lessons').isVisible()) await button(page, 'All lessons').click()
-  await panel(page)
-    .getByRole('button', { name: new RegExp(`^${title}`) })
-    .click()
+  await openCatalogue(page)
+  await page.getByRole('dialog').getByRole('button', { name: title }).click()
   await panel(page).getByRole('heading', { name: title }).waitFor()
 }
 
@@ -45,24 +43,38 @@ async function start(page: Page, title: string) {
 async function predict(page: Page, choice: string) {
   await panel(page).getByRole('radio', { name: choice, exact: true }).check()
   await panel(page).getByRole('form').getByRole('button').dblclick()
-  return panel(page).locator('.outcome, .problem').first().innerText()
+  return panel(page).locator('.result, .problem').first().innerText()
 }
 
 const get = async (page: Page, path: string) =>
   (await page.request.get(`${url}/api/${path}`)).json() as Promise<unknown>
 
+it('opens on a moving cluster, whose clients end when the course starts', async () => {
+  await using own = (await UserProject.shared()).start('kafkette demo')
+  await eventually(() => expect(own.output).toContain('bootstrap servers'))
+  const page = await openPage(/http:\S+/.exec(own.output)![0], SMALL)
+  const picture = () => page.getByRole('main').innerText()
+  await expect.poll(picture).toContain('kitchen')
+  await expect.poll(picture).not.toBe(await picture())
+  await checkPage(page, 'demo-welcome')
+
+  await page.getByRole('button', { name: 'Start the course' }).click()
+  expect(await predict(page, '0, 1, 2')).toContain('Your prediction was right')
+  expect(await picture()).not.toMatch(/cafe|kitchen/)
+})
+
 it('is usable with the keyboard, and marks a wrong prediction', async () => {
   const page = await openPage(url, SMALL)
+  await start(page, 'Keys and partitions')
   await panel(page).getByRole('radio').first().waitFor()
   await panel(page).getByRole('heading', { name: 'Keys and partitions' }).focus()
-  for (const key of ['Tab', 'ArrowDown', 'ArrowDown']) await page.keyboard.press(key)
+  for (const key of ['Tab', 'Tab', 'ArrowDown', 'ArrowDown']) await page.keyboard.press(key)
   await page.keyboard.press('Enter')
   expect(await panel(page).getByRole('group', { name: 'Result' }).innerText()).toMatch(
     /Observed: 1 partition\s+✗ You predicted: 3 partitions/,
   )
   await checkPage(page, 'demo-wrong')
-  await page.keyboard.press('Tab')
-  await page.keyboard.press('Enter')
+  for (const key of ['Tab', 'Tab', 'Enter']) await page.keyboard.press(key)
   await panel(page).getByText('2 of 2').waitFor()
   await checkPage(page, 'demo-question')
 })
@@ -73,7 +85,7 @@ it('steps through an action, shares the progress and runs again with another set
   const result = await predict(page, '3 records')
   expect(result).toContain('Your prediction was right')
   await page.reload()
-  expect(await panel(page).locator('.outcome').innerText()).toBe(result)
+  expect(await panel(page).locator('.result').innerText()).toBe(result)
 
   await button(page, 'Step through it').click()
   await page.getByText(/step 1 of/).waitFor()
@@ -89,6 +101,8 @@ it('steps through an action, shares the progress and runs again with another set
   await page.getByText('Live', { exact: true }).waitFor()
   await other.close()
 
+  await button(page, 'Lesson options').click()
+  await button(page, 'Settings').click()
   await panel(page).getByRole('combobox', { name: 'hasty-shop acks' }).selectOption('all')
   await button(page, 'Run again with these settings').click()
   await panel(page).getByText('1 of 2').waitFor()
@@ -108,10 +122,10 @@ it("reports the student's faults and a lesson's errors, and recovers", async () 
   expect(await panel(page).locator('.problem').innerText()).toContain('Broker 2 is stopped')
   await button(page, 'Continue').click()
   await predict(page, 'Only the tombstone')
-  await button(page, 'All lessons').click()
-  await button(page, 'Log compaction ✓ Done').waitFor()
+  await openCatalogue(page)
+  await page.getByRole('button', { name: 'Log compaction ✓ Done' }).waitFor()
   await checkPage(page, 'demo-list')
-  await button(page, 'Back to the lesson').click()
+  await page.keyboard.press('Escape')
   await button(page, 'Next lesson').click()
   await panel(page).getByText(/^1 of/).waitFor()
   await expect.poll(() => page.getByRole('main').innerText()).not.toContain('stopped')

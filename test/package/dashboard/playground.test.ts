@@ -5,12 +5,13 @@ import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import type { Page } from 'playwright-core'
 import { expect, it, onTestFinished } from 'vitest'
-import { encodeLink } from '../../../teaching/playground/link.ts'
+import { decodeLink, encodeLink } from '../../../teaching/playground/link.ts'
 import { performAction } from '../../support/playground/sandbox-panel.ts'
 import { checkPage, collectTexts, MARKUP, openPage } from '../support/browser.ts'
 import {
   button,
   choose,
+  chooseRunOption,
   expectSameRunInNode,
   nextFrames,
   openPlayground,
@@ -33,6 +34,7 @@ const inspector = (page: Page) => page.getByRole('region', { name: 'Message', ex
 const notice = (page: Page) => page.locator('.notice p')
 const goTo = (page: Page, fragment: string) =>
   page.evaluate(`location.hash = ${JSON.stringify(fragment)}`)
+const seedOf = (page: Page) => decodeLink(/run=([\w-]+)/.exec(page.url())?.[1] ?? '').seed
 const historyLength = (page: Page) => page.evaluate<number>('history.length')
 
 /** Presses a key that steps, and returns the time and the message at which the step ended. */
@@ -68,7 +70,9 @@ it('steps through messages in both directions, and shows each one', async () => 
   expect(texts.at(-1)).toMatch(/From producer-1 to broker \d[^]+acks: -1/)
   expect(texts.filter((text) => text.includes('Heartbeat re'))).toEqual([])
   await checkPage(page, 'playground-message')
+  await button(page, 'Run options').click()
   await page.getByRole('checkbox', { name: 'Routine messages' }).check()
+  await page.keyboard.press('Escape')
   await stepUntil(page, 'BrokerHeartbeat re')
   await page.keyboard.press('Escape')
   await inspector(page).waitFor({ state: 'detached' })
@@ -112,34 +116,34 @@ it('keeps the run in its URL across views, a reload and the back button', async 
   await step(page, 'ArrowRight')
   const killed = await readTrace(page)
   expect(killed.url).toMatch(/#groups\?run=[\w-]+&at=[\d.]+$/)
-  const labels = await collectTexts(page, '.copy-link')
-  await button(page, 'Copy link').click()
+  const labels = await collectTexts(page, '.playground-bar [aria-live]')
+  await chooseRunOption(page, 'Copy link')
   await expect.poll(labels).toContain('Copied')
   expect(await page.evaluate('navigator.clipboard.readText()')).toBe(killed.url)
 
   await page.reload()
-  await button(page, 'Start: Broker 2').waitFor()
+  await whenStatus(page, 'Paused')
   expect(await readTrace(page)).toEqual(killed)
   // The earlier entry was written before the action, which going back must not undo.
   await page.goBack()
-  await page.locator('.flow').waitFor()
+  await button(page, 'Start broker 2').waitFor()
   const inFlow = { ...killed, url: killed.url.replace('#groups', '#flow') }
   expect(await readTrace(page)).toEqual(inFlow)
 
-  await button(page, 'Seed 1').click()
+  await chooseRunOption(page, 'Seed and shortcuts')
   await checkPage(page, 'playground-seed')
   await page.getByLabel('Seed', { exact: true }).fill('7')
   await button(page, 'Restart with this seed').click()
-  await button(page, 'Seed 7').waitFor()
+  await expect.poll(() => seedOf(page)).toBe(7)
   await whenStatus(page, 'Running')
   await page.goBack()
-  await button(page, 'Start: Broker 2').waitFor()
+  await button(page, 'Start broker 2').waitFor()
   expect(await readTrace(page)).toEqual(inFlow)
 })
 
 it('runs a scenario to its verdict, from the catalogue and from a short link', async () => {
   const page = await openPlayground('?scenario=isr-shrink&seed=3')
-  await button(page, 'Seed 3').waitFor()
+  await expect.poll(() => seedOf(page)).toBe(3)
   await expect.poll(() => page.title()).toBe('isr-shrink · Kafkette')
   await button(page, 'Lessons and more').click()
   await page.getByLabel('Search').fill('lose')
@@ -158,8 +162,10 @@ it('runs a scenario to its verdict, from the catalogue and from a short link', a
 it('runs a lesson again with a changed setting, which the link keeps', async () => {
   const page = await openPlayground('#flow?lesson=failover&seed=2')
   await whenStatus(page, 'Waiting')
-  const setting = page.getByRole('combobox', { name: 'hasty-shop acks' })
-  await setting.selectOption('0')
+  await button(page, 'Lesson options').click()
+  await button(page, 'Settings').click()
+  await page.getByRole('combobox', { name: 'hasty-shop acks' }).selectOption('0')
+  await checkPage(page, 'playground-settings')
   await button(page, 'Run again with these settings').click()
   await page.locator('.lessons .step').getByText('acks=0').waitFor()
   await setSpeed(page, SLOWEST_SPEED)
@@ -168,21 +174,33 @@ it('runs a lesson again with a changed setting, which the link keeps', async () 
   await whenStatus(page, 'Running')
   await button(page, 'Skip to the result').click()
   await page.getByRole('group', { name: 'Result' }).waitFor()
-  await page.getByRole('link', { name: 'Cluster' }).click()
+  await page.getByRole('link', { name: 'Topics' }).click()
   const { run, activity } = await expectSameRunInNode(page)
   expect(run).toMatchObject({ seed: 2, setup: { settings: { 'hasty-shop.acks': '0' } } })
 
   await page.reload()
   await page.getByText(`Observed: ${activity.lesson!.current!.result!.answer}`).waitFor()
   await nextFrames(page)
-  expect(await setting.inputValue()).toBe('0')
-  expect(await page.locator('nav [aria-current=page]').innerText()).toBe('Cluster')
+  await page.getByText('Changed: hasty-shop.acks=0').waitFor()
+  expect(await page.locator('nav [aria-current=page]').innerText()).toBe('Topics')
+})
+
+it('pauses a lesson at a lost record, and continues to the result', async () => {
+  const page = await openPlayground('#flow?lesson=failover')
+  await page.getByRole('radio').first().check()
+  await setSpeed(page, 20)
+  await button(page, 'Send, then kill the leader').click()
+
+  expect(await page.locator('.lessons form .callout').innerText()).toContain('lost')
+  await whenStatus(page, 'Paused')
+  await button(page, 'Continue').click()
+  await page.getByText('Observed: 3 records').waitFor()
 })
 
 it('refuses a bad link with a message, and stays usable', async () => {
   const page = await openPlayground(`#flow?run=${SANDBOX.slice(0, -9)}`)
   await notice(page).getByText('This link was refused. The link is damaged').waitFor()
-  await page.getByRole('radio').first().waitFor()
+  await button(page, 'Start the course').waitFor()
   await checkPage(page, 'playground-refusal')
 
   await goTo(page, BUSY)
@@ -277,8 +295,8 @@ it('runs from a static host, and says so if its worker is blocked or fails', asy
 
   // Other hosts than this one have the clipboard only with HTTPS.
   await page.evaluate('delete Navigator.prototype.clipboard')
-  await button(page, 'Copy link').click()
-  expect(await page.getByRole('textbox', { name: 'Link' }).inputValue()).toBe(page.url())
+  await chooseRunOption(page, 'Copy link')
+  expect(await page.getByRole('textbox', { name: 'Text to copy' }).inputValue()).toBe(page.url())
   await page.keyboard.press('Escape')
 
   await page.workers()[0]!.evaluate("setTimeout(() => { throw new Error('Out of memory') })")
