@@ -168,7 +168,7 @@ function layOutPart(shape: Shape): Part {
     const own = turn(boxOf(edge))
     const shift = ((isBack ? 1 : -1) * (space.height - own.height)) / 2
 
-    const bends = (route.points ?? []).slice(1, -1).map(({ x, y }) => ({ x, y: y + shift }))
+    const bends = (route.points ?? []).slice(1, -1).map(({ x, y }: Point) => ({ x, y: y + shift }))
     if (isBack) bends.reverse()
     const start = portOf(boxOf(graph.node(from)), bends[0])
     const end = portOf(boxOf(graph.node(to)), bends.at(-1))
