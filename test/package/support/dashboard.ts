@@ -1,4 +1,4 @@
-import { expect, onTestFinished } from 'vitest'
+import { afterAll, beforeAll, expect, onTestFinished } from 'vitest'
 import { kafkaOf } from '../../support/client/kafkajs.ts'
 import { eventually } from '../../support/eventually.ts'
 import { UserProject } from './user-project.ts'
@@ -9,14 +9,18 @@ export function startDashboard(flags: string, files: Record<string, string> = {}
 }
 
 /** The same for any command that has `--dashboard`. */
-export async function runDashboard(args: string, files: Record<string, string>) {
+export async function runDashboard(
+  args: string,
+  files: Record<string, string>,
+  onEnd: (stop: () => Promise<void>) => void = onTestFinished,
+) {
   const project = await UserProject.shared()
   for (const [name, text] of Object.entries(files)) project.write(name, text)
   // With --json, the cluster stops when its standard input closes.
   const command = project.start(
     `tail -f /dev/null | TMPDIR=$PWD kafkette ${args} --dashboard --json >ready`,
   )
-  onTestFinished(() => command[Symbol.asyncDispose]())
+  onEnd(() => command[Symbol.asyncDispose]())
   const { dashboardUrl: url, bootstrapServers } = await eventually(
     () => JSON.parse(project.read('ready')) as { dashboardUrl: string; bootstrapServers: string },
   )
@@ -34,6 +38,18 @@ export async function runDashboard(args: string, files: Record<string, string>) 
   }
   const kafka = (clientId: string) => kafkaOf({ bootstrapServers }, { clientId })
   return { url, project, control, kafka }
+}
+
+/** Runs one cluster for all tests of a file, and returns a function that gives it to a test. */
+export function shareDashboard(flags: string) {
+  let dashboard: Awaited<ReturnType<typeof runDashboard>>
+  let stop: (() => Promise<void>) | undefined
+
+  beforeAll(async () => {
+    dashboard = await runDashboard(`start --port 0 ${flags}`, {}, (end) => (stop = end))
+  })
+  afterAll(() => stop?.())
+  return () => dashboard
 }
 
 /** Waits until the dashboard at `url` has sampled and decoded a message. */
