@@ -18,6 +18,12 @@ const NODE_HEIGHT = 2.3
 const ABBREVIATED_WIDTH = 4.2
 const MAX_VOTERS = 7
 
+/** The heights at which a producer and a group still show one row of records. */
+const PRODUCER_HEIGHT = 5.1
+const GROUP_HEIGHT = 7.8
+const ROOMY_PRODUCER_WIDTH = 13
+const ROOMY_CLIENTS_HEIGHT = 14.5
+
 /** Everything that the picture should show. */
 export interface Cast extends BrokerInput {
   /** Controllers, and brokers without a replica in the picture. */
@@ -87,28 +93,34 @@ export function arrangeDown(cast: Cast, size: Size): Arrangement {
 
   // The other nodes share the producers' row if it has room, and otherwise get a row of their own.
   const forProducers = cast.producers.length * minWidthOf(cast.producers)
-  const hasRoom = widthOf(others, true) + cast.producers.length * 13 <= width
+  const hasRoom = widthOf(others, true) + cast.producers.length * ROOMY_PRODUCER_WIDTH <= width
   const nodesWidth = widthOf(others, hasControls && hasRoom)
   const isShared = nodesWidth + forProducers <= width
   const nodeRow = isShared || others.length === 0 ? 0 : NODE_HEIGHT + GAP
   const producersWidth = isShared ? width - nodesWidth : width
 
+  // The clients get a share of the height that the densest logs leave.
   const forBrokers =
     endOf(placeBrokers(cast, { ...middle, y: 0, height: 0 })) + 2 * cast.brokers.length
   const forClients = size.height - forBrokers - nodeRow - 2 * RAIL
-  const options = { isAcross: true, buttons: cast.buttons, isTight: forClients < 13 }
+  const options = {
+    isAcross: true,
+    buttons: cast.buttons,
+    isTight: forClients < ROOMY_CLIENTS_HEIGHT,
+  }
   const senders = placeTeams(
     producerTeams(cast),
-    { x: 0, y: 0, width: producersWidth, height: Math.max(5.1, forClients * 0.35) },
+    { x: 0, y: 0, width: producersWidth, height: Math.max(PRODUCER_HEIGHT, forClients * 0.35) },
     options,
   )
   const top = Math.max(endOf(senders), isShared && others.length > 0 ? NODE_HEIGHT : 0)
   const teams = placeTeams(
     cast.teams,
-    { x: 0, y: 0, width, height: Math.max(6.8, (forClients - top) * 0.6) },
+    { x: 0, y: 0, width, height: Math.max(GROUP_HEIGHT, (forClients - top) * 0.6) },
     options,
   )
 
+  // The logs grow into the rest, and then the gutters do.
   const gutterCount = teams.length > 0 ? 2 : 1
   const free = size.height - top - nodeRow - endOf(teams)
   const least = clamp((free - forBrokers) / 5, RAIL, 2.6)
@@ -219,7 +231,7 @@ function emptyBox(node: NodeState, rect: Rect): NodeBox {
 }
 
 function producerTeams({ producers }: Cast): readonly Team[] {
-  return producers.map((producer) => ({ group: null, members: [producer] }))
+  return producers.length > 0 ? [{ group: null, members: producers }] : []
 }
 
 function endOf(boxes: readonly { readonly rect: Rect }[]): number {

@@ -3,8 +3,8 @@ import { useEffect, useMemo, useState } from 'preact/hooks'
 import type { Concept } from '../../../../fixture/observer/model/concepts.ts'
 import type { MessageState } from '../../../../fixture/observer/model/traffic.ts'
 import { isTaught, useDashboard } from '../../state/context.ts'
-import { FlightSchedule, MAX_FLIGHTS } from './flight-schedule.ts'
-import { formatPath, pointAt } from './geometry.ts'
+import { FlightSchedule, MAX_FLIGHTS, type Flight } from './flight-schedule.ts'
+import { formatPath, pointAt, type Size } from './geometry.ts'
 import type { Layout } from './layout.ts'
 import { routesOf, spotOf, type Route } from './routes.ts'
 import { Token } from './token.tsx'
@@ -46,13 +46,7 @@ export function Flights(props: FlightsProps): JSX.Element {
     return () => cancelAnimationFrame(request)
   })
 
-  // The blocked messages of one sender would pile up, so the first one stands for all of them.
-  const blocked = flights.map(({ message }) => message).filter(({ status }) => status === 'blocked')
-  const visible = flights.filter(
-    ({ message }) =>
-      message.status !== 'blocked' || message === blocked.find(({ from }) => from === message.from),
-  )
-
+  const visible = thinOutBlocked(flights)
   // A selected message stays in sight after it has arrived.
   const pinned = frame.messages.filter(
     ({ id }) => id === selected && !visible.some(({ message }) => message.id === id),
@@ -66,23 +60,14 @@ export function Flights(props: FlightsProps): JSX.Element {
       isMarked: token.message.id === selected || token.message.id === playback?.stoppedAt,
     }))
 
-  const { width, height } = layout.size
   const hasTrails = isStill || playback?.isPaused === true
+  const trailed = tokens.filter(
+    ({ message, isMarked }) => isMarked || (hasTrails && message.status !== 'blocked'),
+  )
+
   return (
     <div class="flights" aria-hidden="true">
-      <svg class="lines" viewBox={`0 0 ${width} ${height}`}>
-        {tokens
-          .filter(
-            ({ message, isMarked }) => isMarked || (hasTrails && message.status !== 'blocked'),
-          )
-          .map(({ key, route, isMarked }) => (
-            <polyline
-              key={key}
-              class={isMarked ? 'trail marked' : 'trail'}
-              points={formatPath(route.path)}
-            />
-          ))}
-      </svg>
+      <Trails size={layout.size} tokens={trailed} />
       {tokens.map(({ key, message, route, progress, isMarked }) => {
         const spot = spotOf(
           pointAt(route.path, shareOf(message, isStill ? null : progress)),
@@ -99,6 +84,37 @@ export function Flights(props: FlightsProps): JSX.Element {
       })}
     </div>
   )
+}
+
+interface TrailsProps {
+  readonly size: Size
+  readonly tokens: readonly {
+    readonly key: string
+    readonly route: Route
+    readonly isMarked: boolean
+  }[]
+}
+
+function Trails({ size, tokens }: TrailsProps): JSX.Element {
+  return (
+    <svg class="lines" viewBox={`0 0 ${size.width} ${size.height}`}>
+      {tokens.map(({ key, route, isMarked }) => (
+        <polyline
+          key={key}
+          class={isMarked ? 'trail marked' : 'trail'}
+          points={formatPath(route.path)}
+        />
+      ))}
+    </svg>
+  )
+}
+
+/** The blocked messages of one sender would pile up, so the last one stands for all of them. */
+function thinOutBlocked(flights: readonly Flight[]): readonly Flight[] {
+  const blocked = flights.filter(({ message }) => message.status === 'blocked')
+  const bySender = new Map(blocked.map((flight) => [flight.message.from, flight]))
+
+  return [...bySender.values(), ...flights.filter((flight) => !blocked.includes(flight))]
 }
 
 /** Records and errors need no introduction, unlike the requests that only have an API's name. */

@@ -27,7 +27,7 @@ export function FlowView(): JSX.Element {
   const [ownSelection, setOwnSelection] = useState<number | null>(null)
   const [ownRoutine, setOwnRoutine] = useState(false)
   const [showsFollowers, setShowsFollowers] = useState<boolean>()
-  const [chosen, choose] = useState<{ readonly id: string | null; readonly page: number }>()
+  const [chosen, choose] = useState<{ readonly scope: string; readonly page: number }>()
   const {
     playback,
     showsRoutine = ownRoutine,
@@ -42,13 +42,15 @@ export function FlowView(): JSX.Element {
   const { nodes, topics, partitions, groups, workers, clients, cuts, incidents } = frame
   const subject = useMemo(() => parseSubject(id, frame), [id, topics, groups])
   const taught = useMemo(() => dashboard.taught, [dashboard.taught?.join()])
+  // A new incident ends the viewer's choice of a page, so that the picture turns to it.
+  const scope = `${id} ${incidents.at(-1)?.id}`
   const options = {
     subject,
     taught,
     showsFollowers,
     hasControls,
     buttons,
-    page: chosen?.id === id ? chosen.page : undefined,
+    page: chosen?.scope === scope ? chosen.page : undefined,
   }
 
   // Most frames change only the time and the messages, and leave the picture as it is.
@@ -69,7 +71,7 @@ export function FlowView(): JSX.Element {
       {!isBare && (
         <FlowBar
           {...{ subject, layout, terms, ...messages }}
-          onPage={(page) => choose({ id, page })}
+          onPage={(page) => choose({ scope, page })}
           onFollowers={setShowsFollowers}
           onRoutine={setOwnRoutine}
         />
@@ -90,8 +92,9 @@ export function FlowView(): JSX.Element {
   )
 }
 
+/** Unlike a transform, `zoom` keeps the layers on whole pixels, where they are sharp and cheap. */
 function stageStyleOf({ size, scale }: Layout): string {
-  return `width:${rem(size.width)};height:${rem(size.height)};scale:${scale}`
+  return `width:${rem(size.width)};height:${rem(size.height)};zoom:${scale}`
 }
 
 /** A term stays until the subject changes, so that the legend does not flicker. */

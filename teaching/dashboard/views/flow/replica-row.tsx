@@ -103,13 +103,9 @@ export function ReplicaName({ row, taught }: RowProps): JSX.Element {
       : tone === 'behind' && !isTaught(taught, 'isr')
         ? 'behind'
         : text
-  const symbol = isLeader
-    ? partition.stall === undefined
-      ? '★'
-      : '⚠'
-    : tone === 'behind' || tone === 'stale'
-      ? '!'
-      : ''
+  const isUnexplained = partition.stall !== undefined && row.notes.length === 0
+  const star = isUnexplained ? '⚠' : '★'
+  const warning = tone === 'behind' || tone === 'stale' ? '!' : ''
 
   return (
     <div
@@ -127,11 +123,11 @@ export function ReplicaName({ row, taught }: RowProps): JSX.Element {
             {isNumbered && `-${partition.partition}`}
           </>
         )}
-        {hasRoles && !hasRoom && <i>{symbol}</i>}
+        {hasRoles && !hasRoom && <i>{isLeader ? star : warning}</i>}
       </b>
       {hasRoles && hasRoom && role !== false && (
         <span class="role">
-          {isLeader && '★ '}
+          {isLeader && `${star} `}
           {role}
         </span>
       )}

@@ -204,7 +204,7 @@ describe('the layout', () => {
     const layout = draw(classroom({ nodes }), null, { taught: [] })
 
     expect(layout.nodes).toMatchObject(
-      Array(3).fill({ rows: [{ hasRuler: false, facts: [], lanes: [] }] }),
+      range(0, 3).map(() => ({ rows: [{ hasRuler: false, facts: [], lanes: [] }] })),
     )
     expect(layout).toMatchObject({ producers: [{ note: 'producer' }], teams: [{ group: null }] })
     expect(termsIn(layout, false)).toEqual(['record'])
@@ -292,7 +292,7 @@ describe('the layout', () => {
     )
     expect(layout.omitted).toEqual([
       'the keys and values of 3 partitions',
-      '22 of 40 producers',
+      '19 of 40 producers',
       '1 of 12 groups',
       '49 of 60 consumers',
       'the offsets of 9 groups',
