@@ -55,7 +55,7 @@ export const acksLesson = defineLesson({
           'A fault will now stop the followers from copying from the leader. The three producers then each send a small record, without retries.',
         action: 'Stall the followers and send',
         explanation:
-          '`acks=1` succeeds although only the leader has the record. `acks=all` also waits for the followers, and times out. The new records are above the high watermark, so no consumer can read them yet.',
+          '`acks=1` succeeds although only the leader has the record. `acks=all` waits for the whole ISR, and times out. The new records are above the high watermark, so no consumer can read them yet.',
         act: async () => {
           await env.replicated(TOPIC)
           stall = await env.stallFollowers(TOPIC)

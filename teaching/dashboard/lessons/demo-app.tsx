@@ -1,5 +1,5 @@
 import type { JSX } from 'preact'
-import { useEffect, useLayoutEffect, useState } from 'preact/hooks'
+import { useEffect, useState } from 'preact/hooks'
 import type { LessonState } from '../../../fixture/observer/model/lesson-state.ts'
 import { PLAYGROUND_PATH } from '../../../fixture/observer/model/page-data.ts'
 import type { Recording } from '../../../fixture/observer/model/recording.ts'
@@ -7,7 +7,7 @@ import { SANDBOX_LINK } from '../playground/address-bar.ts'
 import { ReplayApp } from '../replay/replay-app.tsx'
 import { Shell, type ShellProps } from '../shell.tsx'
 import { isTaught } from '../state/context.ts'
-import { linkTo, useLocation } from '../state/location.ts'
+import { useLocation } from '../state/location.ts'
 import { request, useAction, usePolling } from '../state/requests.ts'
 import { CatalogueButton } from './catalogue.tsx'
 import { LessonButton } from './lesson-button.tsx'
@@ -40,10 +40,6 @@ export function DemoApp(live: ShellProps): JSX.Element {
   // Before the first lesson, a link to another view opens the whole dashboard.
   const { view } = useLocation()
   const taught = progress !== null || view === 'flow' || view === '' ? course.taught : undefined
-
-  useLayoutEffect(() => {
-    if (location.hash === '') location.replace(linkTo('flow'))
-  }, [])
 
   const [replay, setReplay] = useState<RoundReplay | null>(null)
   const step = progress?.step
