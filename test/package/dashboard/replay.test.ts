@@ -126,7 +126,9 @@ describe('a trace', () => {
     expect(await head.getByRole('heading').textContent()).toBe(`bills ${MARKUP}`)
     expect(await head.getByLabel('Failure').textContent()).toBe(`expected 2 ${MARKUP}`)
     expect(await head.getByLabel('Diagnosis').textContent()).toContain('MESSAGE_TOO_LARGE')
-    expect(await rows('records').textContent()).toContain(`order-1${MARKUP}1 headersource: web`)
+    expect(await rows('records').textContent()).toContain(`order-1${MARKUP}`)
+    await rows('records').click()
+    await page.getByRole('group', { name: 'Headers' }).getByText('sourceweb').waitFor()
     await checkPage(page, 'trace')
 
     await page.keyboard.press('Home')
