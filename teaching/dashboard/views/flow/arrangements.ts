@@ -15,7 +15,7 @@ import type { Participant, Team } from './participants.ts'
 const RAIL = 1.3
 const GAP = 0.3
 const NODE_HEIGHT = 2.3
-const ABBREVIATED_WIDTH = 4.2
+const ABBREVIATED_WIDTH = 4
 const MAX_VOTERS = 7
 
 /** The heights at which a producer and a group still show one row of records. */

@@ -15,6 +15,8 @@ const MAX_GAP = 4.5
 const TWO_LINE_ROW = 1.75
 const MAX_ROW = 5.5
 const MIN_CELL = 2.9
+/** Long text is shortened to keep this many columns: enough for where logs diverge and end. */
+const MIN_COLUMNS = 8
 /** The number of columns grows in steps, so that a new record rarely moves the others. */
 const COLUMN_COUNTS = [6, 8, 10, 12, 16]
 
@@ -172,12 +174,12 @@ function countColumns(
   const isWhole = longest <= 8 && end * MIN_CELL <= width
   const cellWidth = Math.max(
     MIN_CELL,
-    Math.min(forText, width / 5),
+    Math.min(forText, width / clamp(end, 5, MIN_COLUMNS)),
     String(end).length * CHARACTER + 0.4,
   )
 
   const wanted = COLUMN_COUNTS.find((count) => count >= Math.max(end, width / 7)) ?? 16
-  return clamp(Math.max(Math.floor(width / cellWidth), isWhole ? end : 0), 2, wanted)
+  return clamp(Math.max(Math.floor(width / cellWidth + 0.01), isWhole ? end : 0), 2, wanted)
 }
 
 function fitText(
