@@ -135,16 +135,14 @@ export function TruncatedRecords({ row }: Pick<RowProps, 'row'>): JSX.Element | 
     row.cells.x -
     row.rect.x +
     Math.floor(Math.max(0, positionOf(row.columns, start))) * row.style.cellWidth
-  const caption = `${end - start} truncated`
-  const isCaptionFirst = indent > 5.5
 
   return (
     <div
       class="truncated-row cells"
+      style={{ paddingLeft: rem(indent) }}
       role="img"
       aria-label={[label, ...records.map(describeRecord)].join('; ')}
     >
-      <span style={{ width: rem(indent) }}>{isCaptionFirst && `${caption}\u00A0`}</span>
       {columns.map(({ from, to }) => {
         const record = records.find(({ offset }) => offset === from && to === from + 1)
         return record === undefined ? (
@@ -161,7 +159,6 @@ export function TruncatedRecords({ row }: Pick<RowProps, 'row'>): JSX.Element | 
           />
         )
       })}
-      {!isCaptionFirst && <span>{`\u00A0${caption}`}</span>}
     </div>
   )
 }

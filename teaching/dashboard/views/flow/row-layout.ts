@@ -110,7 +110,10 @@ function rowsOfPartition(
     const isMain = replica === main
     const hasRuler =
       isTaught(taught, 'offset') && (rulers === 'all' || (rulers === 'leader' && isMain))
-    const facts = isMain && !isTerse ? factsOf(partition, taught) : []
+    const facts = [
+      ...describeTruncation(replica),
+      ...(isMain && !isTerse ? factsOf(partition, taught) : []),
+    ]
     const lanes = isMain && isTaught(taught, 'committed-offset') ? lanesOf(partition, options) : []
 
     const notes: Note[] = []
@@ -171,6 +174,11 @@ function lanesOf(partition: PartitionState, { groupsOf }: RowOptions): readonly 
       isShareGroup: type === 'share',
       offset: offsets?.find(([each]) => each === partition.id)?.[1] ?? null,
     }))
+}
+
+function describeTruncation({ truncation }: ReplicaState): readonly Fact[] {
+  if (truncation === undefined) return []
+  return [{ text: `${truncation.from - truncation.to} truncated`, tone: 'bad' }]
 }
 
 export function factsOf(partition: PartitionState, taught: Dashboard['taught']): readonly Fact[] {
