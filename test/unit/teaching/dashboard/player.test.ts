@@ -2,6 +2,7 @@ import { expect, it } from 'vitest'
 import { Player } from '../../../../teaching/dashboard/playground/player.ts'
 import type { Setup } from '../../../../fixture/observer/model/playground.ts'
 import { Playground } from '../../../../teaching/playground/playground.ts'
+import { SOLUTIONS } from '../../../support/playground/challenge-solutions.ts'
 import { LONG } from '../../../support/tiers/long-tests.ts'
 
 const SANDBOX: Setup = { kind: 'sandbox' }
@@ -126,4 +127,85 @@ it('selects no message at a step of a recording, which has none', async () => {
   await player.act({ kind: 'predict', choice: 0 })
   await player.step(1)
   expect(player.state).toMatchObject({ mode: 'paused', selected: null })
+})
+
+/** Plays for this much simulated time, or until the run pauses itself. */
+async function play(player: Player, ms: number) {
+  const endMs = elapsedMs(player) + ms
+  player.setMode('paused')
+  player.setMode('playing')
+  for (let nowMs = 0; player.state.mode === 'playing' && elapsedMs(player) < endMs; nowMs += 100) {
+    await player.tick(nowMs)
+  }
+}
+
+it(
+  'pauses at a loss, where the verdict and the counter agree, but not in a link',
+  LONG,
+  async () => {
+    const player = await start({ kind: 'challenge', name: 'lose-a-record' })
+    for (const [afterMs, action] of SOLUTIONS['lose-a-record']) {
+      await play(player, afterMs)
+      await player.act(action)
+    }
+    await play(player, 10_000)
+
+    const { mode, incident, activity, run } = player.state
+    const { counts, challenge } = activity.sandbox!
+    expect(mode).toBe('paused')
+    expect(incident).toMatchObject({
+      kind: 'lost',
+      count: counts.lost,
+      atMs: Math.round(run!.atMs),
+    })
+    expect(challenge?.evidence).toContain(`Missing: ${counts.lost} acknowledged records.`)
+
+    // The recent past comes from snapshots.
+    await player.step(-1)
+    expect(player.state).toMatchObject({ incident: null, frame: { incidents: [] } })
+    await play(player, 10_000)
+    expect(player.state.incident).toEqual(incident)
+
+    await play(player, 1000)
+    expect(player.state).toMatchObject({ mode: 'playing', incident: null })
+
+    await player.load({ link: run!.link, atMs: run!.atMs + 1000 })
+    await player.traceHash()
+    expect(player.state).toMatchObject({ incident: null, frame: { incidents: [incident] } })
+
+    await player.seek(run!.atMs + 21_000)
+    expect(player.state.frame.incidents).toEqual([])
+  },
+)
+
+it('pauses once for several duplicates and the repeats that they cause', LONG, async () => {
+  const player = await start({ kind: 'challenge', name: 'write-a-duplicate' })
+  const pauses = []
+  for (const [, action] of SOLUTIONS['write-a-duplicate']) {
+    await player.act(action)
+    await play(player, 2000)
+    pauses.push(player.state.incident?.kind)
+    await play(player, 1000)
+  }
+
+  const { counts, groups } = player.state.activity.sandbox!
+  expect(pauses).toEqual([undefined, 'duplicated', undefined])
+  expect(counts.duplicated).toBeGreaterThan(1)
+  expect(player.state.frame.incidents).toMatchObject([
+    { kind: 'duplicated', count: counts.duplicated },
+    { kind: 'repeated', count: groups[0]!.repeated },
+  ])
+})
+
+it('skips past an incident to the result, which still shows it', async () => {
+  const player = await start({ kind: 'lesson', name: 'idempotence' })
+  await player.act({ kind: 'predict', choice: 0 })
+  player.setMode('skipping')
+  while (player.state.mode === 'skipping') await player.tick(100)
+
+  expect(player.state).toMatchObject({
+    run: { phase: 'waiting' },
+    incident: null,
+    frame: { incidents: [{ kind: 'duplicated' }] },
+  })
 })

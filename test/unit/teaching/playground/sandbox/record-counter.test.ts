@@ -207,6 +207,17 @@ describe('the record counter', () => {
       duplicated: compareRecords(unique(log), log, { by }).duplicated.length,
     })
 
+    const { sandbox, stage } = driver.activity
+    const incidents = sandbox.counter.incidents.statesFor(stage.observer.frame(), Infinity)
+    const totals = { lost: 0, duplicated: 0, skipped: 0, repeated: 0 }
+    for (const { kind, count } of incidents) totals[kind] += count
+    expect(totals).toEqual({
+      lost: counts.lost,
+      duplicated: counts.duplicated,
+      skipped: groups.reduce((sum, { skipped }) => sum + skipped, 0),
+      repeated: groups.reduce((sum, { repeated }) => sum + repeated, 0),
+    })
+
     const evidence = topics.map(({ name }, index): Evidence => {
       const ofTopic = <T extends PlacedRecord>(all: Iterable<T>): T[] =>
         [...all].filter(({ topic }) => topic === name)
