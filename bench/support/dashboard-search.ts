@@ -16,8 +16,9 @@ const VALUE_BYTES = 200
 const PARTITIONS = 6
 /** This many distinct records are sent at a time. They repeat, but not within a batch. */
 const DISTINCT_RECORDS = 10_000
-const NEEDLE = 'Zürich'
-const PROBE_INTERVAL_MS = 5
+/** Text can be ruled out in the bytes of an Avro batch, but a number needs every record decoded. */
+const NEEDLE = { text: 'Zürich', number: 987_654_321_012_345 }
+const PROBE_INTERVAL_MS = 10
 const IDLE_MS = 2000
 const TIMEOUT_MS = 60_000
 const FIELDS = {
@@ -71,7 +72,10 @@ export async function measureSearch(
         producer,
         isAvro ? await registerSchema(url) : (order) => Buffer.from(JSON.stringify(order)),
       )
-      figures.set(name, await measure(url, server.pid, producer, rounds))
+      for (const kind of isAvro ? (['text', 'number'] as const) : (['text'] as const)) {
+        const search = (): Promise<number> => timeSearch(url, String(NEEDLE[kind]))
+        figures.set(`${name}, ${kind}`, await measure(search, server.pid, producer, rounds))
+      }
     } finally {
       await producer?.close()
       server.child.stdin.end()
@@ -92,20 +96,20 @@ async function registerSchema(dashboardUrl: string): Promise<Encode> {
 
 async function fill(producer: Producer, encode: Encode): Promise<void> {
   const recordOf = (id: number, city: string): { topic: string; key: Buffer; value: Buffer } => {
-    const order = { id, customer: randomUUID(), city, cents: id * 7, isPaid: true, note: '' }
+    const order = { id, customer: randomUUID(), city, cents: id % 9973, isPaid: true, note: '' }
     const note = ''.padEnd(VALUE_BYTES - encode(order).length, 'Leave it at the door. ')
     return { topic: 'orders', key: Buffer.from(randomUUID()), value: encode({ ...order, note }) }
   }
   const records = Array.from({ length: DISTINCT_RECORDS }, (_, id) => recordOf(id, 'Lisbon'))
 
   for (let sent = 0; sent < RECORDS; sent += DISTINCT_RECORDS) {
-    const next = sent === 0 ? records.with(0, recordOf(0, NEEDLE)) : records
+    const next = sent === 0 ? records.with(0, recordOf(NEEDLE.number, NEEDLE.text)) : records
     await Promise.all(next.map((record) => producer.send(record)))
   }
 }
 
 async function measure(
-  url: string,
+  search: () => Promise<number>,
   pid: number,
   producer: Producer,
   rounds: number,
@@ -115,7 +119,7 @@ async function measure(
   const timesMs: number[] = []
   const cpuBeforeMs = cpuMs(pid)
   const busy = await probe(producer, pid, async () => {
-    for (let round = 0; round < rounds; round += 1) timesMs.push(await timeSearch(url))
+    for (let round = 0; round < rounds; round += 1) timesMs.push(await search())
   })
 
   return {
@@ -157,12 +161,12 @@ async function probe(producer: Producer, pid: number, work: () => Promise<void>)
   }
 }
 
-async function timeSearch(url: string): Promise<number> {
+async function timeSearch(url: string, search: string): Promise<number> {
   const startMs = performance.now()
   const total = { scanned: 0, matches: 0 }
   let before: string | null = null
   do {
-    const query = { topic: 'orders', search: NEEDLE, transactions: true, before }
+    const query = { topic: 'orders', search, transactions: true, before }
     const page: RecordPage = await call('POST', `${url}/api/records/query`, query)
     total.scanned += page.scanned
     total.matches += page.records.length

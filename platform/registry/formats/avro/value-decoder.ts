@@ -9,6 +9,9 @@ import { printDouble, quote } from './java-json.ts'
 import { sourceBranches } from '../source-branch.ts'
 import { within } from './value-error.ts'
 
+/** The JSON text before each field's value. */
+const fieldLabels = new WeakMap<AvroType, readonly string[]>()
+
 /** Reads a plain JavaScript value. Throws `InvalidDataError`. */
 export function readPlain(type: AvroType, reader: BinaryReader): unknown {
   switch (type.type) {
@@ -69,14 +72,38 @@ export function readJson(type: AvroType, reader: BinaryReader): string {
     }
     case 'array':
       return `[${readItems(reader, () => readJson(type.items, reader)).join(',')}]`
-    case 'map':
-    case 'record': {
+    case 'record':
+      return readJsonRecord(type, reader)
+    case 'map': {
       const members = readMembers(type, reader, readJson)
       return `{${members.map(([name, text]) => `${quoteName(name, reader)}:${text}`).join(',')}}`
     }
     default:
       return String(reader[type.type]())
   }
+}
+
+/** Builds no lists, because a search of a topic decodes millions of records. */
+function readJsonRecord(type: Extract<AvroType, { type: 'record' }>, reader: BinaryReader): string {
+  let labels = fieldLabels.get(type)
+  if (labels === undefined) {
+    labels = [...type.fields.values()].map(({ name }, at) => `${at > 0 ? ',' : ''}${quote(name)}:`)
+    fieldLabels.set(type, labels)
+  }
+
+  let json = '{'
+  let index = 0
+  reader.enter(type.fields.size)
+  for (const field of type.fields.values()) {
+    try {
+      json += labels[index++] + readJson(field.type, reader)
+    } catch (error) {
+      throw within(field.name, error)
+    }
+    spendName(field.name, reader)
+  }
+  reader.leave()
+  return `${json}}`
 }
 
 /** Reads all blocks of an array or map. */
@@ -119,7 +146,11 @@ function readMembers<Member>(
 }
 
 /** A long name counts as several values, because one byte of the payload may repeat it. */
-function quoteName(name: string, reader: BinaryReader): string {
+function spendName(name: string, reader: BinaryReader): void {
   reader.spend(name.length >> 6)
+}
+
+function quoteName(name: string, reader: BinaryReader): string {
+  spendName(name, reader)
   return quote(name)
 }

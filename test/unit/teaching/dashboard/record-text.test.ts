@@ -1,5 +1,6 @@
 import fc from 'fast-check'
 import { expect, it } from 'vitest'
+import { compileWordFilter } from '../../../../fixture/dashboard/records/batch-filter.ts'
 import { membersOf } from '../../../../fixture/observer/model/json-outline.ts'
 import { compileSearch } from '../../../../fixture/observer/model/record-search.ts'
 import { restoreLineBreaks } from '../../../../teaching/dashboard/views/records/draft.ts'
@@ -28,6 +29,18 @@ it('finds any text in itself and in its JSON encoding', () => {
       expect(JSON.stringify(text)).toMatch(compileSearch(text))
     }),
   )
+})
+
+it.each([
+  ['ZÜRICH', 'zürich'],
+  ['zürich😀', String.raw`Z\u00fcrich\ud83d\ude00`],
+  ['москва', 'Москва'],
+  ['ΟΔΟΣ', 'οδος'],
+  ['"id": 5', '"id":5'],
+])('lets a search for %s read a batch with %s', (search, data) => {
+  expect(data).toMatch(compileSearch(search))
+  expect(Buffer.from(data).toString('latin1')).toMatch(compileWordFilter(search))
+  expect('other').not.toMatch(compileWordFilter(search))
 })
 
 it.each([
