@@ -120,8 +120,12 @@ export class AddressBar {
 
     const state: EntryState = { visit: this.#visit }
     // A bookmark or a reload of the first screen must not open a paused run.
-    if (run.setup.kind === 'welcome')
-      return history.replaceState(state, '', location.href.split('#')[0])
+    if (run.setup.kind === 'welcome') {
+      history.replaceState(state, '', location.href.split('#')[0])
+      // `replaceState` fires no event, and the page may be showing the view of a rejected link.
+      dispatchEvent(new Event('hashchange'))
+      return
+    }
 
     const { view, query } = parseFragment(location.hash)
     const id = query.get('id')

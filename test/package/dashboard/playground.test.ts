@@ -198,9 +198,10 @@ it('pauses a lesson at a lost record, and continues to the result', async () => 
 })
 
 it('refuses a bad link with a message, and stays usable', async () => {
-  const page = await openPlayground(`#flow?run=${SANDBOX.slice(0, -9)}`)
+  const page = await openPlayground(`#topics?run=${SANDBOX.slice(0, -9)}`)
   await notice(page).getByText('This link was refused. The link is damaged').waitFor()
   await button(page, 'Start the course').waitFor()
+  await page.locator('.flow').waitFor()
   await checkPage(page, 'playground-refusal')
 
   await goTo(page, BUSY)
