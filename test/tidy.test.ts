@@ -259,6 +259,7 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   'fixture/observer': ['src/base', 'src/ports', 'broker/index.ts'],
   'fixture/observer/messages': [...CORE, 'fixture/observer'],
   'fixture/observer/evidence': CORE,
+  'fixture/observer/ledger': [...CORE, 'broker/index.ts', 'fixture/observer'],
   'fixture/observer/model': [],
   'fixture/trace/log-files.ts': [...CORE, 'fixture/trace', 'fixture/observer/model'],
   'scenarios/simulator': [...SIMULATOR, 'broker/index.ts', 'connect/index.ts'],

@@ -215,7 +215,7 @@ export class LessonEnvironment {
     if (!ISOLATION_LEVELS.includes(isolation)) {
       throw invalid('The isolation level', ISOLATION_LEVELS.join(' or '), isolation)
     }
-    this.#picture.showRead(topic, isolation, [])
+    this.#picture.showRead(topic, isolation)
   }
 
   /** The brokers and controllers. */

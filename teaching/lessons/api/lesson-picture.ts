@@ -13,25 +13,28 @@ export class LessonPicture {
   /** The latest read at each isolation level. */
   readonly #readers = new Map<IsolationLevel, ClientState>()
 
-  showRead(topic: string, isolation: IsolationLevel, records: readonly LessonRecord[]): void {
+  /** Without `records`, the reader has not read yet. */
+  showRead(topic: string, isolation: IsolationLevel, records?: readonly LessonRecord[]): void {
     if (isInternal(topic)) return
 
     const received = new ReceivedRecords()
-    received.add(records.map((each) => ({ ...each, key: each.keyBytes, value: each.valueBytes })))
+    received.add(
+      (records ?? []).map((each) => ({ ...each, key: each.keyBytes, value: each.valueBytes })),
+    )
     this.#readers.set(isolation, {
       id: READER_NAMES[isolation],
       process: 'running',
       isVirtual: true,
       produces: [],
       consumes: [topic],
-      received: received.state,
+      received: records && received.state,
     })
   }
 
   /** The readers stay, but their records would be out of date after the next action. */
   emptyReaders(): void {
     for (const [isolation, reader] of this.#readers) {
-      this.#readers.set(isolation, { ...reader, received: { records: [], count: 0 } })
+      this.#readers.set(isolation, { ...reader, received: undefined })
     }
   }
 

@@ -43,7 +43,7 @@ it('finds the new active controller after a kill', async () => {
   expect(brokers.map(({ id }) => id)).toEqual([1, 2, 3])
 })
 
-it('shows a cut with its label until it is removed, and hides its own clients', async () => {
+it('shows a cut with its label until it is removed, and of its own clients only the reader', async () => {
   const { env, run, shop, frame } = await withOrder()
   const fault = env.cut(1, ['shop'], 'The shop is offline')
   const sent = shop.send({ topic: 'orders', ...ORDER })
@@ -52,7 +52,11 @@ it('shows a cut with its label until it is removed, and hides its own clients', 
   expect(frame().cuts).toHaveLength(2)
   fault.remove()
   expect(await run(() => sent)).toMatchObject({ offset: 1 })
-  expect(frame()).toMatchObject({ faults: [], cuts: [], clients: [{ id: 'shop' }] })
+  expect(frame()).toMatchObject({
+    faults: [],
+    cuts: [],
+    clients: [{ id: 'shop' }, { id: 'reader' }],
+  })
 })
 
 it('tells a stopped process from a killed one, and starts it again by name', async () => {
@@ -93,8 +97,21 @@ it('shows a producer before it sends, and a consumer without a group', async () 
   expect(audit.records).toMatchObject([ORDER])
   expect(frame().groups).toEqual([])
   expect(frame().clients.slice(1)).toEqual([
-    { id: 'till', process: 'running', produces: ['orders'], consumes: [], acks: 1 },
-    { id: 'audit', process: 'running', produces: [], consumes: ['orders'] },
+    {
+      id: 'till',
+      process: 'running',
+      produces: ['orders'],
+      consumes: [],
+      acks: 1,
+      waiting: { records: [], count: 0 },
+    },
+    {
+      id: 'audit',
+      process: 'running',
+      produces: [],
+      consumes: ['orders'],
+      received: { records: [{ partition: 'orders-0', offset: 0, ...ORDER }], count: 1 },
+    },
   ])
 })
 
