@@ -4,7 +4,7 @@ import { longestText } from './cell-text.ts'
 import { bottomOf, CHARACTER, clamp, countLines, sum, type Rect } from './geometry.ts'
 import type { Participant, Team } from './participants.ts'
 
-/** The sizes of a client's parts, which flow.css repeats. */
+/** The sizes of a client's parts, which boxes.css repeats. */
 const LINE = 0.95
 const PADDING = 0.3
 const CONTROLS_HEIGHT = 2.1

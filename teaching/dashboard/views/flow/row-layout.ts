@@ -11,7 +11,7 @@ import { CHARACTER, countLines, sum } from './geometry.ts'
 import { recordsOn } from './incident-marks.ts'
 import { columnsOf, type Column } from './log-columns.ts'
 
-/** The sizes of a row's parts, which flow.css repeats. */
+/** The sizes of a row's parts, which replica-row.css repeats. */
 const RULER = 0.85
 const LINE = 1
 const SMALL_CELL = { width: 3.6, height: 1.35 }
