@@ -56,8 +56,8 @@ it('defines each term in a round that exists, and without later terms', () => {
     const recorded = RECORDINGS.find((each) => each.name === lesson)?.runs[0]?.rounds
     const rounds = recorded ?? EXPECTED_ANSWERS[lesson]?.[DEFAULTS]
 
-    expect(rounds?.length, name).toBeGreaterThanOrEqual(round)
-    expect(findUntaughtTerms(definition, at), name).toEqual([])
+    expect(rounds?.length, `the round of ${name}`).toBeGreaterThanOrEqual(round)
+    expect(findUntaughtTerms(definition, at), `the definition of ${name}`).toEqual([])
   }
 })
 
