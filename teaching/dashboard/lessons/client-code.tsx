@@ -1,4 +1,4 @@
-import type { JSX } from 'preact'
+import type { JSX, TargetedKeyboardEvent } from 'preact'
 import { useId, useState } from 'preact/hooks'
 import {
   CODE_LANGUAGES,
@@ -72,7 +72,7 @@ interface LanguageTabsProps {
 }
 
 function LanguageTabs({ languages, current, panelId, onChoose }: LanguageTabsProps): JSX.Element {
-  const onKeyDown = (event: JSX.TargetedKeyboardEvent<HTMLElement>): void => {
+  const onKeyDown = (event: TargetedKeyboardEvent<HTMLElement>): void => {
     const index = languages.indexOf(current)
     const target = { ArrowLeft: index - 1, ArrowRight: index + 1, Home: 0, End: -1 }[event.key]
     if (target === undefined || event.altKey || event.metaKey) return

@@ -1,6 +1,6 @@
 import { createContext } from 'preact'
 import { useContext } from 'preact/hooks'
-import type { Concept } from '../../../fixture/observer/model/concepts.ts'
+import type { Taught } from '../../../fixture/observer/model/concepts.ts'
 import type { FeedItem } from '../../../fixture/observer/model/feed-item.ts'
 import type { Frame } from '../../../fixture/observer/model/frame.ts'
 import type { PageData } from '../../../fixture/observer/model/page-data.ts'
@@ -26,8 +26,7 @@ export interface Dashboard {
   readonly onSelectMessage?: (id: number | null) => void
   /** Whether routine messages are drawn. Without it, the flow view has its own checkbox. */
   readonly showsRoutine?: boolean
-  /** The concepts that the course has introduced so far. Without it, the page hides nothing. */
-  readonly taught?: readonly Concept[]
+  readonly taught?: Taught
   /** Shows why an action failed. Null removes the message. */
   readonly reportError: (message: string | null) => void
   /** Confirms an action for a few seconds, even if the view changes. */
@@ -51,11 +50,6 @@ export const DashboardContext = createContext<Dashboard | null>(null)
 /** Returns the function that formats this page's times. */
 export function useTimeFormat(): (ms: number) => string {
   return useDashboard().trace === undefined ? formatElapsed : formatElapsedMs
-}
-
-/** Whether the page shows the labels and controls of a concept. */
-export function isTaught(taught: Dashboard['taught'], concept: Concept): boolean {
-  return taught?.includes(concept) ?? true
 }
 
 export function useDashboard(): Dashboard {

@@ -1,6 +1,7 @@
 import type { JSX } from 'preact'
+import { isTaught } from '../../../../fixture/observer/model/concepts.ts'
 import type { MessageState } from '../../../../fixture/observer/model/traffic.ts'
-import { isTaught, useDashboard, useTimeFormat } from '../../state/context.ts'
+import { useDashboard, useTimeFormat } from '../../state/context.ts'
 import { describeMessage } from './message-text.ts'
 
 /** An older event would seem to describe the picture, which has moved on. */

@@ -1,3 +1,4 @@
+import { isTaught, type Taught } from '../../../../fixture/observer/model/concepts.ts'
 import type {
   Frame,
   GroupState,
@@ -5,7 +6,6 @@ import type {
   PartitionState,
 } from '../../../../fixture/observer/model/frame.ts'
 import { formatCount, formatNumber } from '../../format.ts'
-import { isTaught, type Dashboard } from '../../state/context.ts'
 import {
   arrangeAcross,
   arrangeDown,
@@ -29,7 +29,7 @@ export interface Layout extends Arrangement {
   readonly scale: number
   readonly page: PartitionPage
   readonly showsFollowers: boolean
-  readonly taught: Dashboard['taught']
+  readonly taught: Taught
   /** What has no room, such as "26 of 40 producers". */
   readonly omitted: readonly string[]
 }
@@ -37,7 +37,7 @@ export interface Layout extends Arrangement {
 export interface LayoutOptions {
   readonly subject: Subject
   readonly size: Size
-  readonly taught?: Dashboard['taught']
+  readonly taught?: Taught
   /** The page of partitions that the viewer has chosen. */
   readonly page?: number | undefined
   /** By default, followers are hidden only if a group's partitions would not fit otherwise. */

@@ -1,3 +1,4 @@
+import { isTaught, type Taught } from '../../../../fixture/observer/model/concepts.ts'
 import type {
   Frame,
   GroupState,
@@ -6,7 +7,6 @@ import type {
   WorkerState,
 } from '../../../../fixture/observer/model/frame.ts'
 import type { ClientRecords, ClientState } from '../../../../fixture/observer/model/traffic.ts'
-import { isTaught, type Dashboard } from '../../state/context.ts'
 import { topicOf, topicsOf, type Subject } from './subject.ts'
 
 /** A client in one role. A client that consumes and produces appears once in each role. */
@@ -43,7 +43,7 @@ export function participantsOf(
   frame: Frame,
   subject: Subject,
   topics: ReadonlySet<string>,
-  taught: Dashboard['taught'],
+  taught: Taught,
 ): Participants {
   const { clients, workers } = frame
   const usesTopics = (used: Iterable<string>): boolean => [...used].some((each) => topics.has(each))
@@ -101,7 +101,7 @@ export function participantsOf(
 
 function toProducer(
   { id, process, produces, consumes, acks, waiting }: ClientState,
-  taught: Dashboard['taught'],
+  taught: Taught,
 ): Participant {
   const notes = [
     ...(acks === undefined || !isTaught(taught, 'acks') ? [] : [`acks=${acks < 0 ? 'all' : acks}`]),

@@ -1,6 +1,6 @@
 import type { JSX } from 'preact'
+import { isTaught, type Taught } from '../../../../fixture/observer/model/concepts.ts'
 import type { LogState } from '../../../../fixture/observer/model/frame.ts'
-import { isTaught, type Dashboard } from '../../state/context.ts'
 import type { RowBox } from './broker-layout.ts'
 import { describeCell, describeRecord } from './cell-text.ts'
 import { rem } from './geometry.ts'
@@ -17,7 +17,7 @@ const SLOTS = {
 
 export interface RowProps {
   readonly row: RowBox
-  readonly taught: Dashboard['taught']
+  readonly taught: Taught
 }
 
 /** Only offsets that have been assigned get a number. */

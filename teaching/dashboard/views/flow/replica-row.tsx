@@ -1,7 +1,7 @@
 import type { JSX } from 'preact'
 import { useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks'
+import { isTaught } from '../../../../fixture/observer/model/concepts.ts'
 import type { LogState } from '../../../../fixture/observer/model/frame.ts'
-import { isTaught } from '../../state/context.ts'
 import type { RowBox } from './broker-layout.ts'
 import { shorten } from './cell-text.ts'
 import { rem, styleOf, type Point } from './geometry.ts'

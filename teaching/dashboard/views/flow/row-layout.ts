@@ -1,3 +1,4 @@
+import { isTaught, type Taught } from '../../../../fixture/observer/model/concepts.ts'
 import type {
   GroupState,
   PartitionState,
@@ -5,7 +6,6 @@ import type {
 } from '../../../../fixture/observer/model/frame.ts'
 import type { IncidentState } from '../../../../fixture/observer/model/incident.ts'
 import type { RecordCell } from '../../../../fixture/observer/model/traffic.ts'
-import { isTaught, type Dashboard } from '../../state/context.ts'
 import { healthOf } from '../partition-totals.ts'
 import { CHARACTER, countLines, sum } from './geometry.ts'
 import { recordsOn } from './incident-marks.ts'
@@ -58,7 +58,7 @@ export interface Note {
 }
 
 export interface RowOptions {
-  readonly taught: Dashboard['taught']
+  readonly taught: Taught
   readonly showsFollowers: boolean
   readonly incidents: readonly IncidentState[]
   readonly groupsOf: (topic: string) => readonly GroupState[]
@@ -181,7 +181,7 @@ function describeTruncation({ truncation }: ReplicaState): readonly Fact[] {
   return [{ text: `${truncation.from - truncation.to} truncated`, tone: 'bad' }]
 }
 
-export function factsOf(partition: PartitionState, taught: Dashboard['taught']): readonly Fact[] {
+export function factsOf(partition: PartitionState, taught: Taught): readonly Fact[] {
   const { leader, leaderEpoch, isr, replicas, election, minInsyncReplicas } = partition
   const facts: Fact[] = []
 

@@ -1,6 +1,7 @@
 import type { JSX } from 'preact'
 import { useMemo } from 'preact/hooks'
-import { isTaught, useDashboard } from '../../state/context.ts'
+import { isTaught } from '../../../../fixture/observer/model/concepts.ts'
+import { useDashboard } from '../../state/context.ts'
 import { linkTo } from '../../state/location.ts'
 import { shorten } from './cell-text.ts'
 import { formatSubject, type Subject } from './subject.ts'

@@ -1,5 +1,4 @@
-import type { Concept } from '../../../../fixture/observer/model/concepts.ts'
-import { isTaught } from '../../state/context.ts'
+import { isTaught, type Concept } from '../../../../fixture/observer/model/concepts.ts'
 import { isTombstone } from './cell-text.ts'
 import type { Layout } from './layout.ts'
 import { slotOf } from './log-columns.ts'

@@ -1,7 +1,7 @@
 import type { ComponentChildren, JSX } from 'preact'
 import { useMemo } from 'preact/hooks'
+import { isTaught, type Taught } from '../../../../fixture/observer/model/concepts.ts'
 import type { MessagePartition, MessageState } from '../../../../fixture/observer/model/traffic.ts'
-import { isTaught, type Dashboard } from '../../state/context.ts'
 import { cellText } from './cell-text.ts'
 import { rem } from './geometry.ts'
 import { keyColour } from './key-colour.ts'
@@ -14,7 +14,7 @@ interface TokenProps {
   readonly message: MessageState
   readonly partition: MessagePartition | null
   readonly spot: Spot
-  readonly taught: Dashboard['taught']
+  readonly taught: Taught
   readonly isMarked: boolean
   readonly isStopped: boolean
   readonly onSelect: (id: number) => void
