@@ -7,7 +7,13 @@ import { useHasControls } from './actions/target-controls.tsx'
 import { Flights } from './flights.tsx'
 import { FlowBar } from './flow-bar.tsx'
 import { rem } from './geometry.ts'
-import { useButtons, useFrameBeforeArrival, usePrefersReducedMotion, useSize } from './hooks.ts'
+import {
+  useButtons,
+  useFrameBeforeArrival,
+  usePrefersReducedMotion,
+  useSize,
+  useThrottledFrame,
+} from './hooks.ts'
 import { layOut, type Layout } from './layout.ts'
 import { Legend } from './legend.tsx'
 import { Picture } from './picture.tsx'
@@ -36,7 +42,7 @@ export function FlowView(): JSX.Element {
   const messages = { showsRoutine, selected: dashboard.selectedMessage ?? ownSelection, onSelect }
 
   const frame = useFrameBeforeArrival(
-    dashboard.frame,
+    useThrottledFrame(dashboard.frame, playback?.isContinuous === true && !playback.isPaused),
     isStill ? null : (playback?.stoppedAt ?? null),
   )
   const { nodes, topics, partitions, groups, workers, clients, cuts, incidents } = frame

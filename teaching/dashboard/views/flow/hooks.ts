@@ -6,6 +6,8 @@ import type { ClientButtons } from './client-layout.ts'
 import { GLIDE_MS } from './flight-schedule.ts'
 import type { Size } from './geometry.ts'
 
+const REDRAW_MS = 150
+
 /** The size of an element in rem; null until it has been measured. */
 export function useSize(ref: RefObject<HTMLElement | null>): Size | null {
   const [size, setSize] = useState<Size | null>(null)
@@ -47,6 +49,22 @@ export function usePrefersReducedMotion(): boolean {
     return () => query.removeEventListener('change', update)
   }, [query])
   return matches
+}
+
+/**
+ * While the playground plays, messages move with every repaint, but the logs and clients change at
+ * most once in `REDRAW_MS`. Nobody can read them faster, and they cost the most to draw.
+ */
+export function useThrottledFrame(frame: Frame, isPlaying: boolean): Frame {
+  const drawn = useRef({ frame, changedMs: -Infinity })
+  const last = drawn.current
+  const nowMs = performance.now()
+  if (isPlaying && nowMs - last.changedMs < REDRAW_MS) return last.frame
+
+  const hasChanged =
+    frame.partitions !== last.frame.partitions || frame.clients !== last.frame.clients
+  drawn.current = { frame, changedMs: hasChanged ? nowMs : last.changedMs }
+  return frame
 }
 
 /** During a step forward, returns the previous frame, so that a log changes as the message lands. */
