@@ -92,10 +92,10 @@ export interface GroupStatus {
   readonly isConnect?: true
 }
 
-/** A detailed status also has records, which only the dashboard needs. */
-export function readNodeStatus(view: NodeView, isDetailed = false): NodeStatus {
+/** With `viewed`, the status is detailed: it has tails, and those partitions get theirs first. */
+export function readNodeStatus(view: NodeView, viewed?: readonly string[]): NodeStatus {
   const { isVoter, role, epoch, logEndOffset } = view.quorum
-  const tails = isDetailed ? readTails(view.partitions()) : null
+  const tails = viewed && readTails(view.partitions(), viewed)
   return {
     isBroker: view.isBroker,
     quorum: { isVoter, role, epoch, logEndOffset },
@@ -132,9 +132,13 @@ function firstMembers(group: GroupView): readonly MemberView[] {
 }
 
 /** Prefers logs with records, and the first partitions of every topic to the rest of a large one. */
-function readTails(hosted: readonly Partition[]): ReadonlyMap<Partition, TailStatus | undefined> {
+function readTails(
+  hosted: readonly Partition[],
+  viewed: readonly string[],
+): ReadonlyMap<Partition, TailStatus | undefined> {
   const budget = createTailBudget()
-  const rank = ({ log }: Partition): number => Number(log.logEndOffset === 0)
+  const rank = ({ key, log }: Partition): number =>
+    viewed.includes(key) ? -1 : Number(log.logEndOffset === 0)
   const listed = hosted
     .filter(({ topic }) => !isInternalTopic(topic))
     .sort((a, b) => rank(a) - rank(b) || a.partition - b.partition || (a.topic < b.topic ? -1 : 1))

@@ -91,7 +91,7 @@ export function planWorkers({
 /** A node that has not finished its start, or that a bug has broken, must not fail the run here. */
 function tryReadStatus(view: NodeView): NodeStatus | null {
   try {
-    return readNodeStatus(view, true)
+    return readNodeStatus(view, [])
   } catch {
     return null
   }

@@ -7,6 +7,7 @@ import { usePage } from '../../components/pager.tsx'
 import { formatCount } from '../../format.ts'
 import { useDashboard } from '../../state/context.ts'
 import { linkTo, useLocation } from '../../state/location.ts'
+import { useTails } from '../../state/use-tails.ts'
 import { healthOf, isUserTopicOf, totalsByTopic, totalsOf } from '../partition-totals.ts'
 import { HealthBadges, TopicTable } from '../topic-table.tsx'
 import { NodeCard } from './node-card.tsx'
@@ -109,6 +110,8 @@ function Partitions({
   )
   const ranked = [...Map.groupBy(shown, rankOf)].sort(([a], [b]) => a - b).flatMap(([, all]) => all)
   const { items, pager } = usePage(ranked, CARDS_PER_PAGE, 'partitions')
+  useTails(items)
+
   return (
     <section aria-labelledby="partitions-title">
       <div class="heading">

@@ -3,6 +3,7 @@ import { useMemo, useRef, useState } from 'preact/hooks'
 import type { Frame } from '../../../../fixture/observer/model/frame.ts'
 import { useDashboard } from '../../state/context.ts'
 import { linkTo, useLocation } from '../../state/location.ts'
+import { useTails } from '../../state/use-tails.ts'
 import { useHasControls } from './actions/target-controls.tsx'
 import { Flights } from './flights.tsx'
 import { FlowBar } from './flow-bar.tsx'
@@ -64,6 +65,7 @@ export function FlowView(): JSX.Element {
     () => size && layOut(frame, { ...options, size }),
     [nodes, partitions, groups, workers, clients, incidents, size, ...Object.values(options)],
   )
+  useTails(layout?.page.partitions ?? [])
   const picture = useMemo(
     () => layout && <Picture layout={layout} nodes={nodes} cuts={cuts} />,
     [layout, cuts],
