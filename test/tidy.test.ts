@@ -267,6 +267,7 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
     'src/real',
     'broker/index.ts',
     'fixture',
+    'fixture/observer/model',
     'platform/registry/client',
     'platform/registry/formats',
   ],
