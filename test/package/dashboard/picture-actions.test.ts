@@ -107,11 +107,26 @@ it('keeps a rejected record in its form, and changes the cluster from the panel'
   await checkPage(page, 'sandbox-topics')
 })
 
+it('offers a crash, and then its repair, as the primary action of the sandbox', async () => {
+  const page = await openPlayground(QUIET)
+  const primary = (text: string) => page.locator('.primary', { hasText: text })
+  await whenStatus(page, 'Paused')
+
+  await primary('Continue').click()
+  await primary('Crash broker 1').click()
+  await button(page, 'Start broker 1').waitFor()
+  await primary('Repair everything').click()
+  await button(page, 'Kill broker 1').waitFor()
+
+  expect(await page.locator('.primary').count()).toBe(1)
+})
+
 it("names a student's fault in the result of a lesson", async () => {
   const page = await openPlayground('#flow?lesson=failover')
   await whenStatus(page, 'Waiting')
-  await setSpeed(page, 5)
 
+  // A cut that lasted for seconds would shrink the ISR, and change the lesson.
+  await setSpeed(page, 0.05)
   await button(page, 'Cut the link between broker 1 and broker 3').click()
   await button(page, 'Heal the link between broker 1 and broker 3').click()
   await button(page, 'Cut the link between broker 1 and broker 3').waitFor()
@@ -119,6 +134,7 @@ it("names a student's fault in the result of a lesson", async () => {
 
   await page.getByRole('radio').first().check()
   await page.locator('.guide .primary').click()
+  await setSpeed(page, 20)
   await playUntil(page, `document.querySelector('.guide [aria-label=Result]') !== null`)
 
   expect(await textOf(page.locator('.guide'))).toContain(
@@ -135,6 +151,7 @@ it('solves every challenge, with the trace that Node has', { timeout: 600_000 },
   for (const [index, { name, title }] of challenges.entries()) {
     if (index > 0) await button(page, 'Next challenge').click()
     await page.getByRole('heading', { name: title }).waitFor()
+    expect(await textOf(page.locator('.primary'))).toMatch(/^(Show a hint|Run the test)$/)
     await button(page, 'Pause').click()
     expect(await textOf(challengeVerdict(page))).toBe('Not solved yet')
     expect(await button(page, 'Kill broker 1').count()).toBe(name === 'survive-the-faults' ? 0 : 1)
@@ -186,6 +203,8 @@ it('sends, cuts and kills on a live cluster', async () => {
     .poll(() => control('GET', 'topics/orders/records'))
     .toMatchObject([{ value: 'own' }, { key: null, value: 'hello' }])
 
+  // A client leaves the picture after 30 seconds of silence.
+  await send()
   await button(page, 'More actions for brokers').click()
   await button(page, 'everything').click()
   const heal = button(page, /^Heal the link/)
@@ -195,7 +214,7 @@ it('sends, cuts and kills on a live cluster', async () => {
   expect(await button(page, /^Heal the link between broker \d and broker \d/).count()).toBe(0)
   await heal.first().click()
   await blocked
-  expect(await control('GET', 'cuts')).toEqual([])
+  await expect.poll(() => control('GET', 'cuts')).toEqual([])
 
   await button(page, 'Kill broker 3').click()
   await button(page, 'Start broker 3').waitFor()

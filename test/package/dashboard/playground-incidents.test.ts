@@ -40,7 +40,7 @@ it('pauses at a loss, on which the picture and the verdict agree', async () => {
   })
   await checkPage(page, 'playground-loss')
 
-  await button(page, 'Continue').click()
+  await button(page, 'Play').click()
   await whenStatus(page, 'Running')
 })
 

@@ -15,7 +15,13 @@ const VERDICTS: Readonly<Record<ChallengeState['verdict'], readonly [Tone, strin
   solved: ['good', 'Solved'],
 }
 
-export function ChallengeBrief({ challenge }: { readonly challenge: ChallengeState }): JSX.Element {
+interface ChallengeBriefProps {
+  readonly challenge: ChallengeState
+  /** Set if the panel has no other primary action. */
+  readonly isHintPrimary: boolean
+}
+
+export function ChallengeBrief({ challenge, isHintPrimary }: ChallengeBriefProps): JSX.Element {
   const { goal, verdict, evidence, hints, explanation } = challenge
   const [tone, text] = VERDICTS[verdict]
 
@@ -33,7 +39,7 @@ export function ChallengeBrief({ challenge }: { readonly challenge: ChallengeSta
         {explanation === null && (
           <button
             type="button"
-            class="quiet"
+            class={isHintPrimary ? 'primary' : 'quiet'}
             onClick={() => setShown((shown + 1) % (hints.length + 1))}
           >
             {hintLabel}

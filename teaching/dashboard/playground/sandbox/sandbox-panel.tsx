@@ -1,5 +1,6 @@
 import type { JSX } from 'preact'
 import { useMemo, useRef } from 'preact/hooks'
+import type { Frame } from '../../../../fixture/observer/model/frame.ts'
 import type { SandboxState } from '../../../../fixture/observer/model/sandbox.ts'
 import { awaitsResult, type Player } from '../player.ts'
 import { DEFAULT_SEED } from '../run-request.ts'
@@ -54,7 +55,10 @@ function Panel({ playground, state, next }: PanelProps): JSX.Element {
     attempt: (action) => start(player.act(action)),
   }
 
-  const proceed = (action: NextAction): void => {
+  const proceed = (action: NextAction, clickCount: number): void => {
+    // The second half of a double click would trigger the following action.
+    if (clickCount > 1) return
+
     // The button is about to disappear or to get another meaning.
     root.current?.focus({ preventScroll: true })
     start(action.run())
@@ -63,18 +67,14 @@ function Panel({ playground, state, next }: PanelProps): JSX.Element {
   return (
     <SandboxContext.Provider value={sandbox}>
       <section ref={root} class="sandbox" aria-labelledby="sandbox-title" tabIndex={-1}>
-        <Brief
-          playground={playground}
-          state={state}
-          onContinue={() => proceed(continuation(player))}
-        />
+        <Brief playground={playground} state={state} next={next} />
         <Counter state={state} />
         {(scenario?.outcome ?? challenge?.explanation ?? null) === null && <ControlsKey />}
         <div class="guide-action">
           {next === null ? (
-            <small class="muted">Select any box in the picture to act on it.</small>
+            <PictureHint />
           ) : (
-            <button type="button" class="primary" onClick={() => proceed(next)}>
+            <button type="button" class="primary" onClick={({ detail }) => proceed(next, detail)}>
               {next.label}
             </button>
           )}
@@ -85,35 +85,30 @@ function Panel({ playground, state, next }: PanelProps): JSX.Element {
   )
 }
 
-interface BriefProps extends Omit<PanelProps, 'next'> {
-  readonly onContinue: () => void
-}
-
-function Brief({ playground, state, onContinue }: BriefProps): JSX.Element {
+function Brief({ playground, state, next }: PanelProps): JSX.Element {
   const { player, attempt } = playground.controls
   const { incident, activity } = playground.state
   const { scenario } = activity
   const { challenge } = state
+  const isFreePlay = challenge === undefined && scenario === undefined
   const isSolved = challenge?.verdict === 'solved'
 
   return (
     <div class="brief" role="group" aria-label="Description" tabIndex={0}>
       <div class="standing">
         <h2 id="sandbox-title">{challenge?.title ?? scenario?.name ?? 'Sandbox'}</h2>
-        {incident !== null && isSolved && (
-          <button type="button" class="quiet" onClick={onContinue}>
-            Continue
-          </button>
-        )}
+        {isFreePlay && next !== null && <PictureHint />}
       </div>
       <div role="alert">
         {incident !== null && !isSolved && <p class="callout bad">{incident.text}</p>}
       </div>
-      {challenge !== undefined && <ChallengeBrief challenge={challenge} />}
+      {challenge !== undefined && (
+        <ChallengeBrief challenge={challenge} isHintPrimary={next === null} />
+      )}
       {scenario !== undefined && (
         <ScenarioBrief scenario={scenario} onSeek={(atMs) => attempt(player.seek(atMs))} />
       )}
-      {(challenge ?? scenario) === undefined && (
+      {isFreePlay && (
         <p class="wide-only">
           Send a record, kill a broker or cut a link, and see whether every record survives.
         </p>
@@ -128,8 +123,8 @@ function Brief({ playground, state, onContinue }: BriefProps): JSX.Element {
   )
 }
 
-function continuation(player: Player): NextAction {
-  return { label: 'Continue', run: async () => player.setMode('playing') }
+function PictureHint(): JSX.Element {
+  return <small class="muted">Select any box to act on it.</small>
 }
 
 /** Null if the next action is in the picture. */
@@ -149,7 +144,7 @@ function chooseNextAction({ state, controls, catalogue }: Playground): NextActio
     return { label, run: () => addressBar.begin({ setup, seed: DEFAULT_SEED }) }
   }
 
-  const play = continuation(player)
+  const play: NextAction = { label: 'Continue', run: async () => player.setMode('playing') }
   if (challenge?.hasTest === true && challenge.verdict !== 'testing') {
     return { label: 'Run the test', run: () => player.act({ kind: 'run-test' }).then(play.run) }
   }
@@ -158,8 +153,21 @@ function chooseNextAction({ state, controls, catalogue }: Playground): NextActio
     return { label: 'Show the verdict', run: async () => player.setMode('skipping') }
 
   // In a challenge, the faults are the way to the goal.
-  if (challenge !== undefined || frame.faults.length === 0) return null
+  if (challenge !== undefined) return null
+  if (frame.faults.length === 0) return offerCrash(player, frame)
+
   return { label: 'Repair everything', run: () => player.act({ kind: 'repair' }) }
+}
+
+/** Null if no running broker leads a partition. */
+function offerCrash(player: Player, { nodes, partitions }: Frame): NextAction | null {
+  const node = nodes.find(
+    ({ id, process }) => process === 'running' && partitions.some(({ leader }) => leader === id),
+  )
+  if (node?.name === undefined) return null
+
+  const target = node.name
+  return { label: `Crash broker ${node.id}`, run: () => player.act({ kind: 'kill', target }) }
 }
 
 /** A client's errors come and go with its retries, so only its menu shows them. */
