@@ -70,11 +70,12 @@ it('draws clients, records, transactions, offsets, messages and a killed broker'
 
   await disconnect()
   const killed = /on broker (\d)/.exec((await leader.getAttribute('aria-label'))!)![1]
+  const facts = await collectTexts(page, '.facts span')
   await page.getByRole('button', { name: `Kill broker ${killed}` }).click()
   await picture
     .getByRole('img', { name: new RegExp(`^orders-0 on broker [^${killed}], leader`) })
     .waitFor()
-  await picture.getByText('new leader').first().waitFor()
+  await expect.poll(facts).toContain('new leader')
   await picture
     .getByRole('article', { name: `Broker ${killed}` })
     .getByRole('img', { name: `orders-0 on broker ${killed}, killed` })

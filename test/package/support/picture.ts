@@ -30,7 +30,7 @@ const FIND_PROBLEMS = `(async () => {
     if (covered) problems.push('"' + nameOf(label) + '" covers ' + covered.cell.title)
   }
 
-  for (const text of all('.client b, .team b, .node-name > b, .replica-name span, .note')) {
+  for (const text of all('.client b, .client .status, .team b, .node-name > b, .replica-name span, .note')) {
     const isCut = text.scrollWidth > text.clientWidth + 1 || text.scrollHeight > text.clientHeight + 2 * TOLERANCE_PX
     if (isCut) problems.push('"' + nameOf(text) + '" is cut')
   }

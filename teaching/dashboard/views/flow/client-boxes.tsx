@@ -51,6 +51,7 @@ function HeldRecords({ held: { records, count }, tray, isWaiting }: HeldRecordsP
   const shown = isWaiting
     ? records.slice(0, room)
     : records.slice(Math.max(0, records.length - room))
+  const isPartial = room > 0 && shown.length < count
 
   return (
     <div
@@ -59,6 +60,9 @@ function HeldRecords({ held: { records, count }, tray, isWaiting }: HeldRecordsP
     >
       <span class={isWaiting && count > 0 ? 'waits' : undefined}>
         {`${formatNumber(count)} ${isWaiting ? 'waiting' : 'received'}`}
+        {isPartial && (
+          <i title={`Showing the ${isWaiting ? 'oldest' : 'latest'} ${shown.length}`}>…</i>
+        )}
       </span>
       {room > 0 && (
         <div>

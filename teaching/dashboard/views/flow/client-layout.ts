@@ -113,9 +113,14 @@ export function minWidthOf(clients: readonly Participant[]): number {
 }
 
 /** The line below a client's name. */
-export function describeClient({ role, process, notes }: Participant, isBrief = false): string {
-  const hasRole = (role === 'producer' && !isBrief) || notes.length === 0
-  return [...(process === 'running' ? (hasRole ? [role] : []) : [process]), ...notes].join(', ')
+export function describeClient(participant: Participant, isBrief = false): string {
+  const { role, process, notes, hasBothRoles = false } = participant
+  if (process !== 'running') return [process, ...notes].join(', ')
+  if (isBrief) return notes.join(', ') || role
+
+  const parts = role === 'producer' || notes.length === 0 ? [role, ...notes] : [...notes]
+  if (hasBothRoles) parts.push(role === 'producer' ? 'also consumes' : 'also produces')
+  return parts.join(', ')
 }
 
 function arrange(

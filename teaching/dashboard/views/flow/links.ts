@@ -115,7 +115,9 @@ export function handlesOf(links: readonly Link[], layout: Layout): readonly Hand
     // Where the lines of several senders share a rail, a button would not tell which one it cuts.
     const isShared = isOnRail && (kind !== 'produce' || layout.producers.length > 1)
     const isTangled = links.filter((each) => each.kind === kind).length > MAX_LINKS_WITH_HANDLES
-    if (from === null || ((isShared || isTangled) && !link.isCut)) continue
+    // A button among the producers' lines would seem to belong to one of them.
+    const crossesProducers = kind === 'control' && layout.kind === 'across'
+    if (from === null || ((isShared || isTangled || crossesProducers) && !link.isCut)) continue
     if (handles.some((each) => each.from === from && each.to === to)) continue
 
     const shares = isOnRail || (kind === 'control' && path.length > 2) ? FAR_SHARES : HANDLE_SHARES

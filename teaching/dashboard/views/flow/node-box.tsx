@@ -103,5 +103,5 @@ function describeCuts(
   if (peers.size === 0) return []
   const others = nodes.filter((node) => node.id !== id)
   const isIsolated = others.length > 1 && others.every((node) => peers.has(node.id))
-  return [isIsolated ? '✂ isolated' : `✂ cut from ${formatList([...peers].map(String).sort(), 3)}`]
+  return [isIsolated ? 'isolated' : `cut from ${formatList([...peers].map(String).sort(), 3)}`]
 }

@@ -19,6 +19,8 @@ export interface Participant {
   /** A producer's waiting records or a consumer's received records, if they are known. */
   readonly held?: ClientRecords | undefined
   readonly notes: readonly string[]
+  /** Whether it both produces and consumes. */
+  readonly hasBothRoles?: boolean
   readonly process: ProcessState
   /** It exchanges records with all partitions of these topics, and with these partitions. */
   readonly topics: readonly string[]
@@ -103,10 +105,9 @@ function toProducer(
   { id, process, produces, consumes, acks, waiting }: ClientState,
   taught: Taught,
 ): Participant {
-  const notes = [
-    ...(acks === undefined || !isTaught(taught, 'acks') ? [] : [`acks=${acks < 0 ? 'all' : acks}`]),
-    ...(consumes.length > 0 ? ['also consumes'] : []),
-  ]
+  const notes =
+    acks === undefined || !isTaught(taught, 'acks') ? [] : [`acks=${acks < 0 ? 'all' : acks}`]
+
   return {
     key: `p:${id}`,
     client: id,
@@ -114,6 +115,7 @@ function toProducer(
     role: 'producer',
     held: waiting,
     notes,
+    hasBothRoles: consumes.length > 0,
     process,
     topics: produces,
     partitions: [],
@@ -138,7 +140,6 @@ function toReader(
   { id, process, produces, consumes, received }: ClientState,
   grouped: ReadonlySet<string>,
 ): Participant {
-  const notes = produces.length > 0 ? ['also produces'] : []
   const topics = consumes.filter((topic) => !grouped.has(topic))
   return {
     key: `c:${id}`,
@@ -146,7 +147,8 @@ function toReader(
     name: id,
     role: 'consumer',
     held: received,
-    notes,
+    notes: [],
+    hasBothRoles: produces.length > 0,
     process,
     topics,
     partitions: [],
@@ -161,14 +163,15 @@ function toMember(
 ): Participant {
   const state = clients.find(({ id }) => id === client)
   const worker = workers.find((each) => each.client === client)
-  const producesToo = worker === undefined && (state?.produces.length ?? 0) > 0
+
   return {
     key: `m:${group.id}:${memberId}`,
     client,
     name: worker === undefined ? client : `Worker ${worker.id}`,
     role: 'consumer',
     held: state?.received,
-    notes: [describeAssignment(partitions, hasOneTopic), ...(producesToo ? ['also produces'] : [])],
+    notes: [describeAssignment(partitions, hasOneTopic)],
+    hasBothRoles: worker === undefined && (state?.produces.length ?? 0) > 0,
     process: worker?.process ?? state?.process ?? 'running',
     topics: [],
     partitions,

@@ -79,9 +79,9 @@ export const TERMS = {
     meaning: 'Retention or a DeleteRecords request removed these offsets.',
   },
   cut: {
-    name: 'network partition',
-    sample: ['problem', '✂'],
-    meaning: 'Messages between the two sides are blocked, in one direction or in both.',
+    name: 'cut link',
+    sample: ['cut-link', ''],
+    meaning: 'A network partition blocks the messages on this link, in one direction or in both.',
   },
   stale: {
     concept: 'replica',
@@ -114,7 +114,8 @@ export const TERMS = {
   committed: {
     name: 'committed offset',
     sample: ['pointer', ''],
-    meaning: 'The offset at which the group resumes after a restart or a rebalance.',
+    meaning:
+      'The offset at which the group resumes after a restart or a rebalance. A crowded picture shows it as a short green bar.',
   },
   shareStart: {
     name: 'share start offset',
