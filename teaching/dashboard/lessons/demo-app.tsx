@@ -70,12 +70,21 @@ export function DemoApp(live: ShellProps): JSX.Element {
   return (
     <Shell
       {...live}
+      actions={progress === null ? live.actions : withoutSending(live.actions)}
       taught={taught}
       isBare={progress === null && taught !== undefined}
       tools={<Tools course={course} commands={commands} />}
       guide={state && guide}
     />
   )
+}
+
+/** An extra record would change a lesson's answer, and its result would not say so. */
+function withoutSending(actions: ShellProps['actions']): ShellProps['actions'] {
+  if (actions === undefined) return undefined
+
+  const machines = actions.machines.map((machine) => ({ ...machine, sender: undefined }))
+  return { ...actions, machines }
 }
 
 interface ToolsProps {

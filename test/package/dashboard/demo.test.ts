@@ -60,7 +60,7 @@ it('opens on a moving cluster, whose clients end when the course starts', async 
 
   await page.getByRole('button', { name: 'Start the course' }).click()
   expect(await predict(page, '0, 1, 2')).toContain('Your prediction was right')
-  expect(await picture()).not.toMatch(/cafe|kitchen/)
+  await expect.poll(picture).not.toMatch(/cafe|kitchen/)
 })
 
 it('is usable with the keyboard, and marks a wrong prediction', async () => {
@@ -107,6 +107,11 @@ it('steps through an action, shares the progress and runs again with another set
   await button(page, 'Run again with these settings').click()
   await panel(page).getByText('1 of 2').waitFor()
   expect(await predict(page, '3 records')).toContain('Observed: 5 records')
+
+  await page.getByRole('button', { name: 'More actions for hasty-shop' }).waitFor()
+  expect(await page.getByRole('button', { name: /^Send a record/ }).count()).toBe(0)
+  await page.getByRole('button', { name: /^Start broker/ }).click()
+  await expect.poll(() => page.getByRole('button', { name: /^Kill broker/ }).count()).toBe(3)
 })
 
 it("reports the student's faults and a lesson's errors, and recovers", async () => {
