@@ -44,7 +44,7 @@ export const connectLesson = defineLesson({
       {
         ...TASKS,
         context: `Two workers share a connector's ${tasks} tasks. Each task counts upwards in its own partition. Worker 2 will crash.`,
-        question: 'How many tasks are running after its session has timed out?',
+        question: 'How many tasks are running after worker 2 has timed out?',
         action: 'Kill worker 2',
         explanation:
           'Configs and source offsets are stored in Kafka topics, so any worker can resume a task from its last committed offset. Records after that offset may be repeated. By default Connect first waits five minutes for the worker to return; here `scheduled.rebalance.max.delay.ms` is 0.',

@@ -31,7 +31,7 @@ export const failoverLesson = defineLesson({
         action: 'Send, then kill the leader',
         view: ['flow', TOPIC],
         explanation:
-          'The controller elects a new leader from the ISR, which lacks the records that only the old leader had. With `acks=0` or `acks=1`, the producer has already reported success, so they are lost. With `acks=all`, it is still waiting, and sends them again.',
+          'The controller elects a new leader from the ISR. That broker lacks the records that only the old leader had. With `acks=0` or `acks=1`, the producer has already reported success, so they are lost. With `acks=all`, it is still waiting, and sends them again.',
         act: async () => {
           oldLeader = (await env.partition(TOPIC)).leader
           const report = await failOver(env, hasty, acks === 'all')

@@ -3,7 +3,7 @@ import { count, defineLesson, list, type LessonEnvironment, type Observation } f
 
 const TOPIC = 'payments'
 const COPIES = {
-  question: 'How often is the payment in the topic afterwards?',
+  question: 'How many times is the payment stored?',
   choices: ['0 times', '1 time', '2 times'],
   action: 'Send and lose the response',
   view: ['flow', TOPIC],

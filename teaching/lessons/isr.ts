@@ -48,7 +48,7 @@ export const isrLesson = defineLesson({
         context: `This topic has three in-sync replicas (ISR) and \`min.insync.replicas=${settings.topic['min.insync.replicas']}\`. Broker ${victim} will crash and leave the ISR.`,
         action: `Kill broker ${victim} and send`,
         explanation:
-          'The controller removes a broker from the ISR when its heartbeats stop. `acks=all` waits only for the current ISR, which must have `min.insync.replicas` members. Three replicas tolerate one failure with a minimum of two, and none with a minimum of three.',
+          'The controller fences a broker whose heartbeats stop, which removes it from the ISR. `acks=all` waits only for the current ISR, which must have `min.insync.replicas` members. Three replicas tolerate one failure with a minimum of two, and none with a minimum of three.',
         act: async () => {
           await env.kill(victim)
           const what = `broker ${victim} to leave the ISR`

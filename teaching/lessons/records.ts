@@ -81,7 +81,7 @@ function consumerRounds(
   return [
     {
       context: `The consumer \`kitchen\` starts only now, after four orders were written. Its setting \`auto.offset.reset\` is \`${configs['auto.offset.reset']}\`.`,
-      question: 'How many of the four orders does it receive?',
+      question: 'How many of the four orders does `kitchen` receive?',
       choices: RECORDS,
       action: 'Start the consumer',
       view: VIEW,
