@@ -211,7 +211,8 @@ export class Player {
 
   /** Runs until the next arrival that needs a snapshot, and otherwise only notes the arrivals. */
   async #runToArrival(limitUs: number, captureFromUs: number, stop: () => boolean): Promise<void> {
-    const [run, timeline] = [this.#run, this.#timeline]
+    const run = this.#run
+    const timeline = this.#timeline
     const isPrepared = run.startUs !== null
     const noteArrivals = (): boolean => {
       if (isPrepared) timeline.addArrivals(run.nowUs, run.arrivals)

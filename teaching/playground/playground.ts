@@ -89,7 +89,8 @@ export class Playground implements PlaygroundApi {
   #update(player: Player): Update {
     const { run, playheadUs, targetUs } = player
     const { spec } = run
-    const [before, snapshot] = [this.#shown, player.snapshot()]
+    const before = this.#shown
+    const snapshot = player.snapshot()
     const atMs = playheadUs / 1000
     const error = player.isAtHead ? run.error : null
     this.#shown = snapshot
