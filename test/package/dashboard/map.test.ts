@@ -101,4 +101,12 @@ it('opens on the map, which draws the application and opens a topic', async () =
   await checkPage(page, 'map-service-phone')
   await page.getByRole('link', { name: 'Focus' }).click()
   await expect.poll(names).toEqual(['orders', 'billing', 'invoices'])
+
+  for (let table = 0; table < 6; table += 1) {
+    await dashboard.control('PUT', `topics/table-${table}`, { records: ['row'] })
+  }
+  await page.goto(`${dashboard.url}/#map`)
+  await nodeOf(page, 'Stack 6 topics').press('Enter')
+  await page.getByRole('link', { name: 'table-5', exact: true }).waitFor()
+  await checkPage(page, 'map-stack-phone')
 })

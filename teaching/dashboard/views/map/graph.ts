@@ -29,6 +29,8 @@ export interface TopicNode {
   readonly partitions: readonly (PartitionState & { readonly rate: number })[]
   readonly edges: Edge[]
   readonly errors: ClientError[]
+  /** Set if the node stands for several topics: the edges of those topics. */
+  readonly stackedEdges?: readonly Edge[]
 }
 
 export interface ServiceNode extends Service {
@@ -314,6 +316,6 @@ function resolves(flow: Flow, error: ClientError): boolean {
 /** Created on first use, because the playground shares this script. */
 let collator: Intl.Collator | undefined
 
-function compareIds(a: { readonly id: string }, b: { readonly id: string }): number {
+export function compareIds(a: { readonly id: string }, b: { readonly id: string }): number {
   return (collator ??= new Intl.Collator('en', { numeric: true })).compare(a.id, b.id)
 }

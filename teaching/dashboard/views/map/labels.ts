@@ -6,7 +6,7 @@ export interface Status {
   readonly tone: 'normal' | 'idle' | 'warn' | 'bad'
 }
 
-export const KIND_NAMES: Readonly<Record<MapNode['kind'], string>> = {
+const KIND_NAMES: Readonly<Record<MapNode['kind'], string>> = {
   topic: 'Topic',
   service: 'Service',
   streams: 'Streams application',
@@ -20,6 +20,10 @@ const EDGE_VERBS: Readonly<Record<Edge['kind'], string>> = {
   fetch: 'reads',
   'dead-letter': 'writes dead letters to',
   lookup: 'asks for',
+}
+
+export function kindNameOf(node: MapNode): string {
+  return 'stackedEdges' in node ? 'Stack' : KIND_NAMES[node.kind]
 }
 
 export function formatRate(rate: number): string {

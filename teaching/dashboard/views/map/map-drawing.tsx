@@ -4,7 +4,7 @@ import { Icon } from '../../components/icon.tsx'
 import { formatList } from '../../format.ts'
 import { useSize } from '../flow/hooks.ts'
 import type { Edge, Graph, MapNode } from './graph.ts'
-import { describeEdge, edgeLabel, edgeTone, KIND_NAMES, ownErrorOf, statusOf } from './labels.ts'
+import { describeEdge, edgeLabel, edgeTone, kindNameOf, ownErrorOf, statusOf } from './labels.ts'
 import {
   arrange,
   layOutParts,
@@ -164,9 +164,10 @@ export function NodeLink({ node, selection, box }: NodeLinkProps): JSX.Element {
       draggable={false}
       data-id={id}
       data-kind={icon}
+      data-stack={'stackedEdges' in node}
       data-tone={tone}
       aria-current={id === selection.id}
-      aria-label={[`${KIND_NAMES[kind]} ${name}`, text].concat(error ?? []).join(', ')}
+      aria-label={[`${kindNameOf(node)} ${name}`, text].concat(error ?? []).join(', ')}
       aria-description={formatList(node.edges.map(describeEdge), DESCRIBED_EDGES)}
     >
       <strong>

@@ -51,7 +51,7 @@ function ApplicationMap({ application, graph, error }: ApplicationMapProps): JSX
   useLayoutEffect(() => setOptions({ ...options, text: '', showsOnlyProblems: false }), [focus])
 
   const visible = visibleGraph(graph, filter)
-  const selected = graph.nodes.find((node) => node.id === id)
+  const selected = id === null ? undefined : findNode(graph, filter, id)
   const selection: Selection = {
     id,
     linkTo: (target) => linkTo('map', target ?? undefined, focus === null ? {} : { focus }),
@@ -94,6 +94,12 @@ function ApplicationMap({ application, graph, error }: ApplicationMapProps): JSX
       </div>
     </section>
   )
+}
+
+/** A selected stack stays open while the filter's text draws its topics separately. */
+function findNode(graph: Graph, filter: MapFilter, id: string): MapNode | undefined {
+  const hasId = (node: MapNode): boolean => node.id === id
+  return graph.nodes.find(hasId) ?? visibleGraph(graph, { ...filter, text: '' }).nodes.find(hasId)
 }
 
 /** Gives the focus back to a node when its details close. */

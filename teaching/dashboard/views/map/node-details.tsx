@@ -1,12 +1,19 @@
-import type { JSX } from 'preact'
+import { Fragment, type JSX } from 'preact'
 import { useLayoutEffect, useRef } from 'preact/hooks'
 import { StateBadge } from '../../components/badge.tsx'
 import { Icon } from '../../components/icon.tsx'
 import { Table, type Column } from '../../components/table.tsx'
 import { formatCount, formatList, formatNumber } from '../../format.ts'
 import { linkTo } from '../../state/location.ts'
-import { endsOf, type Edge, type MapNode, type ServiceNode, type TopicNode } from './graph.ts'
-import { formatAge, formatRate, KIND_NAMES, statusOf } from './labels.ts'
+import {
+  compareIds,
+  endsOf,
+  type Edge,
+  type MapNode,
+  type ServiceNode,
+  type TopicNode,
+} from './graph.ts'
+import { formatAge, formatRate, kindNameOf, statusOf } from './labels.ts'
 import type { Selection } from './map-drawing.tsx'
 
 const LISTED_ITEMS = 10
@@ -26,18 +33,19 @@ interface DetailsProps {
 
 export function NodeDetails(props: DetailsProps): JSX.Element {
   const { node, selection } = props
+  const stackedEdges = node.kind === 'topic' ? node.stackedEdges : undefined
   const heading = useRef<HTMLHeadingElement>(null)
   useLayoutEffect(() => heading.current?.focus(), [])
 
   return (
-    <section class="map-details" aria-label={`${KIND_NAMES[node.kind]} ${node.name}`}>
+    <section class="map-details" aria-label={`${kindNameOf(node)} ${node.name}`}>
       <header>
         <div>
           <h3 ref={heading} tabIndex={-1}>
             {node.name}
           </h3>
           <p class="muted">
-            {KIND_NAMES[node.kind]} · {statusOf(node).text}
+            {kindNameOf(node)} · {statusOf(node).text}
           </p>
         </div>
         <a
@@ -48,11 +56,34 @@ export function NodeDetails(props: DetailsProps): JSX.Element {
           <Icon name="close" />
         </a>
       </header>
-      <Actions node={node} />
-      <Problems {...props} />
-      {node.kind === 'topic' ? <Partitions topic={node} /> : <ServiceFacts service={node} />}
-      <Connections {...props} />
+      {stackedEdges === undefined ? (
+        <>
+          <Actions node={node} />
+          <Problems {...props} />
+          {node.kind === 'topic' ? <Partitions topic={node} /> : <ServiceFacts service={node} />}
+          <Connections {...props} />
+        </>
+      ) : (
+        <StackedTopics {...props} edges={stackedEdges} />
+      )}
     </section>
+  )
+}
+
+/** Lists the topics of a stack once for each of their services. */
+function StackedTopics({
+  edges,
+  ...props
+}: DetailsProps & { readonly edges: readonly Edge[] }): JSX.Element {
+  return (
+    <>
+      {[...Map.groupBy(edges, ({ service }) => service)].map(([service, own]) => (
+        <Fragment key={service.id}>
+          <h4>{service.name}</h4>
+          <Connections {...props} node={{ ...service, edges: own }} />
+        </Fragment>
+      ))}
+    </>
   )
 }
 
@@ -133,9 +164,10 @@ const PARTITION_COLUMNS: readonly Column<PartitionRow>[] = [
   },
   {
     title: 'ISR',
+    isSecondary: true,
     cell: ({ isr, replicas }) => (
       <span class={isr.length < replicas.length ? 'problem' : undefined}>
-        {isr.join(',') || 'none'}
+        {isr.join(', ') || 'none'}
       </span>
     ),
   },
@@ -248,7 +280,7 @@ function Connections({ node, selection, nowMs }: DetailsProps): JSX.Element {
       <Table
         noun="connections"
         rows={node.edges.toSorted(
-          (a, b) => Number(isInput(b)) - Number(isInput(a)) || a.id.localeCompare(b.id),
+          (a, b) => Number(isInput(b)) - Number(isInput(a)) || compareIds(a, b),
         )}
         columns={columns}
         keyOf={({ id }) => id}

@@ -1,5 +1,6 @@
-import type { Edge, Graph, MapNode } from './graph.ts'
+import { compareIds, type Edge, type Graph, type MapNode } from './graph.ts'
 import { statusOf } from './labels.ts'
+import { stackTopics } from './topic-stacks.ts'
 
 /** The layout of more edges would block the page for seconds. */
 const MAX_EDGES = 250
@@ -43,17 +44,17 @@ export function visibleGraph(graph: Graph, filter: MapFilter): VisibleGraph {
     ),
   )
 
-  const wanted = graph.edges.filter(
+  const matching = graph.edges.filter(
     ({ service, topic }) =>
       allowed.has(service) && allowed.has(topic) && (matches.has(service) || matches.has(topic)),
   )
+  const wanted = text === '' && filter.focus === null ? stackTopics(matching) : matching
   const kept = new Set(wanted.toSorted((a, b) => priorityOf(b) - priorityOf(a)).slice(0, MAX_EDGES))
-  const edges = wanted.filter((edge) => kept.has(edge))
+  const edges = wanted.filter((edge) => kept.has(edge)).sort(compareIds)
 
-  const connected = nodesOf(wanted)
-  const drawn = nodesOf(edges)
+  const connected = nodesOf(matching)
   return {
-    nodes: graph.nodes.filter((node) => drawn.has(node)),
+    nodes: [...nodesOf(edges)].sort(compareIds),
     edges,
     unconnected: [...matches].filter((node) => !connected.has(node)),
     omittedEdges: wanted.length - edges.length,

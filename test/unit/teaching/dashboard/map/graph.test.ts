@@ -17,7 +17,8 @@ import {
 
 const NOW_MS = 1_000_000
 const LONG_AGO_MS = NOW_MS - 100_000
-const TOPICS = ['orders', 'invoices', 'app-counts-changelog', 'configs']
+const TABLES = Array.from({ length: 8 }, (_, index) => `table-${index}`)
+const TOPICS = [...TABLES, 'orders', 'invoices', 'app-counts-changelog', 'configs']
 const LOG = {
   isLeader: true,
   start: 0,
@@ -218,6 +219,23 @@ it('filters by name, focus, activity and internal topics', () => {
   expect(edgesOf(graph, { focus: 'topic:orders' })).toEqual(['shop writes orders: 2/s'])
   expect(edgesOf(graph, { showsIdle: false })).toEqual(['shop writes orders: 2/s'])
   expect(edgesOf(graph, { showsInternal: true })).toContain('w reads configs: 2/s')
+})
+
+it('stacks topics with the same connections, unless they have errors or are searched for', () => {
+  const flows = [...TABLES.map((topic) => writes('cdc', topic)), reads('audit', 'table-0')]
+  const errors = [failure('Produce', 'INVALID_RECORD', { clientId: 'cdc', topic: 'table-1' })]
+  const graph = graphOf({ flows, errors })
+
+  expect(edgesOf(graph)).toEqual([
+    'audit reads table-0: 2/s',
+    'cdc writes 6 topics: 12/s',
+    'cdc writes table-0: 2/s',
+    'cdc writes table-1: 2/s INVALID_RECORD',
+  ])
+  expect(visibleGraph(graph, NO_FILTER).unconnected.map(({ name }) => name)).not.toContain(
+    'table-2',
+  )
+  expect(edgesOf(graph, { text: 'table' })).toHaveLength(flows.length)
 })
 
 it('draws the failing connections of a graph that is too large, and counts the omitted ones', () => {
