@@ -132,8 +132,15 @@ it('reads a 1 MB record to its end, and resends it to another topic with a new k
   await page.getByText('000000  7b 22 69 74').waitFor()
 
   await button(page, 'Edit and resend').click()
+  const partition = page.getByRole('dialog').getByLabel('Partition')
+  expect(await partition.inputValue()).toBe('0')
+  await field(page, 'Key').fill('other')
+  await expect.poll(() => partition.inputValue()).toBe('')
+
   await page.getByRole('dialog').getByLabel('Topic').selectOption('retries')
+  await partition.fill('0')
   await field(page, 'Key').fill('new')
+  expect(await partition.inputValue()).toBe('0')
   await page.setViewportSize(PHONE)
   await checkPage(page, 'resend-phone')
   await button(page, 'Produce').click()
@@ -207,6 +214,29 @@ it('encodes and decodes records with registered schemas', async () => {
 
   await toggle(page, 0)
   await page.getByText('Not decoded: Schema 99 not found').waitFor()
+
+  await page.goto(`${dashboard().url}/#topics?id=_schemas&partition=0&offset=0`)
+  await page.getByText('Internal, read-only').waitFor()
+  await button(page, 'Copy link').waitFor()
+  expect(await button(page, 'Edit and resend').count()).toBe(0)
+})
+
+it('shows the viewed records of a topic with more partitions than a broker has tails', async () => {
+  const { url, control } = dashboard()
+  const records = Array.from({ length: 70 }, (_, partition) => ({
+    partition,
+    value: `v${partition}`,
+  }))
+  await control('PUT', 'topics/wide', { partitions: records.length, records })
+
+  const page = await openPage(`${url}/#flow?id=partition:wide-69`, { viewport: LAPTOP })
+  await expect.poll(() => page.locator('.stage').textContent()).toContain('v69')
+
+  await page.goto(`${url}/#cluster?id=wide-68`)
+  await page.getByText('Latest records').click()
+  await expect
+    .poll(() => page.getByRole('article', { name: 'wide-68' }).textContent())
+    .toContain('v68')
 })
 
 it('strikes a record through when its transaction aborts', async () => {

@@ -9,6 +9,8 @@ export interface Draft {
   readonly topic: string
   /** Empty leaves the choice to the partitioner. */
   readonly partition: string
+  /** Whether `partition` comes from the record that is resent, and not from the user. */
+  readonly isPartitionInherited?: boolean
   readonly key: PartDraft
   readonly value: PartDraft
   readonly headers: readonly { readonly name: string; readonly value: PartDraft }[]
@@ -37,6 +39,7 @@ export function draftOf(topic: string, record?: FullRecord): Draft {
   return {
     topic,
     partition: String(record.partition),
+    isPartitionInherited: true,
     key: partOf(record.key),
     value: partOf(record.value),
     headers: record.headers.map(({ name, value }) => ({ name, value: partOf(value) })),
@@ -54,6 +57,17 @@ function partOf(original: Payload | null): PartDraft {
     encoding: schema === undefined ? plain : 'original',
     message,
     original,
+  }
+}
+
+/** A new key may belong in another partition than the record that is resent. */
+export function editPart(draft: Draft, part: 'key' | 'value', change: Partial<PartDraft>): Draft {
+  const isRekeyed = part === 'key' && draft.isPartitionInherited === true
+
+  return {
+    ...draft,
+    [part]: { ...draft[part], ...change },
+    partition: isRekeyed ? '' : draft.partition,
   }
 }
 

@@ -16,12 +16,15 @@ interface ProduceButtonProps {
 }
 
 /** Opens the produce form. The draft outlives the dialog, so closing it loses nothing. */
-export function ProduceButton({ topic, original }: ProduceButtonProps): JSX.Element {
-  const { reportSuccess } = useDashboard()
+export function ProduceButton({ topic, original }: ProduceButtonProps): JSX.Element | null {
+  const { frame, reportSuccess } = useDashboard()
   const [isOpen, setIsOpen] = useState(false)
   const [draft, setDraft] = useState(() => draftOf(topic, original))
   const [written, setWritten] = useState<Required<Position> | null>(null)
   const title = original === undefined ? 'Produce record' : 'Edit and resend'
+
+  // Resending an old record would change the state of the service that owns the topic.
+  if (frame.topics.some(({ id, isInternal }) => id === topic && isInternal)) return null
 
   const produce = async (final: Draft): Promise<void> => {
     const body = requestBodyOf(final, topic)

@@ -6,7 +6,7 @@ import { Problem } from '../../components/problem.tsx'
 import { formatCount } from '../../format.ts'
 import { useDashboard } from '../../state/context.ts'
 import { useSubjects } from '../schemas/subjects.ts'
-import { EMPTY_PART, isUnedited, withDefaultEncodings, type Draft } from './draft.ts'
+import { editPart, EMPTY_PART, isUnedited, withDefaultEncodings, type Draft } from './draft.ts'
 import { PartEditor } from './part-editor.tsx'
 
 const EDITABLE_HEADERS = 100
@@ -68,7 +68,13 @@ function Destination({ draft, onChange }: DraftProps): JSX.Element {
           min={0}
           placeholder="by key"
           value={draft.partition}
-          onInput={(event) => onChange({ ...draft, partition: event.currentTarget.value })}
+          onInput={(event) =>
+            onChange({
+              ...draft,
+              partition: event.currentTarget.value,
+              isPartitionInherited: false,
+            })
+          }
         />
       </div>
     </>
@@ -94,7 +100,7 @@ function Editors({
         part={resolved[part]}
         subjects={subjects}
         rows={rows}
-        onChange={(change) => onChange({ ...draft, [part]: { ...draft[part], ...change } })}
+        onChange={(change) => onChange(editPart(draft, part, change))}
       />
     </div>
   )
