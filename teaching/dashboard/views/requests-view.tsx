@@ -17,7 +17,7 @@ const COLUMNS: readonly Column<RequestRow>[] = [
   { title: 'API', cell: ({ api, version }) => `${api} v${version}` },
   { title: 'Broker', kind: 'number', isSecondary: true, cell: ({ broker }) => broker },
   { title: 'Client ID', kind: 'text', cell: ({ clientId }) => clientId ?? '–' },
-  { title: 'Topics', kind: 'text', cell: ({ topics }) => topics || '–' },
+  { title: 'Topics', kind: 'text', isSecondary: true, cell: ({ topics }) => topics || '–' },
   { title: 'Result', cell: (request) => <Result request={request} /> },
 ]
 

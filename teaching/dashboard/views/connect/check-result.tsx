@@ -28,7 +28,9 @@ export function CheckResult({ check }: { readonly check: ConnectorCheck }): JSX.
 
   const coverage = (
     <div class="muted">
-      {recordKinds.length > 0 && <p>Tried with generated records: {recordKinds.join(', ')}.</p>}
+      {recordKinds.length > 0 && (
+        <p>Kinds of generated records checked: {recordKinds.join(', ')}.</p>
+      )}
       {needsServer.length > 0 && <p>Not checked without a server: {needsServer.join('; ')}.</p>}
     </div>
   )

@@ -14,8 +14,10 @@ import { request, usePolling, withQuery } from '../../state/requests.ts'
 const MAIN_CONFIGS = /^(?:cleanup\.policy|min\.insync\.replicas|retention\.|max\.message\.bytes)/
 const LOSSES: Readonly<Record<string, string>> = {
   'cleanup.policy': 'The brokers permanently delete the records that the new policy does not keep.',
-  'retention.ms': 'The brokers permanently delete the segments that are older than the new limit.',
-  'retention.bytes': 'The brokers permanently delete the oldest segments above the new limit.',
+  'retention.ms':
+    'If cleanup.policy includes delete, the brokers permanently delete the segments that are older than the new limit.',
+  'retention.bytes':
+    'If cleanup.policy includes delete, the brokers permanently delete the oldest segments above the new limit.',
 }
 const UNITS_MS = { day: 86_400_000, hour: 3_600_000, minute: 60_000, second: 1000 }
 

@@ -66,7 +66,7 @@ export function TopicPartitions({ topic }: { readonly topic: string }): JSX.Elem
     <>
       <div class="buttons">
         <a class="button" href={linkTo('flow', `topic:${topic}`)}>
-          Show its flow
+          Watch the flow
         </a>
         <a class="button" href={linkTo('cluster', topic)}>
           Show its replicas
