@@ -2,16 +2,14 @@
 // cluster. It needs Chromium, which runs headless at 1920×1080 with software rendering.
 //
 // page: Opens the flow view and the cluster view of three brokers ROUNDS times each, with an empty
-// cache, and times the first paint of a partition. It then clicks twice as often on a control that
-// redraws the partitions: "Followers" in the flow view, and the pager in the cluster view. One
-// cluster is idle. In the other, a producer writes to each of 1,000 partitions up to ten times a
-// second, and the events are synthetic elections. There it also counts, for 5 s, the flow view's
-// frames that have a moving message, and the distinct messages.
+// cache, and times the first paint of a partition. It then clicks twice as often on the view's pager.
+// One cluster is idle. In the other, a producer writes to each of 1,000 partitions up to ten times a
+// second, and the events are synthetic elections.
 //
 // throughput: Compares `kafkette start --dashboard` against `kafkette start`. One broker takes
-// acks=all writes on four connections for 1.5 s. The flow view is open on the same cores, so the
-// ratio of rates includes the browser, while the ratio of CPU time covers only the broker, with its
-// frames and message sampling. Each run follows at least 1 s of light load, which continues until
+// acks=all writes on four connections for 1.5 s. The map, and then the flow view, is open on the same
+// cores, so the ratio of rates includes the browser, while the ratio of CPU time covers only the
+// broker. Each run follows at least 1 s of light load, which continues until
 // the page has received a Produce message. ROUNDS pairs alternate their order. The processes are
 // replaced after three pairs, and their first pair is a warm-up.
 //
@@ -25,7 +23,7 @@
 import { fileURLToPath } from 'node:url'
 import { buildPackage, BUILT_MAIN } from './support/contenders.ts'
 import { launchChromium } from './support/chromium.ts'
-import { flowWatcher, measurePage, VIEWPORT } from './support/dashboard-page.ts'
+import { measurePage, VIEWPORT, viewWatcher } from './support/dashboard-page.ts'
 import { measureSearch } from './support/dashboard-search.ts'
 import { printFigures } from './support/figures.ts'
 import { positiveInteger } from './support/options.ts'
@@ -43,9 +41,10 @@ if (runs('search'))
 
 await using browser = await launchChromium()
 if (runs('page')) console.table(await measurePage(browser, positiveInteger(rounds)))
-if (runs('throughput')) {
+for (const view of runs('throughput') ? (['map', 'flow'] as const) : []) {
+  console.log(`With the ${view} view open:`)
   await using page = await browser.newPage({ viewport: VIEWPORT })
-  const watch = await flowWatcher(page)
+  const watch = await viewWatcher(page, view)
   const sides = { plain: { flags: [], watch }, changed: { flags: ['--dashboard'], watch } }
   console.table(await comparePairs(sides, positiveInteger(rounds), { pairsPerStart: 3, slices: 1 }))
 }

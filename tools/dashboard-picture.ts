@@ -43,7 +43,7 @@ await page.goto(`${pathToFileURL(file).href}#flow?run=${link}&at=27000`)
 await page.getByText('0:27.000').waitFor({ timeout: 120_000 })
 await page.getByText('Paused', { exact: true }).waitFor()
 // Steps to a moment at which several records are on their way.
-for (let step = 0; (await page.locator('.token .chip').count()) < 3; step += 1) {
+for (let step = 0; (await page.locator('.token .chip').count()) < 2; step += 1) {
   if (step === MAX_STEPS) throw new Error('The sandbox has too little traffic for the picture')
   await page.getByRole('button', { name: 'Next message' }).click()
   await page.waitForTimeout(SETTLE_MS)

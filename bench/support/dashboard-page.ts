@@ -13,7 +13,11 @@ const TICK_MS = 100
 const POLL_MS = 250
 const TIMEOUT_MS = 30_000
 const CLICK_GAP_MS = 230
-const FRAME_COUNT_MS = 5000
+
+/** The selectors of what each view draws for a producer's load. */
+const DRAWN = { map: 'main a[aria-label^="Service"]', flow: '.flow .replica' }
+
+type WatchedView = keyof typeof DRAWN
 
 interface View {
   /** The selector of a partition. */
@@ -24,7 +28,7 @@ interface View {
 
 const VIEWS = {
   flow: {
-    partition: '.flow .replica',
+    partition: DRAWN.flow,
     control: (page) => page.getByRole('button', { name: 'Next partitions' }),
   },
   cluster: {
@@ -59,7 +63,6 @@ export async function measurePage(
       }
       await using page = await browser.newPage({ viewport: VIEWPORT })
       await timeLoad(page, k.dashboardUrl!, view)
-      const animation = view === 'flow' && load !== null ? await measureAnimation(page) : {}
       const clicksMs = await timeClicks(page, VIEWS[view], 2 * rounds)
       table[name] = {
         'events/s': Math.round(load?.eventsPerSecond() ?? 0),
@@ -68,7 +71,6 @@ export async function measurePage(
         'click to paint ms': rounded(median(clicksMs)),
         'click to paint ms, max': rounded(Math.max(...clicksMs)),
         elements: await page.locator('*').count(),
-        ...animation,
       }
     }
   }
@@ -77,10 +79,13 @@ export async function measurePage(
 }
 
 /**
- * Returns a function that opens the flow view, or no page. Its result tells whether a sampled Produce
- * message has since reached the page, which draws only the messages of the partitions that fit.
+ * Returns a function that opens a view, or no page. Its result tells whether the view has drawn the
+ * load, and a sampled Produce message has reached the page.
  */
-export async function flowWatcher(page: Page): Promise<NonNullable<Contender['watch']>> {
+export async function viewWatcher(
+  page: Page,
+  view: WatchedView,
+): Promise<NonNullable<Contender['watch']>> {
   await page.addInitScript(`window.hasProduce = false; window.EventSource = class extends EventSource {
     constructor(url) {
       super(url)
@@ -90,9 +95,9 @@ export async function flowWatcher(page: Page): Promise<NonNullable<Contender['wa
   return async (url) => {
     await page.goto('about:blank')
     if (url === undefined) return () => Promise.resolve(true)
-    await page.goto(`${url}/#flow`)
-    await page.locator(VIEWS.flow.partition).first().waitFor()
-    return () => page.evaluate<boolean>('hasProduce')
+    await page.goto(`${url}/#${view}`)
+    return () =>
+      page.evaluate<boolean>(`hasProduce && document.querySelector('${DRAWN[view]}') !== null`)
   }
 }
 
@@ -106,24 +111,6 @@ async function timeLoad(page: Page, url: string, view: ViewName): Promise<number
   }`)
   await page.goto(`${url}/#${view}`)
   return valueOf(page, 'usable')
-}
-
-/** Counts the frames in which the flow view has a message on its way. */
-async function measureAnimation(page: Page): Promise<Figures> {
-  await page.locator('.token').first().waitFor({ state: 'attached' })
-  await page.evaluate(`window.animation = null; void (async () => {
-    const [ids, startMs] = [new Set(), await new Promise(requestAnimationFrame)]
-    let [frames, nowMs] = [0, startMs]
-    while (nowMs < startMs + ${FRAME_COUNT_MS}) {
-      nowMs = await new Promise(requestAnimationFrame)
-      const tokens = document.querySelectorAll('.token')
-      if (tokens.length > 0) frames += 1
-      for (const token of tokens) ids.add(token.dataset.message)
-    }
-    animation = [frames, ids.size].map((count) => (count * 1000) / (nowMs - startMs))
-  })()`)
-  const [frames, messages] = await valueOf<[number, number]>(page, 'animation')
-  return { 'frames/s with messages': rounded(frames), 'messages/s': rounded(messages) }
 }
 
 /** The time includes the input's wait for the main thread. */

@@ -158,8 +158,8 @@ describe('a replay', () => {
     await region(page, 'Verdict').getByText('Verdict: pass').waitFor()
     await page.keyboard.press('End')
     await region(page, 'Events').getByText('Cluster primary and its application').waitFor()
-    await page.getByRole('article', { name: 'primary.orders-0' }).waitFor()
-    expect(await page.getByRole('article', { name: '.internal' }).count()).toBe(0)
+    await page.getByRole('img', { name: 'primary.orders-0 on broker' }).first().waitFor()
+    expect(await page.getByRole('img', { name: '.internal' }).count()).toBe(0)
     expect(await page.getByRole('link', { name: 'Mirroring' }).count()).toBe(0)
   })
 
@@ -168,26 +168,26 @@ describe('a replay', () => {
     await project.run('kafkette scenario zombie-leader --mode sim --html run.html')
     const page = await openDrawer(await open(project, 'run.html'))
     const [feed, faults] = [region(page, 'Events'), region(page, 'Active faults')]
-    const partition = page.getByRole('article', { name: 't-0' })
+    const picture = page.locator('.flow .stage', { has: page.getByRole('img', { name: 't-0 on' }) })
     await region(page, 'Verdict').getByText('Verdict: pass').waitFor()
     const opening = await stepOf(page)
     expect(await feed.textContent()).not.toContain('was paused')
 
     await button(page, 'Next step').click()
     await faults.getByText('was paused').waitFor()
-    expect(await partition.textContent()).not.toContain('new leader')
+    expect(await picture.textContent()).not.toContain('new leader')
     await button(page, 'Next event').click()
-    await partition.getByText('new leader').waitFor()
-    expect(await partition.textContent()).not.toContain('truncated')
+    await picture.getByText('new leader').waitFor()
+    expect(await picture.textContent()).not.toContain('truncated')
     await expect
       .poll(async () => {
         await page.keyboard.press('Shift+ArrowRight')
         return feed.textContent()
       })
       .toContain('truncated t-0')
-    await partition.getByRole('img', { name: 'truncated its log' }).waitFor()
+    await picture.getByRole('img', { name: 'truncated its log' }).waitFor()
     await faults.getByText('None.').waitFor()
-    await page.getByText('Messages', { exact: true }).click()
+    await button(page, /^View$/).click()
     await button(page, /Fetch response/)
       .first()
       .click()
@@ -315,9 +315,9 @@ describe('--dashboard', () => {
     // The server keeps only the latest messages, so this check must not wait for the browser.
     const [page] = await Promise.all([openLiveRun(url), waitForFirstMessage(url)])
 
-    const partition = page.getByRole('article', { name: 't-0' })
+    const picture = page.locator('.flow .stage', { has: page.getByRole('img', { name: 't-0 on' }) })
     await region(page, 'Events').getByText('was paused').first().waitFor()
-    expect(await partition.textContent()).not.toContain('unknown')
+    expect(await picture.textContent()).not.toContain('unknown')
     expect(await button(page, /Kill|Undo/).count()).toBe(0)
 
     // The replay has the frames of the same source, and stays at a step for as long as necessary.
@@ -325,11 +325,11 @@ describe('--dashboard', () => {
     expect(await region(page, 'Verdict').textContent()).toContain('Verdict: pass')
     await button(page, /^Fault at/).click()
     await region(page, 'Active faults').getByText('was paused').waitFor()
-    expect(await partition.textContent()).not.toContain('unknown')
+    expect(await picture.textContent()).not.toContain('unknown')
 
     // A step keeps only a few messages.
     const produce = button(page, /Produce/).first()
-    await page.getByText('Messages', { exact: true }).click()
+    await button(page, /^View$/).click()
     await expect
       .poll(async () => {
         await page.keyboard.press('ArrowLeft')
