@@ -153,7 +153,7 @@ it('works with the keyboard alone, and keeps the chosen theme', async () => {
   await page.reload()
   await expect.poll(theme).toBe('light')
   await press('Groups')
-  await page.getByText('There are no groups.').waitFor()
+  await page.getByText('There are no groups').waitFor()
 })
 
 it('keeps the page small with 1,000 partitions and a burst of elections', async () => {
