@@ -24,6 +24,7 @@ import { TERMS, termsIn, type Term } from './terms.ts'
 /** The URL's `id` selects the subject; see `parseSubject`. */
 export function FlowView(): JSX.Element {
   const dashboard = useDashboard()
+  const { playback } = dashboard
   const { id } = useLocation()
   const canvas = useRef<HTMLDivElement>(null)
   const size = useSize(canvas)
@@ -31,16 +32,9 @@ export function FlowView(): JSX.Element {
   const hasControls = useHasControls()
   const buttons = useButtons()
 
-  const [ownSelection, setOwnSelection] = useState<number | null>(null)
-  const [ownRoutine, setOwnRoutine] = useState(false)
   const [showsFollowers, setShowsFollowers] = useState<boolean>()
   const [chosen, choose] = useState<{ readonly scope: string; readonly page: number }>()
-  const {
-    playback,
-    showsRoutine = ownRoutine,
-    onSelectMessage: onSelect = setOwnSelection,
-  } = dashboard
-  const messages = { showsRoutine, selected: dashboard.selectedMessage ?? ownSelection, onSelect }
+  const messages = useMessageChoices()
 
   const frame = useFrameBeforeArrival(
     useThrottledFrame(dashboard.frame, playback?.isContinuous === true && !playback.isPaused),
@@ -81,7 +75,6 @@ export function FlowView(): JSX.Element {
           {...{ subject, layout, terms, ...messages }}
           onPage={(page) => choose({ scope, page })}
           onFollowers={setShowsFollowers}
-          onRoutine={setOwnRoutine}
         />
       )}
       <div class="canvas" ref={canvas}>
@@ -98,6 +91,27 @@ export function FlowView(): JSX.Element {
       {!isBare && legend}
     </section>
   )
+}
+
+interface MessageChoices {
+  readonly showsRoutine: boolean
+  readonly selected: number | null
+  readonly onSelect: (message: number | null) => void
+  readonly onRoutine: (isShown: boolean) => void
+}
+
+/** The view keeps these choices itself, unless the page supplies them. */
+function useMessageChoices(): MessageChoices {
+  const { showsRoutine, selectedMessage, onSelectMessage } = useDashboard()
+  const [ownSelection, setOwnSelection] = useState<number | null>(null)
+  const [ownRoutine, setOwnRoutine] = useState(false)
+
+  return {
+    showsRoutine: showsRoutine ?? ownRoutine,
+    selected: selectedMessage ?? ownSelection,
+    onSelect: onSelectMessage ?? setOwnSelection,
+    onRoutine: setOwnRoutine,
+  }
 }
 
 /** Unlike a transform, `zoom` keeps the layers on whole pixels, where they are sharp and cheap. */
