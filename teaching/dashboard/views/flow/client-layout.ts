@@ -11,6 +11,8 @@ const CONTROLS_HEIGHT = 2.1
 const TRAY_LABEL_WIDTHS = { waiting: 4.4, received: 5.2 } as const
 const NAME_CHARACTER = 0.55
 const CONTROLS_WIDTHS = { menu: 2, power: 4.2, send: 6.1 } as const
+/** The room beside a group's name for a text such as "empty group, lag 1,000". */
+const STATE_WIDTHS = { active: 8.5, empty: 12.5 } as const
 const GAP = 0.25
 const MAX_WIDTH = 26
 
@@ -115,6 +117,7 @@ export function minWidthOf(clients: readonly Participant[]): number {
 /** The line below a client's name. */
 export function describeClient(participant: Participant, isBrief = false): string {
   const { role, process, notes, hasBothRoles = false } = participant
+  if (process !== 'running' && isBrief && role === 'producer') return process
   if (process !== 'running') return [process, ...notes].join(', ')
   if (isBrief) return notes.join(', ') || role
 
@@ -163,10 +166,11 @@ function placeTeam(
 ): TeamBox {
   const inset = group === null ? 0 : GAP
   const step = (area.width - 2 * inset + GAP) / columns
+  const stateWidth = members.length === 0 ? STATE_WIDTHS.empty : STATE_WIDTHS.active
   const headerLines =
     group === null
       ? 0
-      : Math.min(2, Math.ceil((group.id.length * NAME_CHARACTER + 8.5) / area.width))
+      : Math.min(2, Math.ceil((group.id.length * NAME_CHARACTER + stateWidth) / area.width))
   const boxes: ClientBox[] = []
   let y = area.y + headerLines * LINE + inset
 
