@@ -32,7 +32,7 @@ export type {
   Reassignment,
   NewPartitionReassignment,
 } from './admin/admin-reassignments.ts'
-export type { OffsetFound, RecordsToDelete } from './admin/admin-records.ts'
+export type { RecordsToDelete } from './admin/admin-records.ts'
 export type { ShareGroupDescription, SharePartitionOffset } from './admin/admin-share-groups.ts'
 export type { StreamsAssignment, StreamsGroupDescription } from './admin/admin-streams-groups.ts'
 export type { PartitionDescription, TopicDescription } from './admin/admin-topics.ts'

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { checkPage, openPage } from '../support/browser.ts'
+import { checkPage, openDrawer, openPage } from '../support/browser.ts'
 import { startDashboard } from '../support/dashboard.ts'
 
 const TOKEN = 'a+b/c='
@@ -15,15 +15,14 @@ it('asks for the token, and logs in through the form or a link', async () => {
   await page.getByText('The token is wrong.').waitFor()
   await checkPage(page, 'login')
   await logIn(TOKEN)
-  await page.getByRole('button', { name: 'Create', exact: true }).waitFor()
+  await page.getByRole('button', { name: 'Create topic', exact: true }).waitFor()
 
   const linked = await openPage(`${url}/login#token=${TOKEN}`)
   await linked.getByText('Live', { exact: true }).waitFor()
   expect(linked.url()).toBe(`${url}/`)
   expect(await linked.evaluate('document.cookie')).toBe('')
-  await linked
-    .getByRole('button', { name: /^Pause/ })
-    .first()
-    .click()
+  await openDrawer(linked)
+  await linked.getByRole('link', { name: 'Cluster' }).click()
+  await linked.getByRole('button', { name: 'Pause broker 1' }).click()
   await linked.getByText('Broker 1 is paused').first().waitFor()
 })
