@@ -81,10 +81,19 @@ export class ScopedNetwork implements Network {
       this.#connections.delete(connection)
       return { onData: ignore, onClose: ignore }
     }
-    return this.#guard(
+
+    const guarded = this.#guard(
       () => handler,
       () => connection,
     )
+    return {
+      ...guarded,
+      onBorrowedData: (bytes) => {
+        const mustCopy = this.#lifetime.isPaused || handler?.onBorrowedData === undefined
+        if (mustCopy) guarded.onData(Buffer.from(bytes))
+        else this.#lifetime.run(() => handler?.onBorrowedData?.(bytes))
+      },
+    }
   }
 
   #guard(handler: () => ConnectionHandler | null, connection: () => Connection): ConnectionHandler {
