@@ -103,16 +103,19 @@ async function runPairs(
       for (const side of (index + slice) % 2 === 0 ? SIDES : SIDES.toReversed()) {
         const server = servers[side]
         const isWatched = await sides[side].watch?.(server.dashboardUrl)
-        if (slice === 0)
-          await touchPageCache(load.batchBytes === 1 ? SINGLE_RECORD_BYTES : MAX_BYTES)
         if (isWatched !== undefined) {
-          const what = 'the dashboard to receive a sampled Produce message'
+          const what = 'the dashboard to show the load'
           await until({ what, timeoutMs: TIMEOUT_MS, abandonsProbe: true }, async () => {
             await produce(generator, server, { ...load, slices, ...LEAD_IN }, noUsage())
             return isWatched()
           })
         }
+
+        if (slice === 0)
+          await touchPageCache(load.batchBytes === 1 ? SINGLE_RECORD_BYTES : MAX_BYTES)
         const run = { ...load, slices, durationMs: RUN_MS / slices, rate: null }
+        // After a pause and a new topic, V8 optimizes the broker's code again.
+        if (isWatched !== undefined) await produce(generator, server, run, noUsage())
         await produce(generator, server, run, usage[side])
         // Otherwise the writeback of this run's records would slow down the next run.
         if (slice === slices - 1) await recreateTopic(server, load)
