@@ -1,8 +1,9 @@
 import { render, type JSX } from 'preact'
 import { NO_RUN, PAGE_DATA_ID, type PageData } from '../../fixture/observer/model/page-data.ts'
+import type { Recording } from '../../fixture/observer/model/recording.ts'
 import { followRuns, WaitingPage } from './replay/follow-runs.tsx'
 import { ReplayApp } from './replay/replay-app.tsx'
-import { unpackRecording } from './replay/unpack-recording.ts'
+import { unpack } from './unpack.ts'
 import { Badge } from './components/badge.tsx'
 import { applyTheme } from './components/theme-toggle.tsx'
 import { DemoApp } from './lessons/demo-app.tsx'
@@ -16,7 +17,8 @@ import { liveActions } from './views/flow/actions/live-actions.ts'
 
 const page = JSON.parse(document.getElementById(PAGE_DATA_ID)?.textContent ?? '') as PageData
 const { packedRecording } = page
-const recording = packedRecording === undefined ? null : await unpackRecording(packedRecording)
+const recording =
+  packedRecording === undefined ? null : ((await unpack(packedRecording).json()) as Recording)
 
 function App(): JSX.Element {
   if (page.isPlayground === true) return <PlaygroundApp page={page} />

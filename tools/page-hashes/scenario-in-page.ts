@@ -4,7 +4,9 @@ import type { ScenarioState } from '../../fixture/observer/model/playground.ts'
 
 /** Runs in the page. It has its own worker, so that nothing is drawn. */
 const PLAY = `async (name, seed) => {
-  const script = JSON.parse(document.getElementById('${WORKER_SCRIPT_ID}').textContent)
+  const packed = atob(document.getElementById('${WORKER_SCRIPT_ID}').textContent)
+  const { body } = new Response(Uint8Array.from(packed, (character) => character.charCodeAt(0)))
+  const script = await new Response(body.pipeThrough(new DecompressionStream('gzip'))).text()
   const worker = new Worker(URL.createObjectURL(new Blob([script], { type: 'text/javascript' })))
   const call = (method, ...args) => new Promise((resolve, reject) => {
     worker.onerror = ({ message }) => reject(new Error(message))
