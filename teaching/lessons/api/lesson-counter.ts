@@ -99,6 +99,12 @@ export class LessonCounter extends RecordCounter {
     }
   }
 
+  /** Counts a connector's duplicates. The texts of its records must be short and distinct. */
+  followConnector(connector: string, topic: string): void {
+    this.#identities.connectors.set(topic, connector)
+    this.logs.follow(topic)
+  }
+
   /** Notes the records of a poll, which the member has yet to process. */
   hold(holder: Holder, polled: readonly ConsumerRecord[]): void {
     if (!this.#offsets.has(holder.group)) this.#offsets.set(holder.group, '')

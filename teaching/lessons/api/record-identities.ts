@@ -23,6 +23,8 @@ type Place = Pick<RecordMetadata, 'partition' | 'offset' | 'timestampMs'>
  * copy goes to one of them that lacks a copy, so only a surplus counts as a duplicate.
  */
 export class RecordIdentities {
+  /** The connector that writes each topic whose records have short, distinct texts. */
+  readonly connectors: Map<string, string> = new Map()
   readonly #ledger: RecordLedger
   readonly #byContent = new Map<string, Send[]>()
   readonly #byPlace = new Map<string, Send>()
@@ -53,7 +55,14 @@ export class RecordIdentities {
     const known = this.#byPlace.get(place)
     if (known !== undefined) return known.id
 
-    const timestampMs = batch.timestampType === LOG_APPEND_TIME ? null : record.timestampMs
+    const connector = this.connectors.get(topic)
+    if (connector !== undefined && !this.#byContent.has(content)) {
+      this.add(connector, { topic, key: record.key, value: record.value }, record.timestampMs)
+    }
+
+    // A restarted task gives the same record a new timestamp.
+    const isRestamped = connector !== undefined || batch.timestampType === LOG_APPEND_TIME
+    const timestampMs = isRestamped ? null : record.timestampMs
     const send = this.#chooseOwner(this.#sendsOf(content, timestampMs))
     if (send === undefined) return null
 

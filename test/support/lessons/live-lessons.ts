@@ -81,7 +81,12 @@ async function checkIncidents(context: TestContext, name: string) {
     incidents.push(...live.amend(await source.frame()).incidents.map(describeIncident))
   })
 
-  context.expect(incidents).toEqual(EXPECTED_INCIDENTS[name]?.[DEFAULTS] ?? [])
+  if (name === 'connect') {
+    // How many records a task repeats depends on the time since its last offset commit.
+    context.expect(incidents.filter((each) => !each.startsWith('duplicated'))).toEqual([])
+  } else {
+    context.expect(incidents).toEqual(EXPECTED_INCIDENTS[name]?.[DEFAULTS] ?? [])
+  }
   return run
 }
 
