@@ -9,9 +9,9 @@
 // throughput: Compares `kafkette start --dashboard` against `kafkette start`. One broker takes
 // acks=all writes on four connections for 1.5 s. The map, and then the flow view, is open on the same
 // cores, so the ratio of rates includes the browser, while the ratio of CPU time covers only the
-// broker. Each run follows at least 1 s of light load, which continues until
-// the page has received a Produce message. ROUNDS pairs alternate their order. The processes are
-// replaced after three pairs, and their first pair is a warm-up.
+// broker. Each run follows a light load, which continues until the page shows it, and a warm-up of
+// 1.5 s at the full rate. ROUNDS pairs alternate their order. The processes are replaced after three
+// pairs, and their first pair is also a warm-up.
 //
 // search: Searches 1,000,000 records in six partitions ROUNDS times, with the requests that the page
 // sends. They have UUID keys and values of 200 bytes, and only the oldest matches. Meanwhile a producer

@@ -1,6 +1,7 @@
 // What `kafkette demo --html` puts into a page: Node's own code, and a teacher's files.
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
+import { gunzipSync } from 'node:zlib'
 import type { Page } from 'playwright-core'
 import { expect, it } from 'vitest'
 import { playScenario } from '../../../tools/page-hashes/scenario-in-page.ts'
@@ -63,7 +64,10 @@ it("packs a teacher's files into a page that opens with their lesson", async () 
   const page = await openHtml(project, './adding-partitions.ts')
   expectResults(await playExample(page, () => page.keyboard.press('End')))
   const html = project.read('page.html')
-  expect(html).not.toContain(project.path)
+  const packed = await page.locator('#worker-script').textContent()
+  const script = gunzipSync(Buffer.from(packed!, 'base64')).toString()
+  expect(script).toContain('Send the second orders')
+  expect(html + script).not.toContain(project.path)
   expect(html).toMatch(
     /"default-src 'none'; script-src 'sha256-\S+'; style-src \S+; worker-src blob:;/,
   )

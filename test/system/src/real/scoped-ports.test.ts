@@ -1,11 +1,14 @@
 // kill() acts like SIGKILL for an in-process node: none of its pending callbacks may run.
 import { describe, expect, it } from 'vitest'
+import type { Connection, ConnectionHandler, Network } from '../../../../src/ports/network.ts'
 import type { NodePorts } from '../../../../src/ports/ports.ts'
 import { LoopbackNetwork } from '../../../../src/real/loopback-network.ts'
 import { MemoryDisk } from '../../../../src/real/memory-disk.ts'
 import { MemoryStore } from '../../../../src/real/memory-store.ts'
 import { NodeClock } from '../../../../src/real/node-clock.ts'
 import { NodeRandom } from '../../../../src/real/node-random.ts'
+import { PausableLifetime } from '../../../../src/real/pausable-lifetime.ts'
+import { deadConnection, ScopedNetwork } from '../../../../src/real/scoped-network.ts'
 import { ScopedPorts } from '../../../../src/real/scoped-ports.ts'
 import { connected, connectTo, listenOn } from '../../../support/ports/network-contract.ts'
 import { untilInEventLoop as until } from '../../../support/ports/port-contracts.ts'
@@ -203,4 +206,39 @@ describe('paused ports', () => {
     await scope.resume()
     await until(() => server.byteCount() === sent)
   })
+})
+
+it('lends bytes to a running node, and copies them for a paused one', () => {
+  const address = { host: 'loopback', port: 1 }
+  let socket: ConnectionHandler | undefined
+  const inner = {
+    listen: (_: unknown, accept: (connection: Connection) => ConnectionHandler) => {
+      socket = accept(deadConnection(address))
+    },
+  } as unknown as Network
+
+  const received: string[] = []
+  const handler: ConnectionHandler = {
+    onData: (bytes) => received.push(`owned ${bytes.toString()}`),
+    onBorrowedData: (bytes) => received.push(`lent ${bytes.toString()}`),
+    onClose: () => {},
+  }
+  const lifetime = new PausableLifetime()
+  new ScopedNetwork(inner, lifetime).listen(
+    address,
+    () => handler,
+    () => {},
+  )
+
+  const shared = Buffer.alloc(1)
+  const deliver = (text: string) => socket!.onBorrowedData!(shared.fill(text))
+  deliver('a')
+  lifetime.pause()
+  deliver('b')
+  deliver('c')
+  lifetime.resume()
+  lifetime.end()
+  deliver('d')
+
+  expect(received).toEqual(['lent a', 'owned b', 'owned c'])
 })
