@@ -79,12 +79,18 @@ async function produceAndConsume(kafka: Kafka) {
   }
 }
 
+/** A port that the text already has would be replaced again, or collide with another listener. */
+async function findPortOutside(text: string): Promise<string> {
+  const port = String(await findFreePort())
+  return text.includes(port) ? findPortOutside(text) : port
+}
+
 /** Moves the published ports, because suites run in parallel. */
 async function withFreePorts(sample: string) {
   let text = readFileSync(join(SAMPLES, sample), 'utf8')
   const ports: string[] = []
   for (const old of text.match(PUBLISHED) ?? []) {
-    ports.push(String(await findFreePort()))
+    ports.push(await findPortOutside(text))
     const uses = new RegExp(`(?<=')${old}(?=[:'])|(?<=(localhost|127.0.0.1):)${old}\\b`, 'g')
     // Confluent's image listens on the ports that it advertises, unless it has listeners of its own.
     const isDerived = text.includes('cp-kafka') && !text.includes('KAFKA_LISTENERS')
