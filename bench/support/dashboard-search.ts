@@ -1,4 +1,4 @@
-// Searches a topic as the dashboard's page does, for text that only its oldest record contains.
+// Searches a topic as the dashboard's page does, for a number that only its oldest record contains.
 import assert from 'node:assert/strict'
 import { randomUUID } from 'node:crypto'
 import { LaunchedProcess } from '../../fixture/launch/process/launched-process.ts'
@@ -6,6 +6,9 @@ import { realPorts } from '../../fixture/launch/real-ports.ts'
 import type { RecordPage } from '../../fixture/observer/model/records.ts'
 import { schemaPrefix } from '../../platform/registry/client/wire-format.ts'
 import { parseAvroSchema } from '../../platform/registry/formats/avro/avro-schema.ts'
+import { parseJsonSchema } from '../../platform/registry/formats/json/json-schema.ts'
+import { parseProtobufSchema } from '../../platform/registry/formats/protobuf/protobuf-schema.ts'
+import type { ParsedSchema } from '../../platform/registry/formats/schema-format.ts'
 import { Producer } from '../../src/client/index.ts'
 import { sleep } from '../../src/real/system-timers.ts'
 import { median, rounded, type Figures } from './figures.ts'
@@ -16,8 +19,8 @@ const VALUE_BYTES = 200
 const PARTITIONS = 6
 /** This many distinct records are sent at a time. They repeat, but not within a batch. */
 const DISTINCT_RECORDS = 10_000
-/** Text can be ruled out in the bytes of an Avro batch, but a number needs every record decoded. */
-const NEEDLE = { text: 'Zürich', number: 987_654_321_012_345 }
+/** Unlike text, a number does not appear in the bytes of Avro and Protobuf. */
+const NEEDLE = 987_654_321_012_345
 const PROBE_INTERVAL_MS = 10
 const IDLE_MS = 2000
 const TIMEOUT_MS = 60_000
@@ -29,15 +32,22 @@ const FIELDS = {
   isPaid: 'boolean',
   note: 'string',
 }
-const SCHEMA = JSON.stringify({
+const AVRO_SCHEMA = JSON.stringify({
   type: 'record',
   name: 'Order',
   fields: Object.entries(FIELDS).map(([name, type]) => ({ name, type })),
 })
+const PROTOBUF_SCHEMA = `syntax = "proto3";
+  message Order {
+    int64 id = 1; string customer = 2; string city = 3;
+    int32 cents = 4; bool isPaid = 5; string note = 6;
+  }`
 const CASES = [
-  { name: 'JSON', compression: 'none', isAvro: false },
-  { name: 'JSON, gzip', compression: 'gzip', isAvro: false },
-  { name: 'Avro', compression: 'none', isAvro: true },
+  { name: 'JSON', compression: 'none', schema: null },
+  { name: 'JSON, gzip', compression: 'gzip', schema: null },
+  { name: 'Avro', compression: 'none', schema: parseAvroSchema(AVRO_SCHEMA) },
+  { name: 'Protobuf', compression: 'none', schema: parseProtobufSchema(PROTOBUF_SCHEMA) },
+  { name: 'JSON Schema', compression: 'none', schema: parseJsonSchema('{"type":"object"}') },
 ] as const
 
 type Encode = (order: object) => Buffer
@@ -48,7 +58,7 @@ export async function measureSearch(
   rounds: number,
 ): Promise<ReadonlyMap<string, Figures>> {
   const figures = new Map<string, Figures>()
-  for (const { name, compression, isAvro } of CASES) {
+  for (const { name, compression, schema } of CASES) {
     const args = [main, 'start', '--json', '--port', '0', '--dashboard', '--registry']
     const server = new LaunchedProcess([process.execPath, ...args], { name: 'kafkette start' })
     let producer: Producer | undefined
@@ -70,12 +80,9 @@ export async function measureSearch(
       producer = new Producer(properties, realPorts())
       await fill(
         producer,
-        isAvro ? await registerSchema(url) : (order) => Buffer.from(JSON.stringify(order)),
+        schema ? await registerSchema(url, schema) : (order) => Buffer.from(JSON.stringify(order)),
       )
-      for (const kind of isAvro ? (['text', 'number'] as const) : (['text'] as const)) {
-        const search = (): Promise<number> => timeSearch(url, String(NEEDLE[kind]))
-        figures.set(`${name}, ${kind}`, await measure(search, server.pid, producer, rounds))
-      }
+      figures.set(name, await measure(() => timeSearch(url), server.pid, producer, rounds))
     } finally {
       await producer?.close()
       server.child.stdin.end()
@@ -85,25 +92,32 @@ export async function measureSearch(
   return figures
 }
 
-async function registerSchema(dashboardUrl: string): Promise<Encode> {
+async function registerSchema(dashboardUrl: string, schema: ParsedSchema): Promise<Encode> {
   const { url } = await call<{ url: string }>('GET', `${dashboardUrl}/control/registry`)
   const { id } = await call<{ id: number }>('POST', `${url}/subjects/orders-value/versions`, {
-    schema: SCHEMA,
+    schema: schema.canonicalText,
+    schemaType: schema.type,
   })
-  const schema = parseAvroSchema(SCHEMA)
   return (order) => Buffer.concat([schemaPrefix(id), schema.encode(order)])
 }
 
 async function fill(producer: Producer, encode: Encode): Promise<void> {
-  const recordOf = (id: number, city: string): { topic: string; key: Buffer; value: Buffer } => {
-    const order = { id, customer: randomUUID(), city, cents: id % 9973, isPaid: true, note: '' }
+  const recordOf = (id: number): { topic: string; key: Buffer; value: Buffer } => {
+    const order = {
+      id,
+      customer: randomUUID(),
+      city: 'Lisbon',
+      cents: id % 9973,
+      isPaid: true,
+      note: '',
+    }
     const note = ''.padEnd(VALUE_BYTES - encode(order).length, 'Leave it at the door. ')
     return { topic: 'orders', key: Buffer.from(randomUUID()), value: encode({ ...order, note }) }
   }
-  const records = Array.from({ length: DISTINCT_RECORDS }, (_, id) => recordOf(id, 'Lisbon'))
+  const records = Array.from({ length: DISTINCT_RECORDS }, (_, id) => recordOf(id))
 
   for (let sent = 0; sent < RECORDS; sent += DISTINCT_RECORDS) {
-    const next = sent === 0 ? records.with(0, recordOf(NEEDLE.number, NEEDLE.text)) : records
+    const next = sent === 0 ? records.with(0, recordOf(NEEDLE)) : records
     await Promise.all(next.map((record) => producer.send(record)))
   }
 }
@@ -161,12 +175,12 @@ async function probe(producer: Producer, pid: number, work: () => Promise<void>)
   }
 }
 
-async function timeSearch(url: string, search: string): Promise<number> {
+async function timeSearch(url: string): Promise<number> {
   const startMs = performance.now()
   const total = { scanned: 0, matches: 0 }
   let before: string | null = null
   do {
-    const query = { topic: 'orders', search, transactions: true, before }
+    const query = { topic: 'orders', search: String(NEEDLE), transactions: true, before }
     const page: RecordPage = await call('POST', `${url}/api/records/query`, query)
     total.scanned += page.scanned
     total.matches += page.records.length

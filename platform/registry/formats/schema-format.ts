@@ -77,6 +77,11 @@ export interface ParsedSchema {
   encodeJson(text: string, options?: EncodeOptions): Buffer
   /** The inverse of `encodeJson`. Returns one line. */
   decodeJson(payload: Buffer): string
+  /**
+   * A cheap substitute for `decodeJson`, for searches. It has at least the names and values of that
+   * text, in any order, except for the strings that the payload stores verbatim.
+   */
+  skim(payload: Buffer): string
   /** The full name of a payload's message, which only Protobuf has. */
   messageName?(payload: Buffer): string
 }

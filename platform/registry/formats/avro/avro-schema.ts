@@ -124,6 +124,10 @@ class AvroSchema implements ParsedSchema {
     const reader = openPayload(this.root, payload, 0)
     return reader.finish(readJson(this.root, reader))
   }
+
+  skim(payload: Buffer): string {
+    return readJson(this.root, openPayload(this.root, payload, 0), true)
+  }
 }
 
 /** Throws `InvalidDataError`. */

@@ -81,6 +81,10 @@ export class BinaryReader {
     throw new ValueError('the string is not valid UTF-8')
   }
 
+  skipString(): void {
+    this.#advance(this.int())
+  }
+
   bytes(): Buffer {
     return this.fixed(this.int())
   }

@@ -49,7 +49,7 @@ function readUnion({ branches }: UnionType, reader: BinaryReader): unknown {
 }
 
 /** Reads a value as Avro's JSON encoding. Throws `InvalidDataError`. */
-export function readJson(type: AvroType, reader: BinaryReader): string {
+export function readJson(type: AvroType, reader: BinaryReader, skipsStrings = false): string {
   switch (type.type) {
     case 'null':
       return 'null'
@@ -58,7 +58,9 @@ export function readJson(type: AvroType, reader: BinaryReader): string {
     case 'double':
       return printDouble(reader.double())
     case 'string':
-      return quote(reader.string())
+      if (!skipsStrings) return quote(reader.string())
+      reader.skipString()
+      return '""'
     case 'bytes':
       return quote(reader.bytes().toString('latin1'))
     case 'fixed':
@@ -68,14 +70,14 @@ export function readJson(type: AvroType, reader: BinaryReader): string {
     case 'union': {
       const branch = reader.choice(type.branches)
       if (branch.type === 'null') return 'null'
-      return `{${quoteName(branchName(branch), reader)}:${readJson(branch, reader)}}`
+      return `{${quoteName(branchName(branch), reader)}:${readJson(branch, reader, skipsStrings)}}`
     }
     case 'array':
-      return `[${readItems(reader, () => readJson(type.items, reader)).join(',')}]`
+      return `[${readItems(reader, () => readJson(type.items, reader, skipsStrings)).join(',')}]`
     case 'record':
-      return readJsonRecord(type, reader)
+      return readJsonRecord(type, reader, skipsStrings)
     case 'map': {
-      const members = readMembers(type, reader, readJson)
+      const members = readMembers(type, reader, (value) => readJson(value, reader, skipsStrings))
       return `{${members.map(([name, text]) => `${quoteName(name, reader)}:${text}`).join(',')}}`
     }
     default:
@@ -84,7 +86,11 @@ export function readJson(type: AvroType, reader: BinaryReader): string {
 }
 
 /** Builds no lists, because a search of a topic decodes millions of records. */
-function readJsonRecord(type: Extract<AvroType, { type: 'record' }>, reader: BinaryReader): string {
+function readJsonRecord(
+  type: Extract<AvroType, { type: 'record' }>,
+  reader: BinaryReader,
+  skipsStrings: boolean,
+): string {
   let labels = fieldLabels.get(type)
   if (labels === undefined) {
     labels = [...type.fields.values()].map(({ name }, at) => `${at > 0 ? ',' : ''}${quote(name)}:`)
@@ -96,7 +102,7 @@ function readJsonRecord(type: Extract<AvroType, { type: 'record' }>, reader: Bin
   reader.enter(type.fields.size)
   for (const field of type.fields.values()) {
     try {
-      json += labels[index++] + readJson(field.type, reader)
+      json += labels[index++] + readJson(field.type, reader, skipsStrings)
     } catch (error) {
       throw within(field.name, error)
     }

@@ -19,6 +19,9 @@ import { loadSchema } from './schema-loader.ts'
 import type { SchemaNode } from './schema-node.ts'
 import { ValueValidator } from './value-validator.ts'
 
+const BACKSLASH = 0x5c
+const ESCAPES = /(?:\\u....|\\.)+/g
+
 export const parseJsonSchema: ParseSchema = (text, options) =>
   new JsonSchema(loadSchema(text, options?.imports ?? []))
 
@@ -68,6 +71,11 @@ class JsonSchema implements ParsedSchema {
 
   decodeJson(payload: Buffer): string {
     return printDocument(parseDocument(payloadText(payload)))
+  }
+
+  skim(payload: Buffer): string {
+    if (!payload.includes(BACKSLASH)) return ''
+    return payload.toString().replaceAll(ESCAPES, (text) => JSON.parse(`"${text}"`) as string)
   }
 
   #serialize(value: JsonValue): Buffer {

@@ -14,6 +14,7 @@ import { excerpt, fieldOf, messageOf, type Field, type Message } from './model.t
 import { convertField, entriesOf, invalidValue, ValueReader } from './plain-values.ts'
 import { nameOrValue, type Scalar } from './scalars.ts'
 import {
+  BUILTIN_PREFIX,
   checkValueDepth,
   decodeMessage,
   encodeMessage,
@@ -53,6 +54,11 @@ export function parseJsonMessage(types: Linker, message: Message, text: string):
 /** Throws `InvalidDataError`. */
 export function printJsonMessage(types: Linker, message: Message, bytes: Buffer): string {
   return printRecordJson(new JsonWriter(types).decode(message, bytes, 0))
+}
+
+/** See `ParsedSchema.skim`. Throws `InvalidDataError`. */
+export function skimMessage(types: Linker, message: Message, bytes: Buffer): string {
+  return new JsonWriter(types).skim(message, decodeMessage(message, bytes, new FieldBudget(), true))
 }
 
 /** Whether the JSON of a message is that of its only field. */
@@ -184,6 +190,29 @@ class JsonWriter {
 
   decode(message: Message, bytes: Buffer, depth: number): unknown {
     return this.#writeMessage(message, decodeMessage(message, bytes, this.#budget), depth)
+  }
+
+  skim(message: Message, values: WireMessage): string {
+    if (message.fullName.startsWith(BUILTIN_PREFIX)) {
+      return printRecordJson(this.#writeMessage(message, values, 0))
+    }
+
+    let text = ''
+    for (const field of message.fields) {
+      // Only a map shows an absent message, and the default of a recursive one has no end.
+      const isAbsent = !values.has(field.number) && message.mapEntry === null
+      const value = isAbsent && messageOf(field) !== null ? [] : valueOrDefault(values, field)
+      text += ` ${jsonKeyOf(message, field)} ${this.#skimValue(field, value)}`
+    }
+    return text
+  }
+
+  #skimValue(field: Field, value: WireValue): string {
+    if (Array.isArray(value)) return value.map((item) => this.#skimValue(field, item)).join()
+
+    const message = messageOf(field)
+    if (message !== null) return this.skim(message, value as WireMessage)
+    return Object.is(value, -0) ? '-0' : String(this.#writeItem(field, value, 0))
   }
 
   #writeMessage(message: Message, values: WireMessage, depth: number): unknown {

@@ -9,7 +9,7 @@ import {
 } from '../schema-format.ts'
 import { findIncompatibilities } from './compatibility.ts'
 import { writeDescriptor } from './descriptor-writer.ts'
-import { parseJsonMessage, printJsonMessage } from './json-mapping.ts'
+import { parseJsonMessage, printJsonMessage, skimMessage } from './json-mapping.ts'
 import type { Linker } from './linker.ts'
 import { encodeIndexes, selectMessage, splitPayload } from './message-indexes.ts'
 import type { ProtoFile } from './model.ts'
@@ -93,5 +93,9 @@ class ProtobufSchema implements ParsedSchema {
 
   decodeJson(payload: Buffer): string {
     return printJsonMessage(this.#types, ...splitPayload(this.file, payload))
+  }
+
+  skim(payload: Buffer): string {
+    return skimMessage(this.#types, ...splitPayload(this.file, payload))
   }
 }

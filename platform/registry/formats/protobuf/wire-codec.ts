@@ -19,6 +19,8 @@ export type WireValue = Scalar | WireMessage | WireValue[]
 
 const protobuf = lazyPackage<typeof Protobuf>('protobufjs/minimal.js')
 
+export const BUILTIN_PREFIX = 'google.protobuf.'
+
 const VARINT = 0
 const FIXED64 = 1
 const DELIMITED = 2
@@ -76,13 +78,17 @@ export function encodeMessage(
   return Buffer.concat([...prefixes, writer.finish(true)])
 }
 
-/** Skips and reports unknown fields. Throws `InvalidDataError`. */
+/**
+ * Skips and reports unknown fields. `skipsStrings` also skips the strings, except in Google's types,
+ * whose JSON depends on them. Throws `InvalidDataError`.
+ */
 export function decodeMessage(
   message: Message,
   bytes: Buffer,
   budget = new FieldBudget(),
+  skipsStrings = false,
 ): WireMessage {
-  const decoder = new Decoder(bytes, budget)
+  const decoder = new Decoder(bytes, budget, skipsStrings)
   try {
     return decoder.readMessage(message, new Map())
   } catch (error) {
@@ -151,10 +157,12 @@ class Decoder {
   readonly path: string[] = []
   readonly #reader: Protobuf.Reader
   readonly #budget: FieldBudget
+  readonly #skipsStrings: boolean
 
-  constructor(bytes: Buffer, budget: FieldBudget) {
+  constructor(bytes: Buffer, budget: FieldBudget, skipsStrings: boolean) {
     this.#reader = protobuf().Reader.create(bytes)
     this.#budget = budget
+    this.#skipsStrings = skipsStrings
   }
 
   /** Reads up to `endTag` for a group, and otherwise to the reader's end. */
@@ -171,7 +179,7 @@ class Decoder {
       if (field === undefined || (!isPacked && (tag & 7) !== wireTypeOf(field))) {
         reader.skipType(tag & 7, 0, tag >>> 3)
         // Descriptors are not record data, and their options routinely have unknown fields.
-        if (!message.fullName.startsWith('google.protobuf.')) {
+        if (!message.fullName.startsWith(BUILTIN_PREFIX)) {
           reportLoss(`Protobuf fields that ${message.fullName} does not declare were dropped`)
         }
         continue
@@ -212,6 +220,10 @@ class Decoder {
   #readValue(field: Field, previous?: WireValue): WireValue {
     const { type } = field
     const reader = this.#reader
+    if (type === 'string' && this.#skipsStrings && !field.fullName.startsWith(BUILTIN_PREFIX)) {
+      reader.skipType(DELIMITED)
+      return ''
+    }
     if (type === 'string') {
       return field.verifiesUtf8 ? reader.stringVerify() : this.#readUnverifiedString()
     }
