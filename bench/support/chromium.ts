@@ -2,7 +2,8 @@ import { existsSync } from 'node:fs'
 import { delimiter, join } from 'node:path'
 import { chromium, type Browser } from 'playwright-core'
 
-const NAMES = ['chromium', 'chromium-browser', 'google-chrome']
+/** The full browser spends over a second of CPU time on its address bar in each new window. */
+const NAMES = ['chromium-headless-shell', 'chromium', 'chromium-browser', 'google-chrome']
 
 /** Starts the headless browser that CHROMIUM names, or else the first one on the PATH. */
 export function launchChromium(): Promise<Browser> {
