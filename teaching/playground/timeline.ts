@@ -1,5 +1,5 @@
 import type { FeedItem } from '../../fixture/observer/model/feed-item.ts'
-import { applyPatch, diffFrames, EMPTY_FRAME } from '../../fixture/observer/model/frame-patch.ts'
+import { EMPTY_FRAME, reuseUnchanged } from '../../fixture/observer/model/frame-patch.ts'
 import type { Frame } from '../../fixture/observer/model/frame.ts'
 import type { ActivityState } from '../../fixture/observer/model/playground.ts'
 import type { Activity } from './activity.ts'
@@ -49,8 +49,7 @@ export class Timeline {
   capture({ activity, nowUs }: Run): Snapshot {
     const { observer } = activity.stage
     const last = this.#last
-    const before = last?.frame ?? EMPTY_FRAME
-    const frame = applyPatch(before, diffFrames(before, observer.frame()))
+    const frame = reuseUnchanged(last?.frame ?? EMPTY_FRAME, observer.frame())
     const state = activity.state()
     const json = JSON.stringify(state)
     const hasSameFeed = last !== null && observer.feed.version === this.#feedVersion
