@@ -3,7 +3,11 @@ import { join } from 'node:path'
 import { Kafka, logLevel, Partitioners } from 'kafkajs'
 import { expect, it, onTestFinished } from 'vitest'
 import { findFreePort } from '../../src/real/free-port.ts'
-import { kraftService, projectFolder } from '../support/compose/project-folder.ts'
+import {
+  kraftService,
+  projectFolder,
+  REGISTRY_AND_CONNECT,
+} from '../support/compose/project-folder.ts'
 import { isAlive, kafkette } from '../support/process/cli-process.ts'
 import { readReplay } from '../support/replay-file.ts'
 
@@ -151,23 +155,7 @@ it("shows the project's Connect and registry on the port of its UI", async () =>
   onTestFinished(() => void other.close())
   const { cli, ready, call } = await start({
     kafka: kraftService(await findFreePort()),
-    registry: {
-      image: 'confluentinc/cp-schema-registry:7.8.0',
-      environment: {
-        SCHEMA_REGISTRY_HOST_NAME: 'registry',
-        SCHEMA_REGISTRY_KAFKASTORE_BOOTSTRAP_SERVERS: 'kafka:19092',
-      },
-    },
-    connect: {
-      image: 'quay.io/debezium/connect:3.0',
-      environment: {
-        BOOTSTRAP_SERVERS: 'kafka:19092',
-        GROUP_ID: 1,
-        CONFIG_STORAGE_TOPIC: 'configs',
-        OFFSET_STORAGE_TOPIC: 'offsets',
-        STATUS_STORAGE_TOPIC: 'statuses',
-      },
-    },
+    ...REGISTRY_AND_CONNECT,
     kafdrop: { image: 'obsidiandynamics/kafdrop', ports: [`${busy}:9000`] },
     ui: { image: 'provectuslabs/kafka-ui:latest', ports: [`${port}:8080`] },
   })

@@ -3,7 +3,7 @@ import kafkajs, { type Admin, type Kafka } from 'kafkajs'
 import type { Page } from 'playwright-core'
 import { expect, it, onTestFinished } from 'vitest'
 import { findFreePort } from '../../../src/real/free-port.ts'
-import { kraftService } from '../../support/compose/project-folder.ts'
+import { kraftService, REGISTRY_AND_CONNECT } from '../../support/compose/project-folder.ts'
 import { checkPage, collectTexts, MARKUP, openPage } from '../support/browser.ts'
 import { runDashboard, startDashboard } from '../support/dashboard.ts'
 
@@ -37,23 +37,7 @@ async function manage(page: Page, action: string) {
 async function startProject() {
   const services = {
     kafka: kraftService(await findFreePort(), { KAFKA_AUTO_CREATE_TOPICS_ENABLE: 'false' }),
-    registry: {
-      image: 'confluentinc/cp-schema-registry:7.8.0',
-      environment: {
-        SCHEMA_REGISTRY_HOST_NAME: 'registry',
-        SCHEMA_REGISTRY_KAFKASTORE_BOOTSTRAP_SERVERS: 'kafka:19092',
-      },
-    },
-    connect: {
-      image: 'quay.io/debezium/connect:3.0',
-      environment: {
-        BOOTSTRAP_SERVERS: 'kafka:19092',
-        GROUP_ID: 1,
-        CONFIG_STORAGE_TOPIC: 'configs',
-        OFFSET_STORAGE_TOPIC: 'offsets',
-        STATUS_STORAGE_TOPIC: 'statuses',
-      },
-    },
+    ...REGISTRY_AND_CONNECT,
   }
   return runDashboard('compose', { 'compose.yaml': JSON.stringify({ services }) })
 }

@@ -49,6 +49,27 @@ export function kraftService(
   }
 }
 
+/** Services for a `kraftService` that is named kafka. */
+export const REGISTRY_AND_CONNECT = {
+  registry: {
+    image: 'confluentinc/cp-schema-registry:7.8.0',
+    environment: {
+      SCHEMA_REGISTRY_HOST_NAME: 'registry',
+      SCHEMA_REGISTRY_KAFKASTORE_BOOTSTRAP_SERVERS: 'kafka:19092',
+    },
+  },
+  connect: {
+    image: 'quay.io/debezium/connect:3.0',
+    environment: {
+      BOOTSTRAP_SERVERS: 'kafka:19092',
+      GROUP_ID: 1,
+      CONFIG_STORAGE_TOPIC: 'configs',
+      OFFSET_STORAGE_TOPIC: 'offsets',
+      STATUS_STORAGE_TOPIC: 'statuses',
+    },
+  },
+}
+
 /** A service with Kafka's tools that runs a shell script. */
 export function scriptService(script: string, attributes: object = {}): object {
   const command = ['sh', '-c', script.replaceAll('$', '$$$$')]
