@@ -80,7 +80,7 @@ export class BackendSource implements TimedSource {
       nodes.map((node, i) => this.#sampleOf(node, statuses[i] ?? null)),
       { clients, cuts: this.#cuts(clients) },
     )
-    return { ...frame, messages: messages.messagesOf(frame) }
+    return messages.amend(frame)
   }
 
   inspect(message: number): MessageDetail | null {

@@ -94,8 +94,12 @@ export class Flight {
     this.#sentMs = stream.options.scheduler.nowMs
   }
 
+  get ends(): Pick<MessageState, 'from' | 'to'> {
+    return this.#stream.options
+  }
+
   get isBetweenNodes(): boolean {
-    const { from, to } = this.#stream.options
+    const { from, to } = this.ends
     return typeof from === 'number' && typeof to === 'number'
   }
 

@@ -1,6 +1,7 @@
 import type { Frame, WorkerState } from '../../../fixture/observer/model/frame.ts'
 import type { MessageDetail, MessageState } from '../../../fixture/observer/model/traffic.ts'
 import type { RunFeed } from '../../../fixture/observer/run-feed.ts'
+import { withRequestStalls } from '../../../fixture/observer/stall-cause.ts'
 import type { SimBackend } from '../cluster/sim-backend.ts'
 import { PlanObserver, type ObservedBackend } from './plan-observer.ts'
 import { nodeIdIn, planWorkers, SimNodes } from './sim-nodes.ts'
@@ -52,7 +53,8 @@ export class SimObserver {
       clients: this.#traffic.clients().filter(({ id }) => !this.#backend.isRemoved(id)),
       messages: this.#traffic.messages(),
     })
-    return this.amend(frame)
+    const failures = this.#traffic.failures.list(this.#backend.world.scheduler.nowMs)
+    return withRequestStalls(this.amend(frame), failures)
   }
 
   /** Call after changing a fault between events, so that the feed does not depend on `frame`. */

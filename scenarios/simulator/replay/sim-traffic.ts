@@ -1,5 +1,6 @@
 import { ClientRoles } from '../../../fixture/observer/messages/client-roles.ts'
 import { Conversation } from '../../../fixture/observer/messages/conversation.ts'
+import { FailedRequests } from '../../../fixture/observer/messages/failed-requests.ts'
 import type { Message } from '../../../fixture/observer/messages/message.ts'
 import { newestMessages } from '../../../fixture/observer/messages/newest-messages.ts'
 import type {
@@ -34,6 +35,7 @@ const CORRELATION_ID_BYTES = 4
 export class SimTraffic {
   /** Called when a message has arrived, before its receiver handles it. */
   onArrival: ((flight: Flight) => void) | null = null
+  readonly failures: FailedRequests = new FailedRequests()
   readonly #cluster: SimCluster
   /** By ID, modulo the limit. */
   readonly #kept: Flight[] = []
@@ -119,13 +121,25 @@ export class SimTraffic {
   readonly #onSent = (flight: Flight): void => {
     this.#kept[flight.id % KEPT_MESSAGES] = flight
     setBounded(this.#inFlight, flight.id, flight, KEPT_MESSAGES)
+
+    const { from: client, to: broker } = flight.ends
+    if (typeof client === 'string' && typeof broker === 'number') {
+      const atMs = this.#cluster.world.scheduler.nowMs
+      this.failures.onRequest(flight.message, { client, broker, atMs })
+    }
   }
 
   readonly #onEnded = (flight: Flight, hasArrived: boolean): void => {
     this.#inFlight.delete(flight.id)
     this.#ended.add(flight)
     this.#expire()
-    if (hasArrived) this.onArrival?.(flight)
+    if (!hasArrived) return
+
+    const { from: broker, to: client } = flight.ends
+    if (typeof client === 'string' && typeof broker === 'number') {
+      this.failures.onResponse(flight.message, { client, broker, atMs: flight.endedMs })
+    }
+    this.onArrival?.(flight)
   }
 
   #expire(): void {
