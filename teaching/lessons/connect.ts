@@ -36,7 +36,7 @@ export const connectLesson = defineLesson({
   async prepare(env, settings) {
     const tasks = Number(settings.connector['tasks.max'])
     await env.createTopic(TOPIC, { partitions: tasks, replicas: 1 })
-    env.host.counter.followConnector(NAME, TOPIC)
+    env.followConnector(NAME, TOPIC)
     await env.during('the connector to be created', () =>
       env.connect.putConnector(NAME, { ...CONFIG, ...settings.connector }),
     )

@@ -218,6 +218,17 @@ export class LessonEnvironment {
     this.#picture.showRead(topic, isolation)
   }
 
+  /**
+   * Shows the duplicates that a source connector writes to the topic. Call it before the connector
+   * starts, and only if the source's records all differ: two with the same key and value count as
+   * copies. Records in transactions are not counted.
+   */
+  followConnector(connector: string, topic: string): void {
+    checkText('The name of a connector', connector, MAX_TOPIC_LENGTH)
+    checkText('The name of a topic', topic, MAX_TOPIC_LENGTH)
+    this.host.counter.followConnector(connector, topic)
+  }
+
   /** The brokers and controllers. */
   async nodes(): Promise<readonly LessonNode[]> {
     return (await this.host.state()).nodes

@@ -6,6 +6,7 @@ import {
   type Processor,
 } from '../../../fixture/observer/ledger/record-counter.ts'
 import type { Frame } from '../../../fixture/observer/model/frame.ts'
+import { ConfigError } from '../../../src/base/errors.ts'
 import { topicPartitionKey } from '../../../src/base/topic-partition.ts'
 import type { ConsumerRecord, ProducerRecord, RecordMetadata } from '../../../src/client/index.ts'
 import { RecordIdentities } from './record-identities.ts'
@@ -99,8 +100,13 @@ export class LessonCounter extends RecordCounter {
     }
   }
 
-  /** Counts a connector's duplicates. The texts of its records must be short and distinct. */
+  /** See `LessonEnvironment.followConnector`. */
   followConnector(connector: string, topic: string): void {
+    const followed = this.#identities.connectors.get(topic) ?? connector
+    if (followed !== connector) {
+      throw new ConfigError(`The lesson already follows connector ${followed} in topic ${topic}`)
+    }
+
     this.#identities.connectors.set(topic, connector)
     this.logs.follow(topic)
   }

@@ -1,4 +1,3 @@
-import { textOf } from '../../../fixture/observer/client-records.ts'
 import type { Identify } from '../../../fixture/observer/ledger/log-reader.ts'
 import type { RecordLedger } from '../../../fixture/observer/ledger/record-ledger.ts'
 import { getOrInsert } from '../../../src/base/get-or-insert.ts'
@@ -18,16 +17,16 @@ export interface Send {
 type Place = Pick<RecordMetadata, 'partition' | 'offset' | 'timestampMs'>
 
 /**
- * Matches the records in the logs to a lesson's sends by topic, text and timestamp, because an ID
- * header would change the lesson's records. Sends that agree in all three are interchangeable: each
+ * Matches the records in the logs to a lesson's sends by content and timestamp, because an ID
+ * header would change the lesson's records. Sends that agree in both are interchangeable: each
  * copy goes to one of them that lacks a copy, so only a surplus counts as a duplicate.
  */
 export class RecordIdentities {
-  /** The connector that writes each topic whose records have short, distinct texts. */
+  /** The connector that writes each topic whose records all differ. */
   readonly connectors: Map<string, string> = new Map()
   readonly #ledger: RecordLedger
   readonly #byContent = new Map<string, Send[]>()
-  readonly #byPlace = new Map<string, Send>()
+  readonly #byPlace = new Map<string, { readonly send: Send; readonly topicId: string }>()
 
   constructor(ledger: RecordLedger) {
     this.#ledger = ledger
@@ -49,13 +48,14 @@ export class RecordIdentities {
     return send
   }
 
-  readonly identifyCopy: Identify = ({ topic, partition }, record, batch) => {
+  readonly identifyCopy: Identify = ({ topic, topicId, partition }, record, batch) => {
     const content = contentOf(topic, record)
     const place = keyOf(content, { ...record, partition })
     const known = this.#byPlace.get(place)
-    if (known !== undefined) return known.id
+    if (known?.topicId === topicId) return known.send.id
 
-    const connector = this.connectors.get(topic)
+    // A task rightly writes the records of an aborted transaction again.
+    const connector = batch.isTransactional ? undefined : this.connectors.get(topic)
     if (connector !== undefined && !this.#byContent.has(content)) {
       this.add(connector, { topic, key: record.key, value: record.value }, record.timestampMs)
     }
@@ -66,7 +66,7 @@ export class RecordIdentities {
     const send = this.#chooseOwner(this.#sendsOf(content, timestampMs))
     if (send === undefined) return null
 
-    this.#byPlace.set(place, send)
+    this.#byPlace.set(place, { send, topicId })
     send.places += 1
     return send.id
   }
@@ -75,7 +75,7 @@ export class RecordIdentities {
   acknowledge(sent: Send, place: Place): number {
     const { content, timestampMs } = sent
     const candidates = [
-      this.#byPlace.get(keyOf(content, place)),
+      this.#byPlace.get(keyOf(content, place))?.send,
       ...this.#sendsOf(content, timestampMs),
     ]
 
@@ -86,7 +86,7 @@ export class RecordIdentities {
 
   /** Null for a record that none of the lesson's producers has sent. */
   identifyPolled(record: ConsumerRecord): number | null {
-    return this.#byPlace.get(keyOf(contentOf(record.topic, record), record))?.id ?? null
+    return this.#byPlace.get(keyOf(contentOf(record.topic, record), record))?.send.id ?? null
   }
 
   #sendsOf(content: string, timestampMs: number | null): readonly Send[] {
@@ -110,8 +110,11 @@ export class RecordIdentities {
 }
 
 function contentOf(topic: string, record: Pick<ProducerRecord, 'key' | 'value'>): string {
-  const { key, value } = textOf(record)
-  return JSON.stringify([topic, key, value])
+  return `${topic} ${encode(record.key)} ${encode(record.value)}`
+}
+
+function encode(bytes: Buffer | string | null = null): string {
+  return bytes === null ? '-' : Buffer.from(bytes).toString('base64')
 }
 
 function keyOf(content: string, { partition, offset, timestampMs }: Place): string {

@@ -1,5 +1,6 @@
 // A teacher's lesson gets incidents without any change, and no false alarms.
 import { expect, it } from 'vitest'
+import { Producer } from '../../../../src/client/index.ts'
 import type { Configs, LessonEnvironment } from '../../../../teaching/lessons/index.ts'
 import { describeIncident } from '../../../support/lessons/expected-incidents.ts'
 import { simulateEnvironment } from '../../../support/lessons/play-lesson.ts'
@@ -73,6 +74,15 @@ it.for<[string, Work]>([
   ],
   ['a topic that is created again', (env) => send(env).then(() => env.createTopic('t'))],
   [
+    'the same record and timestamp in a topic that is created again',
+    async (env) => {
+      const record = { topic: 't', timestampMs: env.host.clock.wallMs(), ...SAME }
+      await env.client('shop').producer().send(record)
+      await env.createTopic('t')
+      await env.client('shop').producer().send(record)
+    },
+  ],
+  [
     'a seek',
     async (env) => {
       await send(env)
@@ -141,6 +151,29 @@ it.for<[string, Work]>([
   ],
 ])('finds "%s" among records with equal text', LONG, async ([expected, work]) => {
   expect((await frameAfter(work)).incidents.map(describeIncident)).toEqual([expected])
+})
+
+it("counts only a followed connector's equal records outside transactions", LONG, async () => {
+  const { incidents } = await frameAfter(async (env) => {
+    env.followConnector('source', 't')
+    expect(() => env.followConnector('other', 't')).toThrow('already follows connector source')
+    expect(() => env.followConnector('source', '')).toThrow('The name of a topic')
+
+    // Like a connector's producers, these do not report their sends.
+    const { configs, ports } = env.host.startProcess('task')
+    const records = ['a', 'b', 'c', 'b'].map((end) => ({ value: end.padStart(100, '-') }))
+    await env.send(new Producer(configs, ports), 't', records)
+
+    const transactional = new Producer({ ...configs, 'transactional.id': 'task' }, ports)
+    await transactional.initTransactions()
+    transactional.beginTransaction()
+    await env.send(transactional, 't', records)
+    await transactional.abortTransaction()
+  })
+
+  expect(incidents).toMatchObject([
+    { kind: 'duplicated', client: 'source', records: [{ offset: 3 }] },
+  ])
 })
 
 it('shows each client with its role before its first request, and then with its records', async () => {
