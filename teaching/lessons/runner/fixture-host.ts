@@ -110,7 +110,7 @@ export class FixtureHost implements LessonHost {
     this.counter.update()
 
     const stalled = frame.faults.flatMap(({ id }) => this.#stalls.get(id) ?? [])
-    const { partitions } = withStalls({ ...frame, cuts: [...frame.cuts, ...stalled] })
+    const { partitions } = withStalls(frame, stalled)
     return this.amendFrame({ ...frame, partitions, exhibits: this.exhibits() })
   }
 
