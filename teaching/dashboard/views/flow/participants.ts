@@ -9,6 +9,9 @@ import type {
 import type { ClientRecords, ClientState } from '../../../../fixture/observer/model/traffic.ts'
 import { topicOf, topicsOf, type Subject } from './subject.ts'
 
+/** A worker names the producer of a source task with this and the task's ID. */
+const TASK_PRODUCER = 'connector-producer-'
+
 /** A client in one role. A client that consumes and produces appears once in each role. */
 export interface Participant {
   readonly key: string
@@ -34,7 +37,7 @@ export interface Team {
 }
 
 export interface Participants {
-  /** Producers, then Connect workers. */
+  /** Producers, Connect workers, then their tasks' producers. The last are omitted first. */
   readonly producers: readonly Participant[]
   readonly teams: readonly Team[]
   readonly groups: readonly GroupState[]
@@ -74,17 +77,14 @@ export function participantsOf(
     ({ id, produces, waiting }) => !isWorker(id) && takesPart(produces, waiting),
   )
 
-  // The demo's workers also run during the lessons that have no connector.
-  const isIdle = workers.every(
-    ({ process, tasks = [] }) => process === 'running' && tasks.length === 0,
-  )
-  const busy = isIdle ? workers.filter(({ client }) => client !== undefined) : workers
+  const producers = writers.map((each) => toProducer(each, taught))
 
   return {
     groups,
     producers: [
-      ...writers.map((each) => toProducer(each, taught)),
-      ...busy.map((worker) => toWorker(worker, frame)),
+      ...producers.filter(({ name }) => !name.startsWith(TASK_PRODUCER)),
+      ...relatedWorkers(workers, writers).map((worker) => toWorker(worker, frame)),
+      ...producers.filter(({ name }) => name.startsWith(TASK_PRODUCER)),
     ],
     teams: [
       ...groups.map((group) => ({
@@ -99,6 +99,22 @@ export function participantsOf(
         : []),
     ].filter((team) => team.group !== null || team.members.length > 0),
   }
+}
+
+/**
+ * The workers with a task among the `writers`, and with them the idle ones, to which it may move.
+ * A simulated worker has a `client`, and exists only in runs that use it.
+ */
+function relatedWorkers(
+  workers: readonly WorkerState[],
+  writers: readonly ClientState[],
+): readonly WorkerState[] {
+  const ids = new Set(writers.map(({ id }) => id))
+  const isRelated = ({ client, tasks = [] }: WorkerState): boolean =>
+    client !== undefined || tasks.some((task) => ids.has(TASK_PRODUCER + task))
+
+  if (!workers.some(isRelated)) return []
+  return workers.filter((worker) => isRelated(worker) || (worker.tasks ?? []).length === 0)
 }
 
 function toProducer(

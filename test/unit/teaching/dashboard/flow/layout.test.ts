@@ -344,6 +344,23 @@ describe('the layout', () => {
     ])
   })
 
+  it.each([
+    ['orders', ['Worker 1', 'Worker 2', 'connector-producer-file-0']],
+    ['other', []],
+  ])('draws live workers only if a task writes to the shown topic: %s', (topic, names) => {
+    const { producers } = draw(
+      classroom({
+        clients: [client('connector-producer-file-0', { produces: [topic] })],
+        workers: [
+          { id: 1, process: 'running', address: null, tasks: ['file-0'] },
+          { id: 2, process: 'killed', address: null, tasks: [] },
+          { id: 3, process: 'running', address: null, tasks: ['sink-0'] },
+        ],
+      }),
+    )
+    expect(producers.map(({ participant }) => participant.name)).toEqual(names)
+  })
+
   it('draws Connect workers with their tasks, but not the group that they form', () => {
     const layout = draw(
       classroom({
