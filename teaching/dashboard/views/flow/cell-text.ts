@@ -22,8 +22,26 @@ export function cellText(
   const { key, value, marker } = cell
   if (marker !== undefined) return hasTwoLines ? [marker, 'marker'] : [marker]
   if (key === null) return [abbreviate(value ?? 'null', length)]
-  if (hasTwoLines) return [abbreviate(key, length), abbreviate(value ?? '∅ null', length)]
-  return [value === null ? `${abbreviate(key, length - 1)}∅` : abbreviate(key, length)]
+
+  // A bold ellipsis is as wide as two characters.
+  const keyText = key.length <= length ? key : abbreviate(key, length - 1)
+  if (hasTwoLines) return [keyText, abbreviate(value ?? '∅ null', length)]
+  return [value === null ? `${abbreviate(key, length - 1)}∅` : keyText]
+}
+
+/** A single line that shows the value instead of the key. */
+export function valueText(cell: LogCell, length: number): readonly string[] {
+  return cell.value === null ? cellText(cell, false, length) : [abbreviate(cell.value, length)]
+}
+
+/** Whether short values distinguish more of the records than their keys do. */
+export function differByValue(records: readonly RecordCell[]): boolean {
+  const keys = new Set(records.flatMap(({ key }) => key ?? []))
+  const values = new Set(
+    records.flatMap(({ value }) => value ?? []).filter(({ length }) => length <= MAX_TEXT),
+  )
+
+  return values.size > keys.size
 }
 
 /** The length of the longest line of these cells. */
@@ -40,6 +58,8 @@ function abbreviate(text: string, length: number): string {
   if (text.length <= length) return text
   if (HEX_ID.test(text)) return `${text.slice(0, Math.min(8, length - 2))}…`
   if (/^\[\s*[[{"\d]/.test(text)) return '[…]'
+  // Connect's JsonConverter starts every record with the same schema.
+  if (text.startsWith('{"schema":{')) return '{…}'
 
   if (/^\{\s*"/.test(text)) {
     const fields = Array.from(

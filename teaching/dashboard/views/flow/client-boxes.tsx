@@ -4,6 +4,7 @@ import type { GroupState } from '../../../../fixture/observer/model/frame.ts'
 import type { ClientRecords } from '../../../../fixture/observer/model/traffic.ts'
 import { formatNumber } from '../../format.ts'
 import { TargetControls } from './actions/target-controls.tsx'
+import { differByValue } from './cell-text.ts'
 import { describeClient, type ClientBox, type TeamBox, type Tray } from './client-layout.ts'
 import { rem, styleOf, type Point } from './geometry.ts'
 import { Cell } from './record-cell.tsx'
@@ -51,6 +52,8 @@ function HeldRecords({ held: { records, count }, tray, isWaiting }: HeldRecordsP
   const shown = isWaiting
     ? records.slice(0, room)
     : records.slice(Math.max(0, records.length - room))
+  // A waiting record shows its key, as it does in flight.
+  const prefersValue = !isWaiting && differByValue(records)
   const isPartial = room > 0 && shown.length < count
 
   return (
@@ -72,6 +75,7 @@ function HeldRecords({ held: { records, count }, tray, isWaiting }: HeldRecordsP
               cell={record}
               characters={tray.characters}
               hasTwoLines={tray.hasTwoLines}
+              prefersValue={prefersValue}
             />
           ))}
         </div>

@@ -1,7 +1,7 @@
 import type { JSX } from 'preact'
 import type { LogCell } from '../../../../fixture/observer/model/frame.ts'
 import type { IncidentKind } from '../../../../fixture/observer/model/incident.ts'
-import { cellText, describeCell, isTombstone } from './cell-text.ts'
+import { cellText, describeCell, isTombstone, valueText } from './cell-text.ts'
 import { MARKS } from './incident-marks.ts'
 import { keyColour } from './key-colour.ts'
 
@@ -9,6 +9,8 @@ interface CellProps {
   readonly cell: LogCell
   readonly characters: number
   readonly hasTwoLines?: boolean
+  /** Shows the value if there is no room for both the key and the value. */
+  readonly prefersValue?: boolean
   readonly highWatermark?: number
   readonly mark?: IncidentKind | undefined
   readonly class?: string
@@ -17,7 +19,10 @@ interface CellProps {
 /** A record in a log, on a client or in a note. */
 export function Cell(props: CellProps): JSX.Element {
   const { cell, characters, hasTwoLines = false, highWatermark = Infinity, mark } = props
-  const [first, second] = cellText(cell, hasTwoLines, characters)
+  const omitsKey = props.prefersValue === true && (mark !== undefined || !hasTwoLines)
+  const [first, second] = omitsKey
+    ? valueText(cell, characters)
+    : cellText(cell, hasTwoLines, characters)
   const below = mark !== undefined && hasTwoLines ? MARKS[mark] : second
   const classes = [
     'cell',
@@ -25,6 +30,7 @@ export function Cell(props: CellProps): JSX.Element {
     isTombstone(cell) && 'tombstone',
     cell.offset >= highWatermark && 'pending',
     mark !== undefined && `marked ${mark}`,
+    omitsKey && 'omits-key',
     props.class,
   ]
 
@@ -34,7 +40,7 @@ export function Cell(props: CellProps): JSX.Element {
       style={{ '--key': keyColour(cell.key) }}
       title={describeCell(cell, highWatermark, mark)}
     >
-      <span class={cell.key === null ? undefined : 'key'}>{first}</span>
+      <span class={cell.key === null || omitsKey ? undefined : 'key'}>{first}</span>
       {below !== undefined && <span>{below}</span>}
     </div>
   )

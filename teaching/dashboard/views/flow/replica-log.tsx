@@ -86,7 +86,12 @@ function cellOf({ row, taught }: RowProps, log: LogState, column: Column): JSX.E
   if (slot.kind === 'record') {
     const mark = markOf(slot.cell, row.incidents)
     return (
-      <Cell key={from} cell={slot.cell} {...{ characters, hasTwoLines, highWatermark, mark }} />
+      <Cell
+        key={from}
+        cell={slot.cell}
+        prefersValue={row.prefersValues}
+        {...{ characters, hasTwoLines, highWatermark, mark }}
+      />
     )
   }
 
@@ -154,6 +159,7 @@ export function TruncatedRecords({ row }: Pick<RowProps, 'row'>): JSX.Element | 
             key={from}
             class="truncated"
             cell={record}
+            prefersValue={row.prefersValues}
             characters={row.style.characters}
             mark={markOf(record, row.incidents)}
           />

@@ -68,7 +68,17 @@ export function ReplicaRow(props: ReplicaRowProps): JSX.Element {
         </div>
       </div>
     ),
-    [content, place, name, hasRuler, partition.stall, taught, isLow, isOpen && partition],
+    [
+      content,
+      place,
+      name,
+      hasRuler,
+      row.prefersValues,
+      partition.stall,
+      taught,
+      isLow,
+      isOpen && partition,
+    ],
   )
 }
 
@@ -189,7 +199,13 @@ function NoteBox({ row, note }: { readonly row: RowBox; readonly note: Note }): 
       )}
       <p>{text}</p>
       {records.map((record, index) => (
-        <Cell key={index} cell={record} characters={7} mark={incident?.kind} />
+        <Cell
+          key={index}
+          cell={record}
+          prefersValue={row.prefersValues}
+          characters={7}
+          mark={incident?.kind}
+        />
       ))}
     </div>
   )

@@ -7,6 +7,7 @@ import type {
 import type { IncidentState } from '../../../../fixture/observer/model/incident.ts'
 import type { RecordCell } from '../../../../fixture/observer/model/traffic.ts'
 import { healthOf } from '../partition-totals.ts'
+import { differByValue } from './cell-text.ts'
 import { CHARACTER, countLines, sum } from './geometry.ts'
 import { recordsOn } from './incident-marks.ts'
 import { columnsOf, type Column } from './log-columns.ts'
@@ -25,6 +26,8 @@ export interface Row {
   /** The same for all replicas of a partition, so that their offsets line up. */
   readonly columns: readonly Column[]
   readonly incidents: readonly IncidentState[]
+  /** Whether a cell with room for either the key or the value shows the value. */
+  readonly prefersValues: boolean
   readonly hasRuler: boolean
   readonly facts: readonly Fact[]
   /** One for each group that reads the topic. */
@@ -105,6 +108,10 @@ function rowsOfPartition(
   const columns = columnsOf({ ...partition, replicas }, options.columnCount, [
     ...new Set(pinned.map(({ offset }) => offset)),
   ])
+  const prefersValues = differByValue([
+    ...replicas.flatMap(({ log }) => log?.tail?.cells ?? []),
+    ...incidents.flatMap(({ records }) => records),
+  ])
 
   return replicas.map((replica) => {
     const isMain = replica === main
@@ -131,6 +138,7 @@ function rowsOfPartition(
       replica,
       columns,
       incidents,
+      prefersValues,
       hasRuler,
       facts,
       lanes,

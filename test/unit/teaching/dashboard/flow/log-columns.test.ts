@@ -1,6 +1,8 @@
 import { expect, it } from 'vitest'
 import {
   cellText,
+  differByValue,
+  valueText,
   describeCell,
   shorten,
 } from '../../../../../teaching/dashboard/views/flow/cell-text.ts'
@@ -88,7 +90,18 @@ it('places an offset at the boundary before its record', () => {
   ])
 })
 
+it('labels records that have the same key by their values', () => {
+  expect(differByValue([cell(0), cell(1), cell(2, { key: 'bob' })])).toBe(true)
+  expect(differByValue([cell(0), cell(1, { key: 'bob' })])).toBe(false)
+  expect(differByValue([cell(0), cell(1, { value: 'x'.repeat(40) })])).toBe(false)
+  expect(valueText(cell(0), 8)).toEqual(['v-0'])
+  expect(valueText(cell(0, { value: null }), 8)).toEqual(['alice∅'])
+})
+
 it('labels records, tombstones and markers', () => {
+  expect(
+    cellText(cell(0, { key: 'customer-1', value: '{"schema":{"type":"a",' }), true, 9),
+  ).toEqual(['cu…mer-1', '{…}'])
   expect(cellText(cell(0), true)).toEqual(['alice', 'v-0'])
   expect(cellText(cell(0, { key: null }), true)).toEqual(['v-0'])
   expect(cellText(cell(0, { value: null }), false)).toEqual(['alice∅'])
