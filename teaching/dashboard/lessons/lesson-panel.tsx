@@ -4,13 +4,19 @@ import type { LessonProgress } from '../../../fixture/observer/model/lesson-stat
 import { findUntaughtTerms, newTerms, stepOf } from '../../../fixture/observer/model/taught.ts'
 import { Badge } from '../components/badge.tsx'
 import { Problem } from '../components/problem.tsx'
+import { useDashboard } from '../state/context.ts'
 import { linkTo } from '../state/location.ts'
 import { useAction } from '../state/requests.ts'
 import { ClientCode } from './client-code.tsx'
 import { LessonButton } from './lesson-button.tsx'
 import { LessonMenu } from './lesson-menu.tsx'
 import { Question, Result } from './lesson-round.tsx'
-import { changedSettings, SettingsDialog, type Settings } from './lesson-settings.tsx'
+import {
+  changedSettings,
+  SettingsDialog,
+  taughtSettings,
+  type Settings,
+} from './lesson-settings.tsx'
 import type { Course } from './use-course.ts'
 import { Welcome } from './welcome.tsx'
 
@@ -59,6 +65,7 @@ function RunningLesson(props: LessonPanelProps): JSX.Element {
   const { course, progress, commands, error = null, children } = props
   const { lesson: name, step, phase, round, settings } = progress
   const run = useAction()
+  const { taught } = useDashboard()
   const [showsSettings, setShowsSettings] = useState(false)
   const heading = useRef<HTMLHeadingElement>(null)
   const keepsView = useRef(props.keepsView)
@@ -112,7 +119,7 @@ function RunningLesson(props: LessonPanelProps): JSX.Element {
       {showsSettings && (
         <SettingsDialog
           key={name}
-          settings={settings}
+          settings={taught === undefined ? settings : taughtSettings(progress)}
           onRun={restart}
           onClose={() => setShowsSettings(false)}
         />

@@ -1,6 +1,7 @@
 import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
-import type { SettingState } from '../../../fixture/observer/model/lesson-state.ts'
+import type { LessonProgress, SettingState } from '../../../fixture/observer/model/lesson-state.ts'
+import { findUntaughtTerms, stepOf } from '../../../fixture/observer/model/taught.ts'
 import { Dialog } from '../components/dialog.tsx'
 
 export type Settings = Readonly<Record<string, string>>
@@ -66,6 +67,14 @@ function Setting({ setting, onChoose }: SettingProps): JSX.Element {
         )}
       </dd>
     </div>
+  )
+}
+
+/** Omits the fixed settings whose names have a term that the course introduces later. */
+export function taughtSettings(progress: LessonProgress): readonly SettingState[] {
+  return progress.settings.filter(
+    ({ name, choices }) =>
+      choices.length > 0 || findUntaughtTerms(name, stepOf(progress)).length === 0,
   )
 }
 
