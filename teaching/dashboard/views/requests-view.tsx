@@ -44,12 +44,12 @@ export function RequestsView(): JSX.Element {
     setFilter((last) => ({ ...last, [name]: to }))
   const brokers = frame.nodes.map(({ id }): Choice => [id, `Broker ${id}`])
   return (
-    <section aria-labelledby="requests-title">
+    <section class="requests" aria-labelledby="requests-title">
       <div class="heading">
         <h2 id="requests-title">Client requests</h2>
         {value !== null && (
           <span class="muted">
-            {trace === undefined && `the newest ${value.requests.length} of `}
+            {value.requests.length < value.matching && `the newest ${value.requests.length} of `}
             {formatCount(value.matching, 'matching request')}
             {trace !== undefined && ' up to this step, newest first'}
           </span>

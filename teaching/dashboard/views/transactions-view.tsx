@@ -10,9 +10,9 @@ import { leaderLogOf } from './partition-totals.ts'
 const TRANSACTION_COLUMNS: readonly Column<TransactionState>[] = [
   { title: 'Transactional ID', kind: 'text', cell: ({ id }) => id },
   { title: 'State', cell: ({ state }) => <StateBadge state={state} /> },
-  { title: 'Coordinator', cell: ({ coordinator }) => `Broker ${coordinator}` },
-  { title: 'Producer ID', kind: 'number', cell: ({ producerId }) => producerId },
-  { title: 'Epoch', kind: 'number', cell: ({ producerEpoch }) => producerEpoch },
+  { title: 'Coordinator', isSecondary: true, cell: ({ coordinator }) => `Broker ${coordinator}` },
+  { title: 'Producer ID', isSecondary: true, kind: 'number', cell: ({ producerId }) => producerId },
+  { title: 'Epoch', isSecondary: true, kind: 'number', cell: ({ producerEpoch }) => producerEpoch },
   {
     title: 'Partitions',
     kind: 'text',
@@ -28,7 +28,12 @@ interface BlockedPartition extends Pick<PartitionState, 'id'> {
 const BLOCKED_COLUMNS: readonly Column<BlockedPartition>[] = [
   { title: 'Partition', kind: 'text', cell: ({ id }) => <a href={linkTo('cluster', id)}>{id}</a> },
   { title: 'Last stable offset', kind: 'number', cell: (row) => formatNumber(row.lastStable) },
-  { title: 'High watermark', kind: 'number', cell: (row) => formatNumber(row.highWatermark) },
+  {
+    title: 'High watermark',
+    isSecondary: true,
+    kind: 'number',
+    cell: (row) => formatNumber(row.highWatermark),
+  },
   {
     title: 'Held back',
     kind: 'number',
