@@ -70,7 +70,7 @@ const INPUTS = {
 } as const
 
 interface TextFieldProps extends FieldProps {
-  readonly type?: keyof typeof INPUTS | 'textarea'
+  readonly type?: keyof typeof INPUTS
   readonly placeholder?: string
   readonly isRequired?: boolean
   /** The browser enforces these. `title` explains the pattern. */
@@ -84,23 +84,21 @@ interface TextFieldProps extends FieldProps {
 export function TextField(props: TextFieldProps): JSX.Element {
   const { label, name, initial, onChange, type = 'text', placeholder, isRequired } = props
   const id = useId()
-  const common = {
-    id,
-    name,
-    placeholder,
-    required: isRequired,
-    ...props.limits,
-    defaultValue: initial,
-    onInput: (event: Event) => onChange?.((event.currentTarget as HTMLInputElement).value),
-  }
+
   return (
     <div class={`field field-${type}`}>
       <label for={id}>{label}</label>
-      {type === 'textarea' ? (
-        <textarea rows={2} {...common} />
-      ) : (
-        <input {...INPUTS[type]} autocomplete="off" {...common} />
-      )}
+      <input
+        {...INPUTS[type]}
+        autocomplete="off"
+        id={id}
+        name={name}
+        placeholder={placeholder}
+        required={isRequired}
+        {...props.limits}
+        defaultValue={initial}
+        onInput={(event: Event) => onChange?.((event.currentTarget as HTMLInputElement).value)}
+      />
     </div>
   )
 }
