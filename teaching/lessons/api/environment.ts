@@ -357,7 +357,7 @@ export class LessonEnvironment {
   /** A broker handles the client's next request of this API, but the connection then breaks. */
   loseResponse(client: string, api: ApiName = 'Produce', label?: string): LessonFault {
     if (!API_NAMES.has(api)) throw invalid('The API', 'a name such as Produce or OffsetCommit', api)
-    const text = label ?? `The next ${api} response to ${client} is lost`
+    const text = label ?? `One ${api} response to ${client} is lost`
     return this.#keep(this.host.loseResponse(this.#knownClient(client), api, text))
   }
 
