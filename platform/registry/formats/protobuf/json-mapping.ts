@@ -10,11 +10,10 @@ import { InvalidDataError } from '../schema-format.ts'
 import { isWrapperName } from './builtin-sources.ts'
 import { STRING_FORMS } from './json-strings.ts'
 import type { Linker } from './linker.ts'
-import { excerpt, fieldOf, messageOf, type Field, type Message } from './model.ts'
+import { excerpt, fieldOf, isBuiltin, messageOf, type Field, type Message } from './model.ts'
 import { convertField, entriesOf, invalidValue, ValueReader } from './plain-values.ts'
 import { nameOrValue, type Scalar } from './scalars.ts'
 import {
-  BUILTIN_PREFIX,
   checkValueDepth,
   decodeMessage,
   encodeMessage,
@@ -180,6 +179,8 @@ function parseString({ type }: Field, text: string): unknown {
   return isNumber ? Number(text) : text
 }
 
+const namesAndDefaults = new WeakMap<Message, string>()
+
 class JsonWriter {
   readonly #types: Linker
   readonly #budget = new FieldBudget()
@@ -193,17 +194,25 @@ class JsonWriter {
   }
 
   skim(message: Message, values: WireMessage): string {
-    if (message.fullName.startsWith(BUILTIN_PREFIX)) {
-      return printRecordJson(this.#writeMessage(message, values, 0))
-    }
+    if (isBuiltin(message)) return printRecordJson(this.#writeMessage(message, values, 0))
 
-    let text = ''
-    for (const field of message.fields) {
-      // Only a map shows an absent message, and the default of a recursive one has no end.
-      const isAbsent = !values.has(field.number) && message.mapEntry === null
-      const value = isAbsent && messageOf(field) !== null ? [] : valueOrDefault(values, field)
-      text += ` ${jsonKeyOf(message, field)} ${this.#skimValue(field, value)}`
+    let text = namesAndDefaults.get(message) ?? this.#skimDefaults(message)
+    for (const [number, value] of values) {
+      text += ` ${this.#skimValue(fieldOf(message, number), value)}`
     }
+    return text
+  }
+
+  #skimDefaults(message: Message): string {
+    const words = message.fields.flatMap((field) => {
+      // Only a map shows an absent message, and the default of a recursive one has no end.
+      const hasDefault = message.mapEntry !== null || messageOf(field) === null
+      const value = hasDefault ? valueOrDefault(new Map(), field) : []
+      return [jsonKeyOf(message, field), this.#skimValue(field, value)]
+    })
+
+    const text = words.join(' ')
+    namesAndDefaults.set(message, text)
     return text
   }
 

@@ -224,6 +224,10 @@ export function messageOf({ type }: Field): Message | null {
   return typeof type === 'object' && type.kind === 'message' ? type : null
 }
 
+export function isBuiltin({ fullName }: Message): boolean {
+  return fullName.startsWith('google.protobuf.')
+}
+
 export function isPackable(field: Field): boolean {
   const { label, type } = field
   return label === 'repeated' && type !== 'string' && type !== 'bytes' && messageOf(field) === null

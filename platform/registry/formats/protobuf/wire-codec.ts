@@ -10,7 +10,14 @@ import {
 } from '../../../../src/base/data-loss.ts'
 import { lazyPackage } from '../../../../src/base/lazy-package.ts'
 import { InvalidDataError, MAX_VALUE_DEPTH } from '../schema-format.ts'
-import { isPackable, messageOf, type Field, type Message, type ScalarType } from './model.ts'
+import {
+  isBuiltin,
+  isPackable,
+  messageOf,
+  type Field,
+  type Message,
+  type ScalarType,
+} from './model.ts'
 import { defaultOf, type Scalar } from './scalars.ts'
 
 /** The fields that are set, by number. A map field is a list of entry messages. */
@@ -18,8 +25,6 @@ export type WireMessage = Map<number, WireValue>
 export type WireValue = Scalar | WireMessage | WireValue[]
 
 const protobuf = lazyPackage<typeof Protobuf>('protobufjs/minimal.js')
-
-export const BUILTIN_PREFIX = 'google.protobuf.'
 
 const VARINT = 0
 const FIXED64 = 1
@@ -79,8 +84,8 @@ export function encodeMessage(
 }
 
 /**
- * Skips and reports unknown fields. `skipsStrings` also skips the strings, except in Google's types,
- * whose JSON depends on them. Throws `InvalidDataError`.
+ * Skips and reports unknown fields. `skipsStrings` also skips the strings that are not required,
+ * except in Google's types, whose JSON depends on them. Throws `InvalidDataError`.
  */
 export function decodeMessage(
   message: Message,
@@ -170,6 +175,8 @@ class Decoder {
     const reader = this.#reader
     checkValueDepth(this.path.length)
     this.#budget.spend(message.fields.length + 1)
+
+    const skipsStrings = this.#skipsStrings && !isBuiltin(message)
     for (;;) {
       if (endTag === null && reader.pos >= reader.len) break
       const tag = reader.tag()
@@ -179,11 +186,16 @@ class Decoder {
       if (field === undefined || (!isPacked && (tag & 7) !== wireTypeOf(field))) {
         reader.skipType(tag & 7, 0, tag >>> 3)
         // Descriptors are not record data, and their options routinely have unknown fields.
-        if (!message.fullName.startsWith(BUILTIN_PREFIX)) {
+        if (!isBuiltin(message)) {
           reportLoss(`Protobuf fields that ${message.fullName} does not declare were dropped`)
         }
         continue
       }
+      if (skipsStrings && field.type === 'string' && field.label !== 'required') {
+        reader.skip(reader.size())
+        continue
+      }
+
       this.path.push(field.name)
       this.#readField(field, values, isPacked)
       this.path.pop()
@@ -220,10 +232,6 @@ class Decoder {
   #readValue(field: Field, previous?: WireValue): WireValue {
     const { type } = field
     const reader = this.#reader
-    if (type === 'string' && this.#skipsStrings && !field.fullName.startsWith(BUILTIN_PREFIX)) {
-      reader.skipType(DELIMITED)
-      return ''
-    }
     if (type === 'string') {
       return field.verifiesUtf8 ? reader.stringVerify() : this.#readUnverifiedString()
     }
