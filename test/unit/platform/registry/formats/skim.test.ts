@@ -19,10 +19,10 @@ const SCHEMAS = {
     fields: Object.entries(AVRO_FIELDS).map(([name, type]) => ({ name, type })),
   }),
   PROTOBUF: `syntax = "proto2";
-    enum State { OPEN = 0; PAID = 1; }
+    enum order_state { OPEN = 0; PAID = 1; }
     message Order {
       optional sint64 id = 1; optional float ratio = 2; optional bytes raw = 3;
-      optional State state = 4; repeated string notes = 5; map<string, double> prices = 6;
+      optional order_state state = 4; repeated string notes = 5; map<string, double> prices = 6;
       optional Order parent = 7; optional string home_city = 8 [default = "Lisbon"];
     }`,
 }
