@@ -121,9 +121,13 @@ async function app({ cluster, signal }: AppContext, { state, nowMs }: Run): Prom
   }
 }
 
-/** Each line keeps its newline, so that an incomplete line does not match. */
 function readLines({ dataDir }: Cluster, file: 'source' | 'sink'): readonly string[] {
-  return readFileSync(`${dataDir}/${file}.txt`, 'utf8').split(/(?<=\n)/)
+  return splitLines(readFileSync(`${dataDir}/${file}.txt`, 'utf8'))
+}
+
+/** Each line keeps its newline, so that an incomplete line does not match. A sink on Windows writes CRLF. */
+export function splitLines(text: string): readonly string[] {
+  return text.replaceAll('\r\n', '\n').split(/(?<=\n)/)
 }
 
 async function checkPipeline(cluster: Cluster): Promise<string> {

@@ -24,7 +24,7 @@ export function fileSource({ scratch }: SystemPlan): ExternalSystem {
 export function fileSink({ scratch }: SystemPlan): ExternalSystem {
   const { path, ...file } = scratchFile(scratch, 'sink.txt')
   // The last line may be incomplete.
-  const list = () => readFileSync(path, 'utf8').split('\n').slice(0, -1).map(entryOf)
+  const list = () => readFileSync(path, 'utf8').split(/\r?\n/).slice(0, -1).map(entryOf)
   return { isHarmless: true, scratch: () => ({ ...file, sink: { name: 'the file', list } }) }
 }
 

@@ -1,5 +1,8 @@
 import { expect, it } from 'vitest'
-import { checkLines } from '../../../../../scenarios/catalogue/replication/failover.scenario.ts'
+import {
+  checkLines,
+  splitLines,
+} from '../../../../../scenarios/catalogue/replication/failover.scenario.ts'
 
 const check = (sink: string): string => checkLines('abcd'.split(''), sink.split(''))
 
@@ -21,4 +24,11 @@ it.each([
   ['acabcd', '1 out of order, first "b"'],
 ])('rejects the sink lines "%s"', (sink, problem) => {
   expect(() => check(sink)).toThrow(problem)
+})
+
+it('accepts a sink file with CRLF, unless its last line is incomplete', () => {
+  const source = splitLines('a\nb\n')
+
+  expect(checkLines(source, splitLines('a\r\nb\r\n'))).toBe('2 lines')
+  expect(() => checkLines(source, splitLines('a\r\nb\r'))).toThrow('1 missing')
 })
