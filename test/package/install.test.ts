@@ -7,8 +7,14 @@ import { installNpmPackages } from '../../fixture/launch/npm-packages.ts'
 import { ENTRY_POINTS, manifest, ROOT } from '../../tools/build/manifest.ts'
 import { readSbom } from '../../tools/build/sbom.ts'
 import { brokenLinks, missingPaths, PAGE_PATH } from '../support/markdown-links.ts'
+import { diskUsageBytes } from './support/disk-usage.ts'
 import { UserProject } from './support/user-project.ts'
 import { pinned, tarball, workspace } from './support/workspace.ts'
+
+/** A download of this size takes about two seconds at 50 Mbit/s. */
+const MAX_TARBALL_BYTES = 12e6
+/** Every project and CI cache holds a copy. Features fit, but the connectors' drivers would not. */
+const MAX_INSTALLED_BYTES = 75e6
 
 async function expectWorkingPackage(project: UserProject) {
   expect(project.read(`node_modules/kafkette/${manifest.types}`)).toContain('startCluster')
@@ -21,17 +27,24 @@ async function expectWorkingPackage(project: UserProject) {
 }
 
 describe('installation', () => {
-  it('adds few packages and megabytes, and has no install script or other warning', async () => {
+  it('has no install script or other warning', async () => {
     const project = await UserProject.install()
-    const output = readFileSync(workspace('install.log'), 'utf8')
-    expect(output).not.toMatch(/warn/i)
-    expect(Number(/^added (\d+) packages/m.exec(output)?.[1])).toBeLessThanOrEqual(12)
+    expect(readFileSync(workspace('install.log'), 'utf8')).not.toMatch(/warn/i)
     expect(project.read('package-lock.json')).not.toContain('hasInstallScript')
-    const files = globSync('node_modules/**', { cwd: project.path })
-      .map((file) => statSync(join(project.path, file)))
-      .filter((file) => file.isFile())
-    expect(files.length).toBeLessThan(2100)
-    expect(files.reduce((sum, { size }) => sum + size, 0)).toBeLessThan(45e6)
+  })
+
+  it('is a small download, and adds only the direct dependencies and their binaries', async () => {
+    const modules = join((await UserProject.install()).path, 'node_modules')
+    expect(statSync(tarball()).size).toBeLessThan(MAX_TARBALL_BYTES)
+    expect(diskUsageBytes(modules)).toBeLessThan(MAX_INSTALLED_BYTES)
+
+    const libraries = globSync(['*/package.json', '@*/*/package.json'], { cwd: modules })
+      .map((file) => readFileSync(join(modules, file), 'utf8'))
+      .map((text) => JSON.parse(text) as { name: string; cpu?: string[] })
+      .filter(({ cpu }) => cpu === undefined)
+    expect(libraries.map(({ name }) => name).sort()).toEqual(
+      ['kafkette', ...Object.keys(manifest.dependencies)].sort(),
+    )
   })
 
   it('pins the prebuilt addons to the versions of the bundled libraries that load them', () => {

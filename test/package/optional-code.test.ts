@@ -26,8 +26,11 @@ import { fetchRaw, messageSet, produceRaw } from '../support/client/message-sets
 import { eventually } from '../support/eventually.ts'
 import { UserProject } from './support/user-project.ts'
 
-/** What a default cluster may load: a little more than it does. */
-const BUDGET = { bytes: 1_640_000, files: 11, modules: 471 }
+/**
+ * Every test file that starts a cluster pays for loading this code, about 1.6 MB. The limit leaves
+ * room for fixes to the broker; the other tests here keep whole components out.
+ */
+const MAX_LOADED_BYTES = 2_000_000
 
 interface LoadedCode {
   readonly files: readonly { name: string; bytes: number; neededBy: readonly string[] }[]
@@ -61,24 +64,22 @@ describe('a default cluster', () => {
     ).toEqual(['fixture/diagnosis/diagnoser.ts', 'fixture/test-failures/detect-runner.ts'])
   })
 
-  it('stays within its budget of bytes, files and source modules', () => {
-    const { files, modules } = loaded
-    const bytes = files.reduce((sum, file) => sum + file.bytes, 0)
-    const used = { bytes, files: files.length, modules: modules.length }
-    const idle = modules.filter(({ isIdle }) => isIdle).sort((a, b) => b.bytes - a.bytes)
+  it('loads no connector, Streams, chaos runner, lesson or command', () => {
+    const component = /^(connect\/(bundled|check)|platform\/streams|scenarios|teaching|bench|cli)\//
+    expect(loaded.modules.filter(({ path }) => component.test(path))).toEqual([])
+  })
+
+  it('loads little code', () => {
+    const bytes = loaded.files.reduce((sum, file) => sum + file.bytes, 0)
+    const idle = loaded.modules.filter(({ isIdle }) => isIdle).sort((a, b) => b.bytes - a.bytes)
     const advice = [
-      `A default cluster loads ${JSON.stringify(used)}, and its budget is ${JSON.stringify(BUDGET)}.`,
-      'Add the files that it does not run to tools/build/optional-code.ts. Raise BUDGET only for',
-      'code that every cluster runs. The largest files that it never calls:',
+      'Add the files that a default cluster does not run to tools/build/optional-code.ts.',
+      'The largest files that it never calls:',
       ...idle.slice(0, 15).map((module) => `  ${module.path} (${module.bytes} bytes)`),
       'After a build, "node test/package/programs/loaded-code.mjs" lists everything.',
     ].join('\n')
-    for (const key of ['bytes', 'files', 'modules'] as const) {
-      expect(used[key], `${key}: ${advice}`).toBeLessThanOrEqual(BUDGET[key])
-      expect(used[key], `Lower BUDGET.${key}, or it will let the next feature in`).toBeGreaterThan(
-        BUDGET[key] * 0.95,
-      )
-    }
+
+    expect(bytes, `Loaded bytes. ${advice}`).toBeLessThan(MAX_LOADED_BYTES)
   })
 })
 

@@ -1,10 +1,11 @@
-import { globSync, readFileSync, statSync } from 'node:fs'
+import { globSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { beforeAll, describe, expect, it } from 'vitest'
 import { ROOT } from '../../tools/build/manifest.ts'
 import { readSbom } from '../../tools/build/sbom.ts'
 import { checkBinaries } from '../../tools/standalone/binaries.ts'
 import { HOST_TARGET, TARGETS } from '../../tools/standalone/targets.ts'
+import { diskUsageBytes } from './support/disk-usage.ts'
 import { copyStandalone, pathWithoutNode } from './support/standalone.ts'
 import { UserProject } from './support/user-project.ts'
 
@@ -118,11 +119,8 @@ describe('the self-contained build', () => {
 
   it('stays quick to unpack', async () => {
     const root = await copyStandalone(join(project.path, 'unused'))
-    const files = globSync('package/**', { cwd: root })
-      .map((file) => statSync(join(root, file)))
-      .filter((file) => file.isFile())
-    expect(files.length).toBeLessThan(850)
-    expect(files.reduce((sum, { size }) => sum + size, 0)).toBeLessThan(36e6)
+    // The bindings unpack the build on first use. Node, at about 120 MB, should dominate that wait.
+    expect(diskUsageBytes(join(root, 'package'))).toBeLessThan(60e6)
   })
 
   it('fails the binary check of every other target', () => {
