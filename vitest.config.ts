@@ -1,7 +1,7 @@
 import { availableParallelism } from 'node:os'
 import { defineConfig } from 'vitest/config'
 import { speedUpProcesses } from './tools/build/current-main.ts'
-import { LONG_TAG } from './tools/tests/tiers.ts'
+import { CORE_TAG, LONG_TAG } from './tools/tests/tiers.ts'
 
 speedUpProcesses()
 
@@ -40,7 +40,7 @@ const project = (name: string, include: readonly string[], more = {}) => ({
     hookTimeout: 60_000,
     expect: { poll: { timeout: 30_000 } },
     setupFiles: SETUP,
-    tags: [{ name: LONG_TAG, timeout: LOW_PRIORITY_TIMEOUT_MS }],
+    tags: [{ name: LONG_TAG, timeout: LOW_PRIORITY_TIMEOUT_MS }, { name: CORE_TAG }],
     execArgv: NODE_FLAGS,
     // No module of ours keeps state, so a worker's files can share their imports.
     isolate: false,

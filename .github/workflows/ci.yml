@@ -15,7 +15,7 @@ concurrency:
   cancel-in-progress: ${{ github.event_name == 'pull_request' }}
 
 jobs:
-  # .ci/run names the steps, so a new step gets a job without a change to this file.
+  # .ci/run names the steps of both lists, so a new step gets a job without a change to this file.
   plan:
     runs-on: ubuntu-24.04
     timeout-minutes: 5
@@ -28,7 +28,7 @@ jobs:
       - id: list
         shell: bash
         run: |
-          names=$(.ci/run --list | grep '^Steps: ' | cut -d ' ' -f 2- | sed 's/ /","/g')
+          names=$(.ci/run --list | sed -nE 's/^(Default|Additional) steps: //p' | xargs | sed 's/ /","/g')
           echo "steps=[\"$names\"]" >>"$GITHUB_OUTPUT"
 
   linux:
@@ -61,7 +61,7 @@ jobs:
           STEP: ${{ matrix.step }}
 
   other-platforms:
-    name: npm test (${{ matrix.os }})
+    name: failover and npm test (${{ matrix.os }})
     runs-on: ${{ matrix.os }}
     timeout-minutes: 30
     strategy:
@@ -69,8 +69,6 @@ jobs:
       matrix:
         os: [macos-latest, windows-latest]
     steps:
-      - name: Keep line endings, because tests compare generated files
-        run: git config --global core.autocrlf false
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
@@ -79,4 +77,5 @@ jobs:
           node-version: 24
           cache: npm
       - run: npm ci
+      - run: npm run scenario failover
       - run: npm test

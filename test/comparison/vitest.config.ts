@@ -1,12 +1,15 @@
 // These suites run Apache Kafka, which needs Java and Maven, so `npm test` does not include them.
 import { defineConfig } from 'vitest/config'
 import { speedUpProcesses } from '../../tools/build/current-main.ts'
+import { CORE_TAG } from '../../tools/tests/tiers.ts'
 
 speedUpProcesses()
 
 export default defineConfig({
   test: {
     reporters: ['./tools/tests/reporter.ts'],
+    setupFiles: ['test/support/tiers/cpu-time.ts'],
+    tags: [{ name: CORE_TAG }],
     include: ['test/comparison/**/*.test.ts'],
     testTimeout: 120_000,
     // A hook that records Apache Kafka's responses runs all of its cases.

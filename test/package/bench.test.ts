@@ -2,9 +2,10 @@
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
+import { CORE } from '../support/tiers/core-tests.ts'
 import { UserProject } from './support/user-project.ts'
 
-it('measures latency with kafkajs, and writes the page', async () => {
+it('measures latency with kafkajs, and writes the page', CORE, async () => {
   const project = await UserProject.shared()
   const output = await project.run(
     'kafkette bench latency --client kafkajs --warm-up 0 --runs 1 --duration 100ms --html report.html',

@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import { expect, it } from 'vitest'
 import { ROOT } from '../../tools/build/manifest.ts'
 import { PATIENCE_MS } from '../support/eventually.ts'
+import { CORE } from '../support/tiers/core-tests.ts'
 import { UserProject } from './support/user-project.ts'
 import { pinned, tarball } from './support/workspace.ts'
 
@@ -87,7 +88,7 @@ it('examples/connector-package runs as a plugin of a worker', async () => {
   await expect.poll(() => project.read('warnings.txt')).toMatch(/^Ulm: -?\d/m)
 })
 
-it('every example has a test', () => {
+it('every example has a test', CORE, () => {
   const here = [...SUITES.map(([name]) => name), 'mocha-kafkajs', 'nestjs', 'connect']
   const elsewhere = [
     'vitest-kafkajs',

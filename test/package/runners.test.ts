@@ -1,6 +1,7 @@
 // Runs the projects in test/runners, and the runner examples, with each supported runner version.
 import { beforeAll, describe, expect, it } from 'vitest'
 import { PATIENCE_MS } from '../support/eventually.ts'
+import { CORE } from '../support/tiers/core-tests.ts'
 import { expectDiagnoses } from './support/diagnosed-tests.ts'
 import { UserProject } from './support/user-project.ts'
 import { pinned } from './support/workspace.ts'
@@ -16,7 +17,7 @@ function withTests(project: UserProject) {
   return project
 }
 
-describe('node:test', () => {
+describe('node:test', CORE, () => {
   it.each([22, 24, 26] as const)('isolates tests from each other on Node %i', async (node) => {
     const project = withTests(await UserProject.shared(node))
     const output = await project.run(
@@ -63,7 +64,12 @@ describe('node:test', () => {
   })
 })
 
-describe.each(['3.0.9', '3.2.7', '4.1.12', '5.1.0'])('vitest %s', (version) => {
+describe.each(['3.0.9', '3.2.7', '4.1.12'])('vitest %s', defineVitestTests)
+describe.each(['5.1.0'])('vitest %s', CORE, defineVitestTests)
+describe.each([['29.7.0', '29.5.14']])('jest %s', defineJestTests)
+describe.each([['30.5.2', '30.0.0']])('jest %s', CORE, defineJestTests)
+
+function defineVitestTests(version: string) {
   let project: UserProject
   const vitest = (root: string) => project.run(`vitest run ${TIMEOUT} --root ${root}`)
   beforeAll(async () => {
@@ -116,12 +122,9 @@ describe.each(['3.0.9', '3.2.7', '4.1.12', '5.1.0'])('vitest %s', (version) => {
     const files = 'examples/vitest-kafkajs/orders.test.mts runners/vitest/isolation.test.ts'
     expect(await project.run(`tsc ${flags} ${files}`)).toBe('')
   })
-})
+}
 
-describe.each([
-  ['29.7.0', '29.5.14'],
-  ['30.5.2', '30.0.0'],
-])('jest %s', (version, typesVersion) => {
+function defineJestTests(version: string, typesVersion: string) {
   let project: UserProject
   const jest = async (directory: string, flags = '', code = 0) => {
     const output = await project.run(`cd ${directory} && jest ${TIMEOUT} ${flags}`, code)
@@ -174,4 +177,4 @@ describe.each([
   it('supports ts-jest with CommonJS output', async () => {
     expect(await jest('runners/ts-jest')).toMatch(/^Tests: +1 passed, 1 total$/m)
   })
-})
+}

@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import { describe, it } from 'vitest'
 import { MUTANTS } from '../../scenarios/campaigns/mutants/mutants.ts'
 import { ROOT } from '../../tools/build/manifest.ts'
+import { CORE } from '../support/tiers/core-tests.ts'
 import { runChaosExample } from './support/chaos-example.ts'
 import { UserProject } from './support/user-project.ts'
 
@@ -45,7 +46,7 @@ it('runs the built-in scenarios in the simulator and on processes', async ({ exp
   expect(JSON.parse(installed!)).toMatchObject({ verdict: 'pass', seed: 2, traceHash })
 })
 
-it('runs a copy of the failover scenario', async ({ expect }) => {
+it('runs a copy of the failover scenario', CORE, async ({ expect }) => {
   const project = await UserProject.shared()
   const source = readFileSync(
     join(ROOT, 'scenarios/catalogue/replication/failover.scenario.ts'),
@@ -58,7 +59,7 @@ it('runs a copy of the failover scenario', async ({ expect }) => {
   expect(await project.run('kafkette scenario ./my.scenario.ts')).toMatch(/^verdict: pass$/m)
 })
 
-it('has no mutants, and says so when a negative control needs one', async ({ expect }) => {
+it('has no mutants, and says so when a negative control needs one', CORE, async ({ expect }) => {
   const project = await UserProject.shared()
   const dist = join(project.path, 'node_modules/kafkette/dist')
   const code = globSync('**/*.{js,cjs}', { cwd: dist })

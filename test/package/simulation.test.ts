@@ -2,6 +2,7 @@ import { existsSync } from 'node:fs'
 import type { Debugger } from 'node:inspector'
 import { join } from 'node:path'
 import { beforeAll, describe, expect, it } from 'vitest'
+import { CORE } from '../support/tiers/core-tests.ts'
 import { InspectorClient } from './support/inspector-client.ts'
 import { UserProject } from './support/user-project.ts'
 import { tarball } from './support/workspace.ts'
@@ -24,7 +25,7 @@ describe('examples/simulation', () => {
     report = await project.run(`${SEARCH} --protocol 2.8 --shrink 5m -- node billing.mts`, 1)
   })
 
-  it('names the lines of the bug, and creates no database', () => {
+  it('names the lines of the bug, and creates no database', CORE, () => {
     expect(report).toMatch(BILLING_LINES)
     expect(existsSync(join(project.path, 'billing.db'))).toBe(false)
   })

@@ -2,6 +2,7 @@
 // mode also needs Java, Maven and Python, and the `dashboard` mode Chromium and Prometheus, so they
 // are not part of `npm test`.
 import { defineConfig } from 'vitest/config'
+import { CORE_TAG } from '../../tools/tests/tiers.ts'
 
 const LANGUAGES = [
   'test/package/languages.test.ts',
@@ -15,6 +16,8 @@ const SUITES: Readonly<Record<string, string[]>> = {
 export default defineConfig(({ mode }) => ({
   test: {
     reporters: ['./tools/tests/reporter.ts'],
+    setupFiles: ['test/support/tiers/cpu-time.ts'],
+    tags: [{ name: CORE_TAG }],
     include: SUITES[mode] ?? ['test/package/*.test.ts'],
     exclude: mode === 'languages' ? [] : LANGUAGES,
     globalSetup: ['test/package/support/global-setup.ts'],

@@ -1,6 +1,6 @@
 import { MinimalReporter } from 'vitest/node'
 import type { TestCase, TestModule, TestSpecification } from 'vitest/node'
-import { includesTest, LONG_TAG, mayHaveLongTests, TIERS, type Tier } from './tiers.ts'
+import { CORE_TAG, includesTest, LONG_TAG, mayHaveLongTests, TIERS, type Tier } from './tiers.ts'
 
 const LISTED_FILES = 5
 const LISTED_SKIPS = 10
@@ -62,16 +62,18 @@ export default class Reporter extends MinimalReporter {
 
   #summarize(modules: readonly TestModule[], unhandledCount: number): string[] {
     const { tiers = TIERS } = this.ctx.getProvidedContext()
+    const { tagsFilter = [] } = this.ctx.config
+    const tests = modules
+      .flatMap((module) => [...module.children.allTests()])
+      .filter((test) => !isInOtherPart(test, tagsFilter))
+
     const {
       passed = [],
       failed = [],
       skipped = [],
       pending = [],
       orphaned = [],
-    } = Object.groupBy(
-      modules.flatMap((module) => [...module.children.allTests()]),
-      (test) => classify(test, tiers),
-    )
+    } = Object.groupBy(tests, (test) => classify(test, tiers))
     if (orphaned.length > 0) process.exitCode = 1
 
     // An import or a hook can fail without failing any test.
@@ -97,6 +99,11 @@ export default class Reporter extends MinimalReporter {
       `${passed.length} passed, ${failedCount} failed, ${notRun.length} skipped`,
     ]
   }
+}
+
+/** CI runs the core and the rest of a suite as two steps, and neither has skipped the other's tests. */
+function isInOtherPart(test: TestCase, tagsFilter: readonly string[]): boolean {
+  return tagsFilter.includes(test.tags.includes(CORE_TAG) ? `!${CORE_TAG}` : CORE_TAG)
 }
 
 /** An orphaned test is one that `npm test` leaves out and `test:sim` would not find. */

@@ -2,6 +2,8 @@ import { existsSync, readFileSync } from 'node:fs'
 
 /** The tag of the deterministic tests that `npm test` leaves to `npm run test:sim`. */
 export const LONG_TAG = 'long'
+/** In a suite outside the tiers, the tag of the tests that `.ci/run` does not leave to `--all`. */
+export const CORE_TAG = 'core'
 
 /** A part of the test suite, named after its npm script. Each test is in exactly one tier. */
 export interface Tier {

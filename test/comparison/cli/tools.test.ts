@@ -1,6 +1,7 @@
 // Runs every command line in cases.ts with our tools against an Apache Kafka cluster, and compares
 // the output and exit codes with those of Apache Kafka's tools, which are recorded on another
 // cluster. Run with `npm run compare:cli`. KAFKETTE_TOOL=topics,configs selects tools.
+// @module-tag core
 import { beforeAll, describe, expect, it, onTestFinished } from 'vitest'
 import { realPorts } from '../../../fixture/launch/real-ports.ts'
 import { LagMonitor } from '../../../platform/monitor/index.ts'

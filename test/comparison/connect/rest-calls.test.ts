@@ -9,6 +9,7 @@
 // only the digest of a validation differs, KAFKETTE_RECORD=1 shows the whole difference.
 //
 // Run with `npm run compare:connect`. KAFKETTE_CASE=offsets selects the cases that contain that word.
+// @module-tag core
 import { isDeepStrictEqual } from 'node:util'
 import { beforeAll, describe, expect, it } from 'vitest'
 import { ApacheKafka } from '../../../fixture/launch/apache-kafka/apache-kafka.ts'

@@ -1,6 +1,7 @@
 // Apache Kafka's MirrorMaker and Kafkette's run the same mm2.properties on two copies of the same
 // clusters, and then take over from each other. The tests build on one another. The state of Java's
 // copy is recorded, so a replay has only Kafkette's copy. Skipped without Java and Maven.
+// @module-tag core
 import { join } from 'node:path'
 import { afterAll, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest'
 import { kafketteDistribution } from '../../../fixture/launch/process/distribution.ts'

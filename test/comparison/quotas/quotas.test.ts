@@ -1,5 +1,6 @@
 // Sends the same requests over quota to Apache Kafka and Kafkette, and compares the outcomes.
 // Apache Kafka's are recorded.
+// @module-tag core
 import { expect, it, vi } from 'vitest'
 import { ApacheKafka } from '../../../fixture/launch/apache-kafka/apache-kafka.ts'
 import { LocalCluster } from '../../../fixture/launch/process/local-cluster.ts'

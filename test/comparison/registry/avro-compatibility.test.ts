@@ -1,5 +1,6 @@
 // Compares compatibility verdicts and canonical texts with Apache Avro's Java library. A digest of its
 // verdicts is recorded, and it runs again to explain a difference.
+// @module-tag core
 import { readFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { isDeepStrictEqual } from 'node:util'

@@ -1,5 +1,6 @@
 // Kafkette must respond to SASL exchanges, and to the logins of four clients with each mechanism, as
 // Apache Kafka does. Apache Kafka's side is recorded. Needs confluent-kafka for python3.
+// @module-tag core
 import { spawnSync } from 'node:child_process'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'

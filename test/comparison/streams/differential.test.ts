@@ -3,6 +3,7 @@
 // and Java runs again to explain a difference. For a longer campaign, which always runs Java:
 //
 //   STREAMS_SEEDS=100 STREAMS_FIRST_SEED=2 npm run compare:streams -- -t differential
+// @module-tag core
 import { beforeAll, describe, expect, it } from 'vitest'
 import { removeDirectory } from '../../../src/real/data-directory.ts'
 import { ApacheKafka } from '../../../fixture/launch/apache-kafka/apache-kafka.ts'

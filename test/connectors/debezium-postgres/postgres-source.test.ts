@@ -1,3 +1,4 @@
+// @module-tag core
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest'
 import { startPostgres } from '../../../fixture/launch/servers/database-servers.ts'
 import { PASSWORD, type ExternalServer } from '../../../fixture/launch/servers/external-server.ts'

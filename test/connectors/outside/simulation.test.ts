@@ -10,6 +10,7 @@ import {
   type SimulationOptions,
 } from '../../../scenarios/chaos/index.ts'
 import type { HookCommand, SqlSink } from '../../../scenarios/chaos/scenario.ts'
+import { CORE } from '../../support/tiers/core-tests.ts'
 import { startRedis } from './redis-server.ts'
 
 const SEARCH = { pairs: 0, sample: 1, kinds: ['app-kill'], shrink: 0 } as const
@@ -64,16 +65,20 @@ describe('a simulated service with PostgreSQL', () => {
     return () => db.end().finally(() => server.stop())
   })
 
-  it('loses a record between two statements, and replays exactly in another process', async () => {
-    const found = await findViolation(scenarioOf())
-    expect(found.message).toContain('was lost')
-    expect(found.message).toMatch(lines)
-    expect(found.replay.difference).toBeNull()
+  it(
+    'loses a record between two statements, and replays exactly in another process',
+    CORE,
+    async () => {
+      const found = await findViolation(scenarioOf())
+      expect(found.message).toContain('was lost')
+      expect(found.message).toMatch(lines)
+      expect(found.replay.difference).toBeNull()
 
-    const again = await findViolation(scenarioOf(), { replay: found.replay.value, onOutput() {} })
-    expect(again.message).toMatch(lines)
-    expect(again.replay).toEqual(found.replay)
-  })
+      const again = await findViolation(scenarioOf(), { replay: found.replay.value, onOutput() {} })
+      expect(again.message).toMatch(lines)
+      expect(again.replay).toEqual(found.replay)
+    },
+  )
 
   it('passes with one transaction, also if a paused instance holds its lock', async () => {
     await db.query(COUNT_CONFLICTS)

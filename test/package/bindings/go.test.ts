@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { beforeAll, expect, it } from 'vitest'
 import { ROOT } from '../../../tools/build/manifest.ts'
 import { copyGoModule } from '../../../tools/release/artifacts.ts'
+import { CORE } from '../../support/tiers/core-tests.ts'
 import { readExample, writeFiles } from '../support/guide.ts'
 import { copyStandalone, pathWithoutNode } from '../support/standalone.ts'
 import { UserProject } from '../support/user-project.ts'
@@ -45,7 +46,7 @@ beforeAll(async () => {
     go mod tidy`)
 })
 
-it('runs the example and the guide without Node', async () => {
+it('runs the example and the guide without Node', CORE, async () => {
   const output = await project.run(`
     export PATH='${await pathWithoutNode()}'
     export KAFKETTE_EXECUTABLE='${await copyStandalone(project.path)}/kafkette'
@@ -76,7 +77,7 @@ it('passes its own tests, and follows the OpenAPI document', async () => {
   expect(engine.routes()).toEqual(expect.arrayContaining([...ROUTES, ...others]))
 })
 
-it('has no dependencies, and passes gofmt, go vet and staticcheck', async () => {
+it('has no dependencies, and passes gofmt, go vet and staticcheck', CORE, async () => {
   expect(await project.run('go list -C kafkette/bindings/go -m all')).toBe('kafkette\n')
   expect(await project.run('gofmt -d kafkette guide')).toBe('')
   // With -race, vet reuses the build cache of the other tests.

@@ -6,6 +6,7 @@ import { beforeAll, expect, it } from 'vitest'
 import { manifest, ROOT } from '../../../tools/build/manifest.ts'
 import { buildJar } from '../../../tools/release/artifacts.ts'
 import { directoryName, HOST_TARGET } from '../../../tools/standalone/targets.ts'
+import { CORE } from '../../support/tiers/core-tests.ts'
 import { readExample, writeFiles } from '../support/guide.ts'
 import { copyStandalone } from '../support/standalone.ts'
 import { UserProject } from '../support/user-project.ts'
@@ -113,7 +114,7 @@ it('unpacks once for concurrent JVMs, and ends each cluster with its JVM', async
   }
 })
 
-it('runs the example without Node or Spring, and includes the licenses', async () => {
+it('runs the example without Node or Spring, and includes the licenses', CORE, async () => {
   project.copy('examples/java', 'example')
   expect(project.read('example/src/test/java/OrdersTest.java')).toContain(
     GUIDE.blocks.find(({ language }) => language === 'java')?.text,

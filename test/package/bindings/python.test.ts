@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { beforeAll, expect, it } from 'vitest'
 import { manifest, ROOT } from '../../../tools/build/manifest.ts'
 import { buildWheel } from '../../../tools/release/artifacts.ts'
+import { CORE } from '../../support/tiers/core-tests.ts'
 import { readExample, writeFiles } from '../support/guide.ts'
 import { copyStandalone } from '../support/standalone.ts'
 import { UserProject } from '../support/user-project.ts'
@@ -44,7 +45,7 @@ beforeAll(async () => {
   )
 })
 
-it('runs the examples, the guide and the command without Node', async () => {
+it('runs the examples, the guide and the command without Node', CORE, async () => {
   project.copy('examples/python', 'examples')
   writeFiles(readExample('python'), project, 'guide')
   expect(await inVenv('command -v node || kafkette --version')).toBe(`${manifest.version}\n`)
@@ -69,7 +70,7 @@ it('passes its own tests, and follows the OpenAPI document', async () => {
   expect([...ROUTES, ...others].filter((route) => !engine.routes().includes(route))).toEqual([])
 })
 
-it('passes ruff and mypy --strict', async () => {
+it('passes ruff and mypy --strict', CORE, async () => {
   const output = await inVenv(`
     cd '${SOURCE}'
     ruff check --no-cache --config pyproject.toml . ../../examples/python

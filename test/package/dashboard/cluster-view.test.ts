@@ -1,6 +1,7 @@
 // The cluster view and the fault buttons of the installed package, in Chromium.
 import type { Page } from 'playwright-core'
 import { expect, it } from 'vitest'
+import { CORE } from '../../support/tiers/core-tests.ts'
 import { checkPage, openDrawer, openPage } from '../support/browser.ts'
 import { startDashboard } from '../support/dashboard.ts'
 
@@ -87,7 +88,7 @@ it('shows an isolated leader diverge, and truncate when the partition is undone'
   await checkPage(page, 'cluster-truncated')
 })
 
-it('injects, lists and undoes the other faults', async () => {
+it('injects, lists and undoes the other faults', CORE, async () => {
   const { url, control, kafka } = await startDashboard('--brokers 1')
   await control('PUT', 'topics/orders', { partitions: 1 })
   const page = await openCluster(url)

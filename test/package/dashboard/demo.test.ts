@@ -2,6 +2,7 @@
 import type { Page } from 'playwright-core'
 import { beforeAll, expect, it } from 'vitest'
 import { eventually } from '../../support/eventually.ts'
+import { CORE } from '../../support/tiers/core-tests.ts'
 import { checkPage, openPage } from '../support/browser.ts'
 import { UserProject } from '../support/user-project.ts'
 
@@ -49,7 +50,7 @@ async function predict(page: Page, choice: string) {
 const get = async (page: Page, path: string) =>
   (await page.request.get(`${url}/api/${path}`)).json() as Promise<unknown>
 
-it('opens on a moving cluster, whose clients end when the course starts', async () => {
+it('opens on a moving cluster, whose clients end when the course starts', CORE, async () => {
   await using own = (await UserProject.shared()).start('kafkette demo')
   await eventually(() => expect(own.output).toContain('bootstrap servers'))
   const page = await openPage(/http:\S+/.exec(own.output)![0], SMALL)

@@ -1,4 +1,5 @@
 // The flow view of the installed package, on a live cluster with kafkajs clients, in Chromium.
+// @module-tag core
 import { expect, it, onTestFinished } from 'vitest'
 import { checkPage, collectTexts, MARKUP, openPage } from '../support/browser.ts'
 import { startDashboard, waitForFirstMessage } from '../support/dashboard.ts'

@@ -1,3 +1,4 @@
+// @module-tag core
 import { expect, it } from 'vitest'
 import { checkPage, openDrawer, openPage } from '../support/browser.ts'
 import { startDashboard } from '../support/dashboard.ts'

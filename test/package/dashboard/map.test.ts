@@ -1,4 +1,5 @@
 // The map of the installed package, on a live cluster with kafkajs clients, in Chromium.
+// @module-tag core
 import type { Page } from 'playwright-core'
 import { expect, it, onTestFinished } from 'vitest'
 import { checkPage, MARKUP, openPage } from '../support/browser.ts'

@@ -6,6 +6,7 @@ import type { CourseStep } from '../../../fixture/observer/model/glossary.ts'
 import type { LessonSummary } from '../../../fixture/observer/model/lesson-state.ts'
 import { findUntaughtTerms, newTerms } from '../../../fixture/observer/model/taught.ts'
 import { Playground } from '../../../teaching/playground/playground.ts'
+import { CORE } from '../../support/tiers/core-tests.ts'
 import { checkPage } from '../support/browser.ts'
 import { findPictureProblems } from '../support/picture.ts'
 import {
@@ -46,7 +47,7 @@ const COVERED_PX = `document.querySelector('.lessons :is(.context, .explanation)
 
 const panel = (page: Page) => page.getByRole('region', { name: 'Lesson', exact: true })
 
-it('opens on a moving cluster, one sentence and one button', async () => {
+it('opens on a moving cluster, one sentence and one button', CORE, async () => {
   const page = await openPlayground()
   await whenStatus(page, 'Running')
   const picture = () => page.getByRole('main').innerText()

@@ -7,6 +7,7 @@ import type { Page } from 'playwright-core'
 import { expect, it, onTestFinished } from 'vitest'
 import { decodeLink, encodeLink } from '../../../teaching/playground/link.ts'
 import { performAction } from '../../support/playground/sandbox-panel.ts'
+import { CORE } from '../../support/tiers/core-tests.ts'
 import { checkPage, collectTexts, MARKUP, openPage } from '../support/browser.ts'
 import {
   button,
@@ -141,7 +142,7 @@ it('keeps the run in its URL across views, a reload and the back button', async 
   expect(await readTrace(page)).toEqual(inFlow)
 })
 
-it('runs a scenario to its verdict, from the catalogue and from a short link', async () => {
+it('runs a scenario to its verdict, from the catalogue and from a short link', CORE, async () => {
   const page = await openPlayground('?scenario=isr-shrink&seed=3')
   await expect.poll(() => seedOf(page)).toBe(3)
   await expect.poll(() => page.title()).toBe('isr-shrink · Kafkette')

@@ -2,6 +2,7 @@
 import { randomUUID } from 'node:crypto'
 import type { Page } from 'playwright-core'
 import { expect, it } from 'vitest'
+import { CORE } from '../../support/tiers/core-tests.ts'
 import events from '../../vectors/connect/debezium-events.json' with { type: 'json' }
 import { checkPage, MARKUP, openPage } from '../support/browser.ts'
 import { shareDashboard } from '../support/dashboard.ts'
@@ -42,7 +43,7 @@ async function search(page: Page, text: string) {
   await button(page, 'Search').click()
 }
 
-it('tails, pages and searches a topic', async () => {
+it('tails, pages and searches a topic', CORE, async () => {
   const page = await openTopic('orders', [])
   const produce = (records: unknown[]) =>
     dashboard().control('POST', 'topics/orders/records', { records })

@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import type { Page } from 'playwright-core'
 import { describe, expect, it } from 'vitest'
+import { CORE } from '../../support/tiers/core-tests.ts'
 import { checkPage, MARKUP, openDrawer, openPage } from '../support/browser.ts'
 import { waitForFirstMessage } from '../support/dashboard.ts'
 import { UserProject } from '../support/user-project.ts'
@@ -114,7 +115,7 @@ async function openLiveRun(url: string) {
 }
 
 describe('a trace', () => {
-  it('leads from the failure to the records, the failed request and the group', async () => {
+  it('leads from the failure to the records, the failed request and the group', CORE, async () => {
     const project = await UserProject.shared()
     project.write('failing.mjs', FAILING)
     const output = await project.run('KAFKETTE_TRACE=1 node failing.mjs')
@@ -163,7 +164,7 @@ describe('a replay', () => {
     expect(await page.getByRole('link', { name: 'Mirroring' }).count()).toBe(0)
   })
 
-  it('steps, scrubs and plays through an election and a truncation', async () => {
+  it('steps, scrubs and plays through an election and a truncation', CORE, async () => {
     const project = await UserProject.shared()
     await project.run('kafkette scenario zombie-leader --mode sim --html run.html')
     const page = await openDrawer(await open(project, 'run.html'))

@@ -1,4 +1,5 @@
 // The other views of the installed package, in Chromium. User text contains markup throughout.
+// @module-tag core
 import type { Page } from 'playwright-core'
 import { expect, it } from 'vitest'
 import { checkPage, MARKUP, openPage } from '../support/browser.ts'

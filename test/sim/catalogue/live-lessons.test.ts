@@ -14,6 +14,7 @@ import {
   runLive,
   startLive,
 } from '../../support/lessons/live-lessons.ts'
+import { CORE } from '../../support/tiers/core-tests.ts'
 
 vi.setConfig({ maxConcurrency: 8 })
 
@@ -185,7 +186,7 @@ describe.concurrent('the live lessons', () => {
     expect(runner.progress).toMatchObject({ phase: 'predicting', round: { number: 2 } })
   })
 
-  it('record an action, and keep the controller off the victim', async (context) => {
+  it('record an action, and keep the controller off the victim', CORE, async (context) => {
     const { expect } = context
     const { k, source, live, runner } = await startLive(context)
     runner.start('failover')

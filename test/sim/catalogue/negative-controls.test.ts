@@ -1,6 +1,7 @@
 // A negative control runs a scenario with a weaker setting or a mutant, and must fail as expected.
 import { expect, it } from 'vitest'
 import { runNegativeControl } from '../../../scenarios/catalogue/lib/negative-controls.ts'
+import { coreIf } from '../../support/tiers/core-tests.ts'
 import { CHOICE, SIMULATED } from './simulated.ts'
 
 const CONTROLS = SIMULATED.flatMap((scenario) =>
@@ -9,7 +10,10 @@ const CONTROLS = SIMULATED.flatMap((scenario) =>
 
 for (const { scenario, control } of CONTROLS) {
   // A mutant runs in its own process, so these tests can run concurrently.
-  const options = { concurrent: control.mutant !== undefined }
+  const options = {
+    concurrent: control.mutant !== undefined,
+    ...coreIf(scenario.name === 'stale-hw'),
+  }
   it(`${scenario.name} fails with the negative control "${control.name}"`, options, async () => {
     const { isDetected, detail } = await runNegativeControl(scenario, control, CHOICE)
     expect([isDetected, detail]).toEqual([true, detail])

@@ -2,6 +2,7 @@
 import { describe, expect as anyExpect, it } from 'vitest'
 import { runScenario } from '../../../scenarios/chaos/index.ts'
 import { PROGRAMS } from '../../../scenarios/catalogue/programs.ts'
+import { coreIf } from '../../support/tiers/core-tests.ts'
 
 const SOME: unknown = anyExpect.toSatisfy((count: number) => count > 0)
 const FIGURES: Record<string, Record<string, unknown>> = {
@@ -24,7 +25,7 @@ const loaded = await Promise.all(
 )
 
 describe.concurrent.each(loaded)('%s', (name, scenario) => {
-  it('passes its checks', async ({ expect }) => {
+  it('passes its checks', coreIf(name === 'mirror-failover'), async ({ expect }) => {
     const [run] = (await runScenario(scenario, { shrink: 0 })).runs
     expect(run).toMatchObject({ verdict: 'pass', error: null, violation: null })
     expect(run!.checks).toHaveLength([scenario.expect].flat().length)

@@ -31,3 +31,20 @@ it('fails if test:sim would not find a long test', async () => {
   expect(stdout).toContain('must import long-tests.ts:\n  test/unit/a.test.ts > hidden\n')
   expect(code).toBe(1)
 })
+
+it.each([
+  ['core', '2 passed, 0 failed, 1 skipped'],
+  ['!core', '1 passed, 0 failed, 0 skipped'],
+])('counts only the tests that the filter %s selects', async (filter, counts) => {
+  const files = {
+    'test/unit/mixed.test.ts': `it('core', { tags: 'core' }, () => {})
+      it('skipped', { tags: 'core' }, ({ skip }) => skip())
+      it('rest', () => {})`,
+    // Vitest would apply a literal annotation to this file too.
+    'test/unit/whole.test.ts': `// ${['@module-tag', 'core'].join(' ')}\nit('whole', () => {})`,
+  }
+
+  const { stdout } = await runSampleSuite(files, 'test', `--tags-filter=${filter}`)
+
+  expect(stdout.split('\n').at(-2)).toBe(counts)
+})
