@@ -7,6 +7,7 @@ import { installNpmPackages } from '../../fixture/launch/npm-packages.ts'
 import { ENTRY_POINTS, manifest, ROOT } from '../../tools/build/manifest.ts'
 import { readSbom } from '../../tools/build/sbom.ts'
 import { brokenLinks, missingPaths, PAGE_PATH } from '../support/markdown-links.ts'
+import { CORE } from '../support/tiers/core-tests.ts'
 import { diskUsageBytes } from './support/disk-usage.ts'
 import { UserProject } from './support/user-project.ts'
 import { pinned, tarball, workspace } from './support/workspace.ts'
@@ -27,38 +28,46 @@ async function expectWorkingPackage(project: UserProject) {
 }
 
 describe('installation', () => {
-  it('has no install script or other warning', async () => {
+  it('has no install script or other warning', CORE, async () => {
     const project = await UserProject.install()
     expect(readFileSync(workspace('install.log'), 'utf8')).not.toMatch(/warn/i)
     expect(project.read('package-lock.json')).not.toContain('hasInstallScript')
   })
 
-  it('is a small download, and adds only the direct dependencies and their binaries', async () => {
-    const modules = join((await UserProject.install()).path, 'node_modules')
-    expect(statSync(tarball()).size).toBeLessThan(MAX_TARBALL_BYTES)
-    expect(diskUsageBytes(modules)).toBeLessThan(MAX_INSTALLED_BYTES)
+  it(
+    'is a small download, and adds only the direct dependencies and their binaries',
+    CORE,
+    async () => {
+      const modules = join((await UserProject.install()).path, 'node_modules')
+      expect(statSync(tarball()).size).toBeLessThan(MAX_TARBALL_BYTES)
+      expect(diskUsageBytes(modules)).toBeLessThan(MAX_INSTALLED_BYTES)
 
-    const libraries = globSync(['*/package.json', '@*/*/package.json'], { cwd: modules })
-      .map((file) => readFileSync(join(modules, file), 'utf8'))
-      .map((text) => JSON.parse(text) as { name: string; cpu?: string[] })
-      .filter(({ cpu }) => cpu === undefined)
-    expect(libraries.map(({ name }) => name).sort()).toEqual(
-      ['kafkette', ...Object.keys(manifest.dependencies)].sort(),
-    )
-  })
+      const libraries = globSync(['*/package.json', '@*/*/package.json'], { cwd: modules })
+        .map((file) => readFileSync(join(modules, file), 'utf8'))
+        .map((text) => JSON.parse(text) as { name: string; cpu?: string[] })
+        .filter(({ cpu }) => cpu === undefined)
+      expect(libraries.map(({ name }) => name).sort()).toEqual(
+        ['kafkette', ...Object.keys(manifest.dependencies)].sort(),
+      )
+    },
+  )
 
-  it('pins the prebuilt addons to the versions of the bundled libraries that load them', () => {
-    const addonsOf = (name: string) =>
-      JSON.parse(readFileSync(join(ROOT, 'node_modules', name, 'package.json'), 'utf8'))
-        .optionalDependencies as Record<string, string>
-    expect(manifest.optionalDependencies).toMatchObject(addonsOf('lmdb'))
-    expect({ ...addonsOf('lmdb'), ...addonsOf('koffi') }).toMatchObject(
-      manifest.optionalDependencies,
-    )
-  })
+  it(
+    'pins the prebuilt addons to the versions of the bundled libraries that load them',
+    CORE,
+    () => {
+      const addonsOf = (name: string) =>
+        JSON.parse(readFileSync(join(ROOT, 'node_modules', name, 'package.json'), 'utf8'))
+          .optionalDependencies as Record<string, string>
+      expect(manifest.optionalDependencies).toMatchObject(addonsOf('lmdb'))
+      expect({ ...addonsOf('lmdb'), ...addonsOf('koffi') }).toMatchObject(
+        manifest.optionalDependencies,
+      )
+    },
+  )
 
   // guides.test.ts runs `npm install` with each release, and Node 24 runs the test with Yarn.
-  it.each([22, 26] as const)('works from the tarball on Node %i', async (node) => {
+  it.each([22, 26] as const)('works from the tarball on Node %i', CORE, async (node) => {
     await expectWorkingPackage(await UserProject.install([], node))
   })
 
@@ -107,7 +116,7 @@ describe('installation', () => {
   })
 })
 
-describe('the tarball', () => {
+describe('the tarball', CORE, () => {
   it('contains the build, the manual, the examples and the license files, and nothing else', async () => {
     const project = await UserProject.empty()
     const files = (await project.run(`tar -tf '${tarball()}' | cut -d/ -f2-`)).trim().split('\n')
@@ -240,7 +249,7 @@ describe('the tarball', () => {
 describe('Node 20', () => {
   const line = 'Kafkette requires Node 22.18 or newer, but this is Node 20.20.2.\n'
 
-  it('gets one line from the CLI', async () => {
+  it('gets one line from the CLI', CORE, async () => {
     const project = await UserProject.shared(20)
     expect(await project.run('kafkette start', 1)).toBe(line)
   })

@@ -24,6 +24,7 @@ import { ask } from '../support/client/raw-client.ts'
 import { untilActive } from '../support/client/streams-heartbeats.ts'
 import { fetchRaw, messageSet, produceRaw } from '../support/client/message-sets.ts'
 import { eventually } from '../support/eventually.ts'
+import { CORE } from '../support/tiers/core-tests.ts'
 import { UserProject } from './support/user-project.ts'
 
 /**
@@ -37,7 +38,7 @@ interface LoadedCode {
   readonly modules: readonly { path: string; bytes: number; isIdle: boolean }[]
 }
 
-describe('a default cluster', () => {
+describe('a default cluster', CORE, () => {
   let loaded: LoadedCode
   beforeAll(async () => {
     const project = await UserProject.shared(24)
