@@ -1,5 +1,5 @@
 // The package suite checks the links again in the installed copy, and runs the guides' code.
-import { execFileSync } from 'node:child_process'
+import { execSync } from 'node:child_process'
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
@@ -76,7 +76,7 @@ it('packs nothing that running an example leaves behind', () => {
   }
   const stub = { name: 'stub', version: '1.0.0', files: packed }
   writeFileSync(join(folder, 'package.json'), JSON.stringify(stub))
-  const output = execFileSync('npm', ['pack', '--dry-run', '--json'], { cwd: folder })
+  const output = execSync('npm pack --dry-run --json', { cwd: folder })
   const [{ files }] = JSON.parse(output.toString()) as [{ files: { path: string }[] }]
   expect(files.map(({ path }) => path).sort()).toEqual([...kept, 'package.json'])
 })
