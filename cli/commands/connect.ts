@@ -13,9 +13,9 @@ export function connectCommand(): Command {
       collect,
     )
     .option(
-      '--worker <file>',
+      '--worker, --worker-config <file>',
       "the worker's properties (default: JsonConverter with schemas)",
-      single('--worker'),
+      single('--worker-config'),
     )
     .option(
       '--set <name=value>',
@@ -67,7 +67,7 @@ export function connectCommand(): Command {
 
 const EXAMPLES = `
 Examples:
-  kafkette connect check connectors/*.json --worker connect-distributed.properties
+  kafkette connect check connectors/*.json --worker-config connect-distributed.properties
   kafkette connect check source.yaml sink.yaml --record '{"key":{"id":1},"value":{"id":1,"name":"Ada"}}'
   kafkette connect check connectors/*.json --java-plugin-path /opt/kafka/plugins
   kafkette connect check source.json --debezium-version 1.9

@@ -19,7 +19,7 @@ const EXIT_CODES = { passed: 0, failed: 1, incomplete: 3 }
 
 export interface CheckFlags {
   readonly record?: readonly string[]
-  readonly worker?: string
+  readonly workerConfig?: string
   readonly set?: Readonly<Record<string, string>>
   readonly pluginPath?: readonly string[]
   readonly javaPluginPath?: PluginPaths
@@ -34,13 +34,15 @@ export interface CheckFlags {
 }
 
 export async function runCheck(files: readonly string[], flags: CheckFlags): Promise<void> {
-  const { record = [], worker, pluginPath, junit } = flags
+  const { record = [], workerConfig, pluginPath, junit } = flags
   if (junit !== undefined) clearReport(junit)
   const options = {
     plugins: bundledPlugins,
     strict: flags.strict,
     worker:
-      worker === undefined ? undefined : parsePropertiesText(readInputFile('--worker', worker)),
+      workerConfig === undefined
+        ? undefined
+        : parsePropertiesText(readInputFile('--worker-config', workerConfig)),
     workerOverrides: { ...flags.set, ...(pluginPath && { 'plugin.path': pluginPath.join() }) },
     debeziumVersion: flags.debeziumVersion,
     allowed: flags.allow,

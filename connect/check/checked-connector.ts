@@ -234,7 +234,7 @@ function withoutVersions(
 function noConnectorMessage(className: string, { config, format }: ConnectorDefinition): string {
   if (className !== '') return `connector.class: ${className} is not a connector`
   if (format === 'strimzi') return 'spec.class is missing'
-  const hint = 'bootstrap.servers' in config ? "; pass a worker's file with --worker" : ''
+  const hint = 'bootstrap.servers' in config ? "; pass a worker's file with --worker-config" : ''
   return `connector.class is missing${hint}`
 }
 

@@ -36,7 +36,7 @@ export function describeConverter({ worker }: CheckedConnector, converter: Conve
   const name = simpleName(plugin?.className ?? '') + schemas
   if (!isInherited) return name
   const isKnown = setting in worker.given || worker.providers !== null
-  return isKnown ? `the worker's ${name}` : `the worker's ${name} (assumed; see --worker)`
+  return isKnown ? `the worker's ${name}` : `the worker's ${name} (assumed; see --worker-config)`
 }
 
 export function describeConverters(connector: CheckedConnector): string {

@@ -2,6 +2,7 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
 import { kafkette } from '../support/process/cli-process.ts'
+import { runKafkette } from '../support/process/command-run.ts'
 import { ServerFolder } from '../support/process/server-files.ts'
 
 const SINK = 'name=sink\nconnector.class=FileStreamSink\ntopics=orders\n'
@@ -34,6 +35,23 @@ it('prints findings and a sample record, writes JUnit XML, and exits with 1', as
   expect(stdout).toMatch(/transform h \(HoistField\$Value\)\n +value +\{"line":"text"\}/)
   expect(readFileSync(junit, 'utf8')).toMatch(/tests="1" failures="1"[^]*type="misspelled"/)
   expect(code).toBe(1)
+})
+
+it("takes the worker's file from --worker-config, as chaos does, and only once", async () => {
+  using folder = new ServerFolder()
+  const file = join(folder.path, 'sink.properties')
+  const worker = join(folder.path, 'worker.properties')
+  writeFileSync(file, SINK)
+  writeFileSync(worker, 'value.converter=StringConverter')
+  const command = ['connect', 'check', file, '--record', '"text"', '--worker-config', worker]
+
+  const checked = await runKafkette(...command)
+  expect(checked.stdout).toContain('StringConverter')
+  expect(checked.code).toBe(0)
+
+  const repeated = await runKafkette(...command, '--worker', worker)
+  expect(repeated.stderr).toContain('--worker-config')
+  expect(repeated.code).toBe(2)
 })
 
 it('exits with 3 if a class is missing, and loads it from --plugin-path', async () => {
