@@ -101,11 +101,15 @@ export function checkUnresolved({ properties, unresolved }: Substitution): reado
   })
 }
 
-/** Splits a placeholder as Kafka's ConfigTransformer does. */
+/** Splits a placeholder as Kafka's ConfigTransformer does, but keeps `C:\` in a path. */
 function parseReference(placeholder: string): ConfigReference | null {
   if (!placeholder.endsWith('}')) return null
   const [provider = '', second, ...rest] = placeholder.slice(2, -1).split(':')
   if (second === undefined) return null
+
+  const hasDrive = rest.length > 1 && /^[a-z]$/i.test(second) && rest[0]?.startsWith('\\')
+  if (hasDrive) return { provider, path: `${second}:${rest[0]}`, key: rest.slice(1).join(':') }
+
   return rest.length === 0
     ? { provider, path: '', key: second }
     : { provider, path: second, key: rest.join(':') }
