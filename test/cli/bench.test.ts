@@ -6,8 +6,10 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
 import { caseResult, type Report } from '../../bench/report/report.ts'
 import { faults, startCluster, type Cluster } from '../../fixture/index.ts'
 import { PATIENCE_MS } from '../support/eventually.ts'
+import { skipWithout, tmpdirVariables } from '../support/platform.ts'
 import { CliProcess, isAlive, kafketteWith } from '../support/process/cli-process.ts'
 import { runKafkette } from '../support/process/command-run.ts'
+import { wordsOf } from '../support/process/command-words.ts'
 
 const SHORT = '--warm-up 0 --runs 1'
 let directory: string
@@ -20,8 +22,8 @@ afterEach(() => rmSync(directory, { recursive: true }))
 
 /** The brokers must not take settings from the environment, so the variable has no effect. */
 function bench(line: string) {
-  const env = { TMPDIR: directory, KAFKA_NUM_PARTITIONS: 'invalid' }
-  return kafketteWith(env, 'bench', ...line.split(' '))
+  const env = { ...tmpdirVariables(directory), KAFKA_NUM_PARTITIONS: 'invalid' }
+  return kafketteWith(env, 'bench', ...wordsOf(line))
 }
 
 function leftovers() {
@@ -100,6 +102,8 @@ describe('with its own cluster', () => {
     ['Ctrl-C', 130, /Interrupted\n$/],
     ['the death of a broker', 1, /kafkette: Kafkette server \(node 1\) was killed by SIGKILL/],
   ])('leaves no process or directory behind after %s', async (_, code, message) => {
+    skipWithout('POSIX tools')
+
     await using run = bench('latency --warm-up 0 --duration 1h --rate 10 --max-bytes 1MiB')
     await run.text(/Case 1 of 1/, 'stderr')
     const children = childrenOf(run)
@@ -231,7 +235,7 @@ it.for([
   ['--bootstrap-server localhost:1 --client-rtt 1ms', 2, 'network limits cannot be combined'],
   ['--max-bytes 1024TiB', 1, 'GiB is free; lower --max-bytes'],
 ] as const)('rejects bench %s before it starts a broker', async ([line, code, message]) => {
-  const result = await runKafkette('bench', ...line.split(' '))
+  const result = await runKafkette('bench', ...wordsOf(line))
   expect(result).toMatchObject({ code, stdout: '', stderr: expect.stringContaining(message) })
   expect(result.stderr).not.toContain('Starting')
 })

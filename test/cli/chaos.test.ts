@@ -5,6 +5,7 @@ import { join } from 'node:path'
 import { afterAll, describe, it } from 'vitest'
 import { usageFromPs } from '../../bench/support/process-figures.ts'
 import { findFreePort } from '../../src/real/free-port.ts'
+import { skipWithout, tmpdirVariables } from '../support/platform.ts'
 import { kafkette, kafketteWith } from '../support/process/cli-process.ts'
 import { runKafkette } from '../support/process/command-run.ts'
 
@@ -64,7 +65,7 @@ describe('kafkette chaos', { timeout: 120_000 }, () => {
     [['--junit', join(directory, 'absent/a.xml'), '--', 'true'], '--junit: ENOENT'],
     [['--', 'no-such-program'], 'cannot run no-such-program: not found on the PATH'],
     [
-      ['--', 'sh', '-c', 'echo no database >&2; exit 3'],
+      ['--', 'node', '-e', 'console.error("no database"); process.exitCode = 3'],
       /exited with code 3 before[^]*no database/,
     ],
   ] as const)('exits with 2 for %j', async ([args, message], { expect }) => {
@@ -77,6 +78,8 @@ describe('kafkette chaos', { timeout: 120_000 }, () => {
   it('reports a crash loop as a violation, with a command that quotes its words', async ({
     expect,
   }) => {
+    skipWithout('POSIX tools')
+
     const marker = join(directory, "it's started")
     const script = `test -e "$0" && { echo corrupt state; exit 1; }; touch "$0"; exec "$1" ${FIXED}`
     const junit = join(directory, 'crash.xml')
@@ -139,6 +142,8 @@ describe('kafkette chaos', { timeout: 120_000 }, () => {
   it.for(['SIGINT', 'SIGTERM', 'SIGKILL'] as const)(
     'leaves no process or directory after %s',
     async (signal, { expect }) => {
+      skipWithout('POSIX signals')
+
       const temporary = mkdtempSync(join(directory, 'tmp-'))
       const script = `"$0" ${FIXED} & echo "pids $$ $!"; wait`
       const args = [
@@ -154,7 +159,7 @@ describe('kafkette chaos', { timeout: 120_000 }, () => {
         script,
         process.execPath,
       ]
-      await using command = kafketteWith({ TMPDIR: temporary }, 'chaos', ...TOPICS, ...args)
+      await using command = kafketteWith(tmpdirVariables(temporary), 'chaos', ...TOPICS, ...args)
       const pids = (await command.text(/pids (\d+) (\d+)/, 'stderr')).slice(1).map(Number)
       expect(pids.map(isRunning)).toEqual([true, true])
       await command.text(/The application is paused/, 'stderr')
@@ -195,7 +200,7 @@ describe('kafkette scenario', { timeout: 120_000 }, () => {
   ] as const)('leaves no sign of a pass for %s', async ([name, text, message], { expect }) => {
     const junit = write(`${name}.xml`, 'an earlier report')
     const args = ['scenario', write(`${name}.mjs`, text), '--junit', junit]
-    const { code, stderr } = await kafketteWith({ TMPDIR: directory }, ...args).end()
+    const { code, stderr } = await kafketteWith(tmpdirVariables(directory), ...args).end()
     expect([code, readFileSync(junit, 'utf8')]).toEqual([2, ''])
     expect(stderr).toContain(message)
   })
@@ -203,7 +208,7 @@ describe('kafkette scenario', { timeout: 120_000 }, () => {
   it('leaves no broker or directory after Ctrl-C in a built-in scenario', async ({ expect }) => {
     const temporary = mkdtempSync(join(directory, 'tmp-'))
     const ours = () => readdirSync(temporary).filter((name) => name.startsWith('kafkette'))
-    await using command = kafketteWith({ TMPDIR: temporary }, 'scenario', 'failover')
+    await using command = kafketteWith(tmpdirVariables(temporary), 'scenario', 'failover')
     const [, port] = await command.text(/brokers at 127\.0\.0\.1:(\d+)/)
     expect(ours()).toHaveLength(1)
     command.kill('SIGINT')

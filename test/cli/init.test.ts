@@ -2,6 +2,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { afterAll, describe, it } from 'vitest'
+import { skipWithout } from '../support/platform.ts'
 import { isAlive, kafkette } from '../support/process/cli-process.ts'
 import { runKafkette } from '../support/process/command-run.ts'
 import { loadGenerated } from '../unit/scenarios/chaos/init/load-generated.ts'
@@ -13,6 +14,8 @@ describe('kafkette init', { timeout: 60_000 }, () => {
   it('writes a scenario for the topics that the application uses, and stops it', async ({
     expect,
   }) => {
+    skipWithout('POSIX tools')
+
     const file = join(directory, 'billing.mjs')
     const command = [
       'sh',

@@ -3,6 +3,7 @@ import type { Properties } from '../../fixture/launch/process/properties.ts'
 import type { Cluster, StartClusterOptions } from '../../fixture/index.ts'
 import { collectValues, testCluster } from '../support/fixture/fixture-clients.ts'
 import { kafkette, type CliProcess } from '../support/process/cli-process.ts'
+import { wordsOf } from '../support/process/command-words.ts'
 import { connectionOf, propertiesFile, valuesUntil } from '../support/process/mirror-files.ts'
 
 interface Pair {
@@ -26,7 +27,7 @@ async function startPair(options: StartClusterOptions = {}): Promise<Pair> {
       propertiesFile({ ...connectionOf(source), 'group.id': 'app', ...consumer }),
       '--producer.config',
       propertiesFile({ ...connectionOf(target), ...producer }),
-      ...line.split(' '),
+      ...wordsOf(line),
     )
   return { source, target, start }
 }

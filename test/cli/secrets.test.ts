@@ -10,6 +10,7 @@ import { Session } from '../../bench/cluster/session.ts'
 import { startCluster, type Cluster } from '../../fixture/index.ts'
 import { ConfigResourceType } from '../../src/client/index.ts'
 import { kafkette, kafketteWith } from '../support/process/cli-process.ts'
+import { wordsOf } from '../support/process/command-words.ts'
 import { parsePage } from '../support/replay-file.ts'
 
 const PLUGINS = fileURLToPath(new URL('../support/connect/leaky-plugin.ts', import.meta.url))
@@ -269,7 +270,7 @@ it.for([
   'start --set ssl.key.password:canary',
   'server absent.properties --override ssl.key.password:canary',
 ])('does not quote the secret in a mistyped "%s"', async (line) => {
-  const { code, stderr } = await kafkette(...line.split(' ')).end()
+  const { code, stderr } = await kafkette(...wordsOf(line)).end()
   expect(code).toBeGreaterThan(0)
   expect(stderr).toMatch(/expected|unknown option|too many arguments/)
   expect(leaksIn(stderr)).toEqual([])

@@ -5,6 +5,7 @@ import { writeProperties } from '../../fixture/launch/process/properties.ts'
 import { startCluster } from '../../fixture/index.ts'
 import { eventually } from '../support/eventually.ts'
 import { kafkette, type CliProcess } from '../support/process/cli-process.ts'
+import { wordsOf } from '../support/process/command-words.ts'
 import { ServerFolder } from '../support/process/server-files.ts'
 
 let run: (config: 'valid' | 'wrong' | 'untrusting', line: string) => CliProcess
@@ -29,7 +30,7 @@ beforeAll(async () => {
   run = (config, line) => {
     const file = writeProperties(join(folder.path, config), configs[config])
     return kafkette(
-      ...line.split(' '),
+      ...wordsOf(line),
       '--bootstrap-server',
       k.bootstrapServers,
       '--command-config',

@@ -7,6 +7,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { run as main } from '../../scenarios/campaigns/cli/program.ts'
 import { CliProcess } from '../support/process/cli-process.ts'
 import { runProgram } from '../support/process/command-run.ts'
+import { wordsOf } from '../support/process/command-words.ts'
 
 const MAIN = fileURLToPath(new URL('../../scenarios/campaigns/cli/main.ts', import.meta.url))
 const RUNNER = new URL('../support/simulator/fake-seed-runner.ts', import.meta.url).href
@@ -42,7 +43,7 @@ const WRONG: readonly (readonly [string, string, RegExp])[] = [
 
 describe('npm run sim', () => {
   it.each(WRONG)('rejects %s with exit code 2 and a message', async (_, line, message) => {
-    const { code, stdout, stderr } = await runSim(...line.split(' '))
+    const { code, stdout, stderr } = await runSim(...wordsOf(line))
     expect({ code, stdout }).toEqual({ code: 2, stdout: '' })
     expect(stderr).toMatch(message)
   })

@@ -7,6 +7,7 @@ import { startApplication } from '../../cli/commands/start-application.ts'
 import { findGroupMembers } from '../../src/real/linux-processes.ts'
 import { removeDirectory, temporaryDirectory } from '../../src/real/data-directory.ts'
 import { eventually } from '../support/eventually.ts'
+import { skipWithout } from '../support/platform.ts'
 import { isAlive, kafkette } from '../support/process/cli-process.ts'
 import { runKafkette } from '../support/process/command-run.ts'
 
@@ -51,6 +52,8 @@ describe('kafkette start -- command', () => {
   it.each(['SIGTERM', 'SIGKILL'] as const)(
     'stops the children of a shell on %s',
     async (signal) => {
+      skipWithout('/proc')
+
       await using cli = kafkette(
         'start',
         '--',
@@ -72,6 +75,8 @@ describe('kafkette start -- command', () => {
   )
 
   it('kills a descendant that has left the group and ignores SIGTERM', async () => {
+    skipWithout('/proc')
+
     const directory = temporaryDirectory()
     onTestFinished(() => removeDirectory(directory))
     const file = join(directory, 'pid')

@@ -1,5 +1,6 @@
 import { writeFileSync } from 'node:fs'
 import { delimiter, join } from 'node:path'
+import { pathToFileURL } from 'node:url'
 import { afterAll, expect, it, onTestFinished } from 'vitest'
 import { startCommand } from '../../cli/commands/start.ts'
 import { readConfigFile } from '../../cli/start/config-file.ts'
@@ -61,7 +62,9 @@ it('takes functions from a module', async () => {
   const source = 'export const seen = []; export default { onEvent: ({ kind }) => seen.push(kind) }'
   const config = file('cluster.mjs', source)
   await start({ config })
-  expect(((await import(config)) as { seen: string[] }).seen).toContain('quorum.elected')
+  expect(((await import(pathToFileURL(config).href)) as { seen: string[] }).seen).toContain(
+    'quorum.elected',
+  )
 })
 
 it('keeps the security of the file when flags add to it', () => {

@@ -6,10 +6,13 @@ import { LaunchedProcess } from '../../fixture/launch/process/launched-process.t
 import { removeDirectory, temporaryDirectory } from '../../src/real/data-directory.ts'
 import { findGroupMembers } from '../../src/real/linux-processes.ts'
 import { signalProcess } from '../../src/real/process-tree.ts'
+import { skipWithout } from '../support/platform.ts'
 import { MAIN } from '../support/process/cli-process.ts'
 
 /** A project directory and a cache of its own, in which `sh` runs a script that has `kafkette`. */
 function project() {
+  skipWithout('POSIX tools')
+
   const cwd = temporaryDirectory()
   const env = { ...process.env, XDG_CACHE_HOME: cwd, NO_COLOR: '1', NODE: process.execPath, MAIN }
   const sh = (script: string) =>
@@ -61,6 +64,8 @@ describe('kafkette start --detach', () => {
   })
 
   it('reports a cluster that was killed, once', async () => {
+    skipWithout('/proc')
+
     const { sh, ready } = project()
     const { pids } = ready((await sh('kafkette start --detach --name a --json -p 0')).stdout)
     process.kill(pids[0], 'SIGKILL')
@@ -94,6 +99,8 @@ describe('kafkette start --detach', () => {
 })
 
 it('keeps running as a background job, and replaces the ready file of an earlier run', async () => {
+  skipWithout('/proc')
+
   const { cwd, sh, ready } = project()
   const [file, output] = [join(cwd, 'ready.json'), join(cwd, 'out')]
   writeFileSync(file, 'stale')
@@ -107,6 +114,8 @@ it('keeps running as a background job, and replaces the ready file of an earlier
 })
 
 it('stops the background jobs of a command that has exited', async () => {
+  skipWithout('/proc')
+
   const { code, stdout } = await project().sh(
     `kafkette start -- sh -c 'sleep 600 >/dev/null 2>&1 & echo $!; exit 3'`,
   )

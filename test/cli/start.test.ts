@@ -7,6 +7,7 @@ import { Kafka, logLevel } from 'kafkajs'
 import { afterEach, describe, expect, it } from 'vitest'
 import { until } from '../../src/real/until.ts'
 import { findFreePort } from '../../src/real/free-port.ts'
+import { skipWithout } from '../support/platform.ts'
 import { type CliProcess, isAlive, kafkette } from '../support/process/cli-process.ts'
 
 interface ReadyLine {
@@ -123,6 +124,8 @@ describe('shutdown of kafkette start', () => {
   )
 
   it('exits immediately on a second Ctrl-C, leaving no process or data', async () => {
+    skipWithout('POSIX signals')
+
     await using cli = kafkette('start', '-b', '3', '-p', '0', '-i', 'process')
     await cli.text(/Press Ctrl-C to stop/)
     const dataDir = await dataDirOf(cli)

@@ -1,5 +1,5 @@
 // Runs scenarios through the public API. The applications are functions, or the chaos examples.
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
+import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { Kafka, logLevel, Partitioners, type EachMessagePayload, type Producer } from 'kafkajs'
@@ -17,6 +17,7 @@ import type {
   Scenario,
   ScheduledFault,
 } from '../../scenarios/chaos/index.ts'
+import { readWithLf } from '../support/platform.ts'
 
 type Handler = (payload: EachMessagePayload, producer: Producer) => Promise<unknown>
 
@@ -146,7 +147,7 @@ describe('a scenario', { timeout: 180_000 }, () => {
       ],
       expect: {
         name: 'lines',
-        check: () => [...new Set(readFileSync(file, 'utf8').trim().split('\n'))].sort().join(),
+        check: () => [...new Set(readWithLf(file).trim().split('\n'))].sort().join(),
       },
     }).finally(() => rmSync(directory, { recursive: true }))
     expect(runs[0]?.checks).toEqual([{ name: 'lines', passed: true, detail: 'a,b,c' }])

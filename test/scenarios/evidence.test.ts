@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { runScenario, type RunOptions, type Scenario } from '../../scenarios/chaos/index.ts'
+import { skipWithout } from '../support/platform.ts'
 
 const PRELUDE = `import fs from 'node:fs'
 import { Kafka } from 'kafkajs'
@@ -50,6 +51,8 @@ describe('a service', { timeout: 180_000 }, () => {
   })
 
   it('fails if it writes a duplicate while it shuts down', async () => {
+    skipWithout('POSIX signals')
+
     const flush = `process.on('SIGTERM', () => send('invoices', [{ key: '1', value: '' }]).then(() => process.exit()))`
     const { violation } = await run(`${flush}\n${RELAY}`, {
       faults: [{ fault: 'slow-brokers', delayMs: 1, for: '100ms' }],

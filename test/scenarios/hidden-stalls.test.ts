@@ -7,6 +7,7 @@ import { runScenario } from '../../scenarios/chaos/index.ts'
 import type { AppFunction, Guarantee, Scenario } from '../../scenarios/chaos/index.ts'
 import { realPorts } from '../../fixture/launch/real-ports.ts'
 import { createClient } from '../../src/client/index.ts'
+import { skipWithout } from '../support/platform.ts'
 
 type Shape = 'copy' | 'filter' | 'aggregate' | 'transactional'
 
@@ -97,6 +98,8 @@ describe('a stall is noticed', { timeout: 180_000 }, () => {
   })
 
   it('during a rolling restart', async ({ expect, onTestFinished }) => {
+    skipWithout('POSIX signals')
+
     const directory = mkdtempSync(join(tmpdir(), 'kafkette-stall-'))
     onTestFinished(() => rmSync(directory, { recursive: true }))
     const env = { MARKER: join(directory, 'marker') }

@@ -7,6 +7,7 @@ import { productionFaults, runScenario } from '../../scenarios/chaos/index.ts'
 import type { AppFunction, Scenario, ScheduledFault } from '../../scenarios/chaos/index.ts'
 import { realPorts } from '../../fixture/launch/real-ports.ts'
 import { createClient, type Properties } from '../../src/client/index.ts'
+import { skipWithout } from '../support/platform.ts'
 
 type Send = (key: string, value: unknown) => Promise<unknown>
 type Handler = (id: number, send: Send) => unknown
@@ -353,6 +354,8 @@ describe('a service', { timeout: 180_000 }, () => {
   )
 
   it('with two instances survives a pause and a rolling restart', async ({ expect }) => {
+    skipWithout('POSIX signals')
+
     const faults = productionFaults({ kinds: ['app-pause', 'app-restart'] })
     const { coverage, ...result } = await run({ ...poster({}, 2), faults })
     expect(result).toMatchObject({ verdict: 'pass', error: null })

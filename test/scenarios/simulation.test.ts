@@ -7,6 +7,7 @@ import { describe, expect, it, onTestFinished } from 'vitest'
 import type { SimulatedScenario, SimulationOptions } from '../../scenarios/chaos/index.ts'
 import { simulate } from '../../scenarios/chaos/simulation/simulate.ts'
 import { ROOT } from '../../tools/build/manifest.ts'
+import { skipWithout } from '../support/platform.ts'
 
 const LIBRARY = `import { Kafka } from 'kafkajs'
 const { KAFKA_BOOTSTRAP_SERVERS, KAFKA_SASL_USERNAME: username, KAFKA_SASL_PASSWORD: password } = process.env
@@ -38,7 +39,7 @@ function batcher(flush: string) {
 function service(source: string, change: Partial<SimulatedScenario> = {}) {
   const cwd = mkdtempSync(join(tmpdir(), 'kafkette-simulation-'))
   onTestFinished(() => rmSync(cwd, { recursive: true }))
-  symlinkSync(join(ROOT, 'node_modules'), join(cwd, 'node_modules'))
+  symlinkSync(join(ROOT, 'node_modules'), join(cwd, 'node_modules'), 'junction')
   writeFileSync(join(cwd, 'library.mjs'), LIBRARY)
   writeFileSync(join(cwd, 'app.mjs'), IMPORTS + source)
 
@@ -267,6 +268,8 @@ describe('a simulation', { timeout: 300_000 }, () => {
   })
 
   it("shows simulated files to a sink command, and leaves the user's files alone", async () => {
+    skipWithout('POSIX tools')
+
     const { cwd, run } = service(
       `await consume(({ key }) => fs.appendFileSync('out.txt', key + '\\n'))`,
     )

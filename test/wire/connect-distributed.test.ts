@@ -1,13 +1,6 @@
 // Worker processes started from Kafka's properties files divide connectors among themselves, and
 // take over from a dead worker.
-import {
-  appendFileSync,
-  existsSync,
-  mkdtempSync,
-  readFileSync,
-  rmSync,
-  writeFileSync,
-} from 'node:fs'
+import { appendFileSync, existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, describe, expect, it } from 'vitest'
@@ -17,6 +10,7 @@ import { startCluster } from '../../fixture/index.ts'
 import { NodeClock } from '../../src/real/node-clock.ts'
 import { NodeNetwork } from '../../src/real/node-network.ts'
 import { NodeRandom } from '../../src/real/node-random.ts'
+import { readWithLf } from '../support/platform.ts'
 import { kafkette } from '../support/process/cli-process.ts'
 
 const ports = { clock: new NodeClock(), network: new NodeNetwork(), random: new NodeRandom() }
@@ -83,7 +77,7 @@ describe('kafkette connect-distributed', () => {
     }
     const state = (): string => workers.map(({ output }) => output).join('; ')
     const copied = async (text: string): Promise<void> => {
-      const read = (): string => (existsSync(output) ? readFileSync(output, 'utf8') : '')
+      const read = (): string => (existsSync(output) ? readWithLf(output) : '')
       await until({ what: text, timeoutMs: 40_000, state }, () => read().endsWith(text))
     }
     await copied('one\n')

@@ -4,7 +4,7 @@ import { writeFileSync } from 'node:fs'
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { fileURLToPath } from 'node:url'
+import { fileURLToPath, pathToFileURL } from 'node:url'
 import { expect, it, vi } from 'vitest'
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import { PluginThreads } from '../../connect/main/plugin-threads.ts'
@@ -22,7 +22,7 @@ import {
 } from '../support/connect/real-connect-worker.ts'
 
 const MODULE = fileURLToPath(new URL('../support/connect/isolated-plugins.ts', import.meta.url))
-const isolation = new PluginThreads([`file://${MODULE}`])
+const isolation = new PluginThreads([pathToFileURL(MODULE).href])
 /** A task thread loads the runtime from source, which can take many seconds on a busy machine. */
 const START_MS = 60_000
 vi.setConfig({ testTimeout: 2 * START_MS })
@@ -158,7 +158,7 @@ it('reports a plugin that cannot be loaded in a thread', async () => {
 it('terminates the thread of a connector that never responds', async () => {
   const clock = new VirtualClock()
   const { className } = rudeSinkPlugin
-  const data = { className, connector: 'c', modules: [`file://${MODULE}`] }
+  const data = { className, connector: 'c', modules: [pathToFileURL(MODULE).href] }
   const connector = new ThreadConnector(data, clock, 60_000)
   await expect(connector.validate({ blocks: 'all' })).resolves.toHaveLength(1)
   const asked = connector.validate({ blocks: 'never' }).catch((error: unknown) => error)

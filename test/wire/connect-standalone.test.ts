@@ -17,6 +17,7 @@ import { NodeClock } from '../../src/real/node-clock.ts'
 import { NodeNetwork } from '../../src/real/node-network.ts'
 import { NodeRandom } from '../../src/real/node-random.ts'
 import { until } from '../../src/real/until.ts'
+import { readWithLf } from '../support/platform.ts'
 import { kafkette } from '../support/process/cli-process.ts'
 
 const TOPIC = 'connect-test'
@@ -86,7 +87,7 @@ class Pipeline {
   /** Returns the sink file's contents once it has the source file's last line. */
   async copied(): Promise<string> {
     const last = `line ${this.#lines} grün\n`
-    const sunk = (): string => (existsSync(this.sink) ? readFileSync(this.sink, 'utf8') : '')
+    const sunk = (): string => (existsSync(this.sink) ? readWithLf(this.sink) : '')
     const state = (): string =>
       `it ends with ${sunk().slice(-30)}; ${this.events.map(({ message }) => message).join('; ')}`
     await until({ what: last.trim(), timeoutMs: 40_000, state }, () => sunk().endsWith(last))

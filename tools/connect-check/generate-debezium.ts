@@ -77,4 +77,5 @@ ${lines.join('\n')}
 }
 `,
 )
-execFileSync(join(import.meta.dirname, '../../node_modules/.bin/oxfmt'), [OUTPUT])
+const formatter = join(import.meta.dirname, '../../node_modules/oxfmt/bin/oxfmt')
+execFileSync(process.execPath, [formatter, OUTPUT])

@@ -90,4 +90,5 @@ writeFileSync(
 export const ORIGINAL_SETTINGS: Readonly<Record<string, Readonly<Record<string, string>>>> = ${json}
 `,
 )
-execFileSync(join(import.meta.dirname, '../../node_modules/.bin/oxfmt'), [OUTPUT])
+const formatter = join(import.meta.dirname, '../../node_modules/oxfmt/bin/oxfmt')
+execFileSync(process.execPath, [formatter, OUTPUT])

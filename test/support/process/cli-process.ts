@@ -4,6 +4,7 @@ import {
   type ProcessResult,
 } from '../../../fixture/launch/process/launched-process.ts'
 import { currentMain } from '../../../tools/build/current-main.ts'
+import { skipWithout } from '../platform.ts'
 
 const ROOT = fileURLToPath(new URL('../../..', import.meta.url))
 export const MAIN = currentMain()
@@ -20,6 +21,12 @@ export class CliProcess extends LaunchedProcess {
       env: { ...process.env, NO_COLOR: '1', FORCE_COLOR: undefined, ...env },
       maxOutputChars: Infinity,
     })
+  }
+
+  /** Windows turns every signal into a kill, so a test that sends another one is skipped there. */
+  override kill(signal: NodeJS.Signals = 'SIGKILL'): void {
+    super.kill(signal)
+    if (signal !== 'SIGKILL') skipWithout('POSIX signals')
   }
 
   /** Resolves with the first match of `pattern`. Rejects if the process exits without one. */

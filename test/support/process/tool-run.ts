@@ -5,6 +5,7 @@ import {
   type PlainTool,
   type ToolIo,
 } from '../../../cli/kafka-tool.ts'
+import { wordsOf } from './command-words.ts'
 
 /** The exit code and output of one invocation of a tool. */
 export interface ToolOutcome {
@@ -43,8 +44,4 @@ async function collect(run: (io: ToolIo) => Promise<number>): Promise<ToolOutcom
     },
   })
   return { code, out, err }
-}
-
-function wordsOf(line: string): readonly string[] {
-  return line.split(' ').filter((word) => word !== '')
 }

@@ -1,6 +1,6 @@
 // Checks that Connect, Streams, MirrorMaker, the registry and the lag monitor work on a cluster.
 // They use only its address, so the cluster can be Kafkette or Apache Kafka, of any release.
-import { appendFileSync, readFileSync, writeFileSync } from 'node:fs'
+import { appendFileSync, writeFileSync } from 'node:fs'
 import { expect, onTestFinished } from 'vitest'
 import { createRegistry } from '../../../cli/registry/run-registry.ts'
 import { startDistributed } from '../../../connect/index.ts'
@@ -12,6 +12,7 @@ import { KafkaStreams, StreamsBuilder, TimeWindows } from '../../../platform/str
 import * as acl from '../../../src/base/acl.ts'
 import { ANY_ACL, type Properties } from '../../../src/client/index.ts'
 import { eventually } from '../eventually.ts'
+import { readWithLf } from '../platform.ts'
 import { ONE_REPLICA } from '../process/mirror-files.ts'
 import type { Target } from './target.ts'
 
@@ -99,7 +100,7 @@ export async function checkConnect(target: Target): Promise<void> {
   }
   await rewind(sink, { kafka_topic: id, kafka_partition: 0 }, { kafka_offset: 2 })
   await rewind(source, { filename: input }, { position: 6 })
-  await eventually(() => expect(readFileSync(output, 'utf8')).toBe('1\n2\n2\n2\n3\n'))
+  await eventually(() => expect(readWithLf(output)).toBe('1\n2\n2\n2\n3\n'))
 
   for (const url of [source, sink]) {
     await request(`${url}/stop`, 'PUT')

@@ -7,6 +7,7 @@ import { ADMIN_TOOLS } from '../process/admin-tools.ts'
 import { consumerPerfTestTool } from '../../../cli/commands/consumer-perf-test.ts'
 import { runProducerPerfTest } from '../../../cli/commands/producer-perf-test.ts'
 import { streamsApplicationResetTool } from '../../../cli/commands/streams-application-reset.ts'
+import { wordsOf } from '../process/command-words.ts'
 import { runPlainLine, runWith } from '../process/tool-run.ts'
 import type { Target } from './target.ts'
 
@@ -68,7 +69,7 @@ export async function checkTools(target: Target, release: ReleaseName): Promise<
   writeFileSync(file, JSON.stringify({ version: 1, partitions }))
 
   for (const [line, output, since = release] of STEPS) {
-    const [tool, ...words] = line.replaceAll('ID', target.id).replace('FILE', file).split(' ')
+    const [tool, ...words] = wordsOf(line.replaceAll('ID', target.id).replace('FILE', file))
     words.splice(tool === 'cluster' ? 1 : 0, 0, '--bootstrap-server', target.bootstrapServers)
     const expected = compareReleases(release, since) >= 0 ? new RegExp(output) : UNSUPPORTED
 

@@ -5,6 +5,7 @@ import { commandWords, completionScript, SHELLS } from '../../../../cli/completi
 import { dumpLogTool } from '../../../../cli/commands/dump-log.ts'
 import { storageCommand } from '../../../../cli/commands/storage.ts'
 import { toolCommand } from '../../../../cli/kafka-tool.ts'
+import { skipWithout } from '../../../support/platform.ts'
 
 const words = commandWords(
   new Command('kafkette')
@@ -42,6 +43,8 @@ describe('shell completion', () => {
     [['kafkette', 'dump-log', '--files', 'x', '--off'], '--offsets-decoder'],
     [['kafkette', 'nosuch', ''], ''],
   ])('completes %o in bash', (line, found) => {
+    skipWithout('POSIX tools')
+
     const sendRequest = `COMP_WORDS=(${line.map((word) => `'${word}'`).join(' ')})
 COMP_CWORD=$(( \${#COMP_WORDS[@]} - 1 )); _kafkette; echo "\${COMPREPLY[*]}"`
     const { stdout, stderr } = spawnSync(

@@ -2,11 +2,11 @@ import { execFileSync, spawn } from 'node:child_process'
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { fileURLToPath } from 'node:url'
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
 import { LmdbStore } from '../../../../src/real/lmdb-store.ts'
+import { skipWithout } from '../../../support/platform.ts'
 
-const STORE_MODULE = fileURLToPath(new URL('../../../../src/real/lmdb-store.ts', import.meta.url))
+const STORE_MODULE = new URL('../../../../src/real/lmdb-store.ts', import.meta.url)
 
 let directory = ''
 
@@ -97,6 +97,8 @@ describe('a store in LMDB', () => {
     [0, 'EFBIG'],
     [4_000_000, 'the commit failed'],
   ])('survives a failed commit (%i spare bytes)', async (spareBytes, reason) => {
+    skipWithout('POSIX tools')
+
     const path = await filledStore()
     writeFileSync(path, Buffer.alloc(spareBytes), { flag: 'a' })
     const script = `

@@ -5,6 +5,7 @@ import { beforeEach, expect, it, vi } from 'vitest'
 import { messageOf } from '../../../../src/base/errors.ts'
 import { exchange } from '../../../../src/real/http-exchange.ts'
 import { NodeNetwork } from '../../../../src/real/node-network.ts'
+import { skipWithout } from '../../../support/platform.ts'
 import { connectTo, listenOn } from '../../../support/ports/network-contract.ts'
 import { untilInEventLoop as until } from '../../../support/ports/port-contracts.ts'
 
@@ -24,6 +25,8 @@ beforeEach(async () => {
 })
 
 it('an HTTP request reports the failure of each address', async () => {
+  skipWithout('127.0.0.2')
+
   const options = { server: 'The server', mediaType: 'text/plain', timeoutMs: 5000 }
   const request = { method: 'GET', path: '/', headers: {} }
 
@@ -33,6 +36,8 @@ it('an HTTP request reports the failure of each address', async () => {
 })
 
 it('a Kafka connection reports the failure of each address', async () => {
+  skipWithout('127.0.0.2')
+
   const client = connectTo(network, { host: 'localhost', port })
 
   await until(() => client.closes.length > 0)

@@ -2,7 +2,7 @@
 // `ROOT` in the saved output stands for the directory of the files.
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { dirname, join } from 'node:path'
+import { dirname, join, sep } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { dumpLogTool } from '../../../../cli/commands/dump-log.ts'
 import { runPlainTool } from '../../../../cli/kafka-tool.ts'
@@ -51,8 +51,10 @@ async function dump(
   )
   const io = { out: (line: string) => out.push(line), err: (line: string) => err.push(line) }
   const code = await runPlainTool(dumpLogTool, there, io)
+  const shorten = (line: string): string =>
+    line.includes(folder) ? line.replaceAll(folder + sep, '').replaceAll(sep, '/') : line
   const text = (lines: readonly string[]): string =>
-    lines.map((line) => `${line.replaceAll(`${folder}/`, '')}\n`).join('')
+    lines.map((line) => `${shorten(line)}\n`).join('')
   return { code, stdout: text(out), stderr: text(err) }
 }
 

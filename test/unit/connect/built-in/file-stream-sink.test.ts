@@ -1,4 +1,4 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, describe, expect, it } from 'vitest'
@@ -18,6 +18,7 @@ import {
 } from '../../../../connect/api/data/schema.ts'
 import { Struct } from '../../../../connect/api/data/struct.ts'
 import type { Value } from '../../../../connect/api/data/value.ts'
+import { readWithLf } from '../../../support/platform.ts'
 
 const directory = mkdtempSync(join(tmpdir(), 'kafkette-file-sink-'))
 afterAll(() => rmSync(directory, { recursive: true }))
@@ -58,7 +59,7 @@ describe('FileStreamSink', () => {
     await task.put([])
     await task.flush!([])
     await task.put([record('last')])
-    expect(readFileSync(file, 'utf8')).toBe('kept\ngrün\nnull\nStruct{a=1}\n{k=1}\nlast\n')
+    expect(readWithLf(file)).toBe('kept\ngrün\nnull\nStruct{a=1}\n{k=1}\nlast\n')
     await task.stop()
   })
 
@@ -68,7 +69,7 @@ describe('FileStreamSink', () => {
     const lines = Array.from({ length: 3000 }, (_each, at) => `${at}:${'x'.repeat(1000)}`)
     await task.put(lines.map(record))
     await task.stop()
-    expect(readFileSync(file, 'utf8')).toBe(`${lines.join('\n')}\n`)
+    expect(readWithLf(file)).toBe(`${lines.join('\n')}\n`)
   })
 
   it.for<[string, Schema, Value]>([
@@ -91,9 +92,7 @@ describe('FileStreamSink', () => {
     ])
     await task.stop()
 
-    expect(readFileSync(file, 'utf8')).toBe(
-      `${text}\nStruct{v=${text}}\n[${text}]\n{${text}=${text}}\n`,
-    )
+    expect(readWithLf(file)).toBe(`${text}\nStruct{v=${text}}\n[${text}]\n{${text}=${text}}\n`)
   })
 
   it('does not mix the lines of tasks that write large batches at once', async () => {
@@ -108,7 +107,7 @@ describe('FileStreamSink', () => {
       }),
     )
 
-    const written = readFileSync(file, 'utf8').trimEnd().split('\n')
+    const written = readWithLf(file).trimEnd().split('\n')
     expect(written).toHaveLength(6000)
     expect(new Set(written).size).toBe(2)
   })

@@ -7,11 +7,12 @@ import {
   symlinkSync,
   writeFileSync,
 } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { devNull, tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, describe, expect, it } from 'vitest'
 import { OffsetFile } from '../../../../connect/main/offset-file.ts'
 import { ConnectError } from '../../../../connect/api/errors.ts'
+import { skipWithout } from '../../../support/platform.ts'
 
 const directory = mkdtempSync(join(tmpdir(), 'kafkette-offsets-'))
 afterAll(() => rmSync(directory, { recursive: true }))
@@ -56,6 +57,8 @@ describe('the offset file', () => {
   })
 
   it('treats an empty file as no offsets, and follows symbolic links', async () => {
+    skipWithout('symbolic links')
+
     const target = join(directory, 'target.offsets')
     const link = join(directory, 'link.offsets')
     writeFileSync(target, '')
@@ -92,7 +95,7 @@ describe('the offset file', () => {
   })
 
   it('rejects a device, a directory and a path whose directory is missing', async () => {
-    for (const path of ['/dev/null', directory, join(directory, 'none', 'x.offsets')]) {
+    for (const path of [devNull, directory, join(directory, 'none', 'x.offsets')]) {
       await expect(opened(path)).rejects.toThrow('cannot be used')
     }
   })

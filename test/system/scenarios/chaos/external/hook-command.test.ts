@@ -29,7 +29,7 @@ describe.skipIf(isWindows)('a setup command', () => {
 
   it.each(['', '>/dev/null 2>&1'])('kills a background process "%s"', async (redirection) => {
     const pid = new PidFile()
-    const command = `sleep 600 ${redirection} & echo $! > ${pid.path}`
+    const command = `sleep 600 ${redirection} & echo $! > "${pid.path}"`
     await expect(runSetupCommand({ command }, hookContext())).resolves.toBeUndefined()
     await pid.expectEnded()
   })
@@ -38,7 +38,7 @@ describe.skipIf(isWindows)('a setup command', () => {
   it.each(wrappers)('kills "%s" children on abort', async (wrapper) => {
     const pid = new PidFile()
     const run = new AbortController()
-    const command = `${wrapper} sh -c 'echo $$ > ${pid.path}; exec sleep 600' & wait`
+    const command = `${wrapper} sh -c 'echo $$ > "${pid.path}"; exec sleep 600' & wait`
     const running = runSetupCommand({ command }, hookContext({ signal: run.signal }))
     await pid.read()
     run.abort(new Error('interrupted'))

@@ -51,7 +51,7 @@ describe.skipIf(isWindows)('a command sink', () => {
     ['yes ""', 'line 1000001: the total exceeds the limit of 1,000,000 lines'],
   ])('is killed at once for %s', async (line, message) => {
     const pid = new PidFile()
-    const reading = read({ command: `sleep 600 & echo $! > ${pid.path}; ${line}; wait` })
+    const reading = read({ command: `sleep 600 & echo $! > "${pid.path}"; ${line}; wait` })
     await expect(reading).rejects.toThrow(message)
     await expect(reading).rejects.toThrow(/^the sink command, line/)
     await expect(reading).rejects.toMatchObject({ code: 'APPLICATION' })
@@ -67,14 +67,14 @@ describe.skipIf(isWindows)('a command sink', () => {
 
   it('rejects output that a background process keeps open', async () => {
     const pid = new PidFile()
-    const reading = read({ command: `sleep 600 & echo $! > ${pid.path}` })
+    const reading = read({ command: `sleep 600 & echo $! > "${pid.path}"` })
     await expect(reading).rejects.toThrow('a background process kept its standard output open')
     await pid.expectEnded()
   })
 
   it('kills the command when it is closed', async () => {
     const pid = new PidFile()
-    const sink = await openTestSink({ command: `echo $$ > ${pid.path}; exec sleep 600` })
+    const sink = await openTestSink({ command: `echo $$ > "${pid.path}"; exec sleep 600` })
     const reading = sink.read()
     await pid.read()
     await sink.close()

@@ -137,7 +137,7 @@ describe.skipIf(isWindows)('a command workload', () => {
     ['echo broken >&2; exit 4', 'the workload command exited with code 4: broken'],
   ])('fails for %s', async (line, message) => {
     const pid = new PidFile()
-    const command = `sleep 600 >/dev/null 2>&1 & echo $! > ${pid.path}; ${line}`
+    const command = `sleep 600 >/dev/null 2>&1 & echo $! > "${pid.path}"; ${line}`
     const { workload, expectError } = open({ command })
     workload.offer('1')
     await expectError(message)
@@ -153,7 +153,7 @@ describe.skipIf(isWindows)('a command workload', () => {
   it('is busy while the command does not read, and kills it on abort', async () => {
     const pid = new PidFile()
     const run = new AbortController()
-    const command = `echo $$ > ${pid.path}; exec sleep 600`
+    const command = `echo $$ > "${pid.path}"; exec sleep 600`
     const { workload, errors } = open({ command }, [1], { signal: run.signal })
     await pid.read()
     for (let id = 0; !workload.isBusy; id++) workload.offer(String(id))

@@ -49,7 +49,7 @@ describe('file faults', () => {
   it('makes a directory unavailable until the undo', () => {
     const directory = logDirectory()
     const undo = makeUnavailable(directory)
-    expect(() => changedIn(directory)).toThrow('ENOTDIR')
+    expect(() => changedIn(directory)).toThrow(process.platform === 'win32' ? 'ENOENT' : 'ENOTDIR')
     undo()
     expect(changedIn(directory)).toEqual([])
   })
