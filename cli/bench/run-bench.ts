@@ -78,6 +78,11 @@ export async function benchFailover(flags: FailoverFlags): Promise<void> {
       'failover makes one run with --bootstrap-server, because you stop the broker',
     )
   }
+  if (settings.signal === 'term' && process.platform === 'win32') {
+    throw new ConfigError(
+      '--signal term cannot be measured, because Windows has no SIGTERM; use --signal kill',
+    )
+  }
   checkClients(flags, [settings])
   await run(flags, isExternal ? 1 : 3, (session) => runFailoverBenchmark(session, settings))
 }

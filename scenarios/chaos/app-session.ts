@@ -33,6 +33,7 @@ import { Reader } from './watch/reader.ts'
 import type { Traffic } from './watch/traffic.ts'
 import { openWorkload } from './external/workload.ts'
 import { inputClusterOf, type InputCluster } from './input/input-cluster.ts'
+import { lacksGracefulStop } from './faults/platform-limits.ts'
 
 /** After the first Fetch, how long to wait for the application to fetch the other partitions. */
 export const ASSIGNMENT_MS = 2000
@@ -100,7 +101,12 @@ export class AppSession {
 
     const connectors = connectorAppOf(scenario)
     const appOptions = { ...options, log: (text: string) => log(text, { kind: 'app-exited' }) }
-    this.workers = new Workers(environment.cluster, clock, connectors && history)
+    this.workers = new Workers(
+      environment.cluster,
+      clock,
+      connectors && history,
+      connectors !== null && lacksGracefulStop(scenario),
+    )
     this.app =
       connectors === null
         ? new Supervisor(appOptions)

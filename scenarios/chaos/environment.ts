@@ -224,17 +224,14 @@ export class RunEnvironment {
    * their defaults, every restart would take up to a minute. Returns false if it must be retried.
    * `isLive` recognizes the member IDs and transactional IDs of the instances that still run.
    */
-  async expireSessions(isLive: (id: string) => boolean): Promise<boolean> {
+  async expireSessions(isLive: (id: string) => boolean): Promise<void> {
     const { transactions } = this.cluster.admin
-    // The groups of a coordinator that is down would be missing from the list.
-    if (!(await this.isStable())) return false
     await this.evictMembers(isLive)
     for (const { transactionalId, state } of await transactions.list()) {
       const isApp = !transactionalId.startsWith(OWN_CLIENT_ID) && this.#isApp(transactionalId)
       if (isApp && state === 'Ongoing' && !isLive(transactionalId))
         await transactions.forceTerminate(transactionalId)
     }
-    return true
   }
 
   /** The members and the committed offsets of the application's groups. */

@@ -329,10 +329,7 @@ function targetProblem(
   if (fault.fault === 'cut') return "cut a broker off from peers: 'clients' instead of the app"
   if (isMachineFault(fault)) return `"${fault.fault}" applies only to brokers`
   if ('unreplicated' in fault) return '"unreplicated" applies only to brokers'
-  if (commandOf(scenario) === null) return 'target "app" requires an app that is a command'
-  return fault.fault === 'pause' && process.platform === 'win32'
-    ? 'Windows cannot pause a process'
-    : null
+  return commandOf(scenario) === null ? 'target "app" requires an app that is a command' : null
 }
 
 function isDuration(value: unknown): boolean {

@@ -12,7 +12,11 @@ import {
   startKafkaBackend,
   startKafketteBackend,
 } from '../real/start-backend.ts'
-import { unsupportedFaults, type FaultSupport } from '../real/process-fault-kinds.ts'
+import {
+  checkPlatformSupports,
+  unsupportedFaults,
+  type FaultSupport,
+} from '../real/process-fault-kinds.ts'
 import type { ProcessBackend } from '../real/process-backend.ts'
 import { runOnProcesses } from '../real/run-on-processes.ts'
 import { ProbeCounter } from '../../simulator/run/probe-counter.ts'
@@ -172,6 +176,8 @@ async function runIn(
       ...kafkajsClients(plan),
     })
   }
+
+  checkPlatformSupports(plan, faultSupportOf(choice))
   const backend = await startBackend(plan, choice)
   try {
     await using _watch = viewer && (await watchBackend(plan, backend, viewer))

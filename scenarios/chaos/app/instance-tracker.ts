@@ -26,6 +26,8 @@ export class InstanceTracker {
   readonly #instances: readonly Instance[]
   readonly #clock: RunClock
   readonly #onSharedId: OnSharedId
+  /** The last client port of each ID whose instance is not known, as on Windows. */
+  readonly #unowned = new Map<string, number>()
   #hasMembers = false
   #hasPort = false
 
@@ -73,6 +75,15 @@ export class InstanceTracker {
     return owner === null ? undefined : running[pids.indexOf(owner)]
   }
 
+  /** The IDs of unknown instances that must be running, because their connection is open. */
+  async listConnected({ brokers }: Cluster): Promise<readonly string[]> {
+    if (this.#unowned.size === 0) return []
+
+    const contents = await Promise.all(brokers.map((broker) => broker.contents()))
+    const ports = new Set(contents.flatMap((each) => each?.clientPorts ?? []))
+    return [...this.#unowned].flatMap(([id, port]) => (ports.has(port) ? id : []))
+  }
+
   #identify({ api, body, clientPort }: ObservedRequest): ObserverResult {
     const ids = body as { readonly memberId?: string; readonly transactionalId?: string | null }
     this.#noteOffsets(ids.transactionalId ?? '', null)
@@ -82,7 +93,10 @@ export class InstanceTracker {
     if (known !== undefined) return this.#note(known, api, id)
     const [only, ...others] = this.#instances
     if (others.length === 0) return only && this.#note(only, api, id)
-    return this.ownerOf(clientPort).then((owner) => owner && this.#note(owner, api, id))
+    return this.ownerOf(clientPort).then((owner) => {
+      if (owner === undefined) this.#unowned.set(id, clientPort)
+      return owner && this.#note(owner, api, id)
+    })
   }
 
   #noteOffsets(transactionalId: string, atMs: number | null): void {

@@ -20,6 +20,7 @@ import { quote } from '../record-id.ts'
 import { formatMs } from '../format-ms.ts'
 import { commandOf, hasKinds, isInline } from '../scenario-fields.ts'
 import type { AppCommand } from '../scenario.ts'
+import { lacksGracefulStop } from '../faults/platform-limits.ts'
 
 const NOTICE_MS = 10_000
 const HANG_MS = 5000
@@ -121,6 +122,12 @@ export class Supervisor implements Application {
 
   /** Sends SIGTERM, and SIGKILL after `graceMs`. */
   async end(instance: Instance, graceMs: number): Promise<void> {
+    const { scenario, history } = this.#options
+    if (graceMs > 0 && lacksGracefulStop(scenario)) {
+      if (instance.app.isRunning) history.add({ kind: 'forced-stop' })
+      return this.end(instance, 0)
+    }
+
     this.#record(instance, graceMs > 0 ? 'stopping' : 'killed')
     await instance.app.stop(graceMs)
     this.#record(instance, 'exited')
@@ -129,12 +136,20 @@ export class Supervisor implements Application {
   /** Expires the members and the transactions that no running instance has. */
   async expireSessions(): Promise<void> {
     const { environment, clock, timeoutMs } = this.#options
-    const isLive = (id: string): boolean =>
+    const isOwned = (id: string): boolean =>
       this.instances.some(
         ({ app, memberIds, transactionalIds }) =>
           app.isRunning && (memberIds.has(id) || transactionalIds.has(id)),
       )
-    await clock.until(timeoutMs, () => environment.expireSessions(isLive))
+
+    await clock.until(timeoutMs, async () => {
+      // The groups of a coordinator that is down would be missing from the list.
+      if (!(await environment.isStable())) return false
+
+      const connected = await this.tracker.listConnected(environment.cluster)
+      await environment.expireSessions((id) => isOwned(id) || connected.includes(id))
+      return true
+    })
   }
 
   async restart(
@@ -143,7 +158,8 @@ export class Supervisor implements Application {
   ): Promise<boolean> {
     if (!instances.every(({ isAvailable }) => isAvailable)) return false
 
-    const signal = how.graceMs === 0 ? 'is killed' : 'gets SIGTERM'
+    const isKill = how.graceMs === 0 || lacksGracefulStop(this.#options.scenario)
+    const signal = isKill ? 'is killed' : 'gets SIGTERM'
     const ends = instances.map((instance) => {
       instance.isClaimed = true
       how.log('injected', `${this.nameOf(instance)} ${signal}${how.reason}`)

@@ -14,12 +14,19 @@ export class Workers {
   readonly #cluster: Cluster
   readonly #clock: RunClock
   readonly #history: Recorder | null
+  readonly #lacksGracefulStop: boolean
 
   /** `history` is null if the workers only run beside the application. */
-  constructor(cluster: Cluster, clock: RunClock, history: Recorder | null) {
+  constructor(
+    cluster: Cluster,
+    clock: RunClock,
+    history: Recorder | null,
+    lacksGracefulStop: boolean,
+  ) {
     this.#cluster = cluster
     this.#clock = clock
     this.#history = history
+    this.#lacksGracefulStop = lacksGracefulStop
   }
 
   get all(): readonly Worker[] {
@@ -31,7 +38,8 @@ export class Workers {
     { graceMs, log, reason, whileDown }: Restart,
   ): Promise<void> {
     const name = workers.length === 1 ? `Worker ${workers[0]?.number}` : 'Every worker'
-    log('injected', `${name} ${graceMs === 0 ? 'is killed' : 'shuts down'}${reason}`)
+    const isKill = graceMs === 0 || this.#lacksGracefulStop
+    log('injected', `${name} ${isKill ? 'is killed' : 'shuts down'}${reason}`)
     await this.end(workers, graceMs > 0)
     await whileDown?.()
 
@@ -42,6 +50,11 @@ export class Workers {
   }
 
   async end(workers: readonly Worker[], isGraceful: boolean): Promise<void> {
+    if (isGraceful && this.#lacksGracefulStop) {
+      this.#history?.add({ kind: 'forced-stop' })
+      return this.end(workers, false)
+    }
+
     this.record(workers, isGraceful ? 'stopping' : 'killed')
     await Promise.all(workers.map((worker) => (isGraceful ? worker.stop() : worker.kill())))
     this.record(workers, 'exited')

@@ -52,6 +52,11 @@ export class AppFaults {
     if (instance !== undefined && held === null) await this.#load(instance, firing)
     if (instance?.isAvailable !== true) return 'the application was not running'
 
+    if (held !== null && sender === undefined) {
+      const message = `a ${fault.fault} of the instance that sent a request, because the system does not show which one did`
+      this.#options.history.add({ kind: 'untested', message })
+    }
+
     if (fault.fault === 'pause') await this.#pause(instance, fault, firing)
     else await this.#restart(instance, fault, firing)
     return null
@@ -151,7 +156,6 @@ export class AppFaults {
     const supervisor = this.#supervisor
     const instances = commandOf(scenario)?.instances
     if (instances === 1) return 'the application is declared to run as one instance'
-    if (process.platform === 'win32') return 'Windows does not show which instance sent a request'
     if (!supervisor.tracker.seesReadiness) {
       return `the application ${scenario.workload === undefined ? 'is not in a group' : 'does not listen on PORT'}`
     }

@@ -25,6 +25,7 @@ import { TRIGGER_TIMEOUT_MS, type Firing, type InjectorOptions } from './firing.
 import { warnOfDefect } from './known-defects.ts'
 import { restartApp } from './restart-app.ts'
 import { awaitDeletable, deleteThrough, findDeletionObstacle } from './topic-faults.ts'
+import { lacksGracefulStop, NO_SIGTERM } from './platform-limits.ts'
 
 const BACKLOG_RECORDS = 3000
 const FIRST_BACKLOG_RECORDS = 90
@@ -259,6 +260,11 @@ export class BatchFaults {
     firing: Firing,
   ): Promise<void> {
     const { clock, progress, outputs } = this.#options
+    if (how === 'stop' && lacksGracefulStop(this.#options.scenario)) {
+      const message = `the stop in the middle of fault ${firing.number}, because ${NO_SIGTERM}`
+      return this.#options.history.add({ kind: 'untested', message })
+    }
+
     const sample = items[Math.floor(items.length / 4)]
     const hasBegun = (): boolean => {
       progress.update()

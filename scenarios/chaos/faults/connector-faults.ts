@@ -49,14 +49,13 @@ export function connectorFaults(options: ConnectorFaultOptions = {}): FaultGener
       target: 'worker',
       ...when,
     })
-    const canPause = process.platform !== 'win32'
     const entries: readonly Entry[] = [
       ['worker-kill', hasSource && onWorker('kill', atProduce('before'))],
       ['worker-kill', hasSource && onWorker('kill', atProduce('after'))],
       ['worker-kill', hasSink && onWorker('kill', { before: 'OffsetCommit' })],
       ['worker-kill', hasSink && onWorker('kill', { after: 'OffsetCommit' })],
       ['worker-stop', onWorker('stop', atWork())],
-      ['worker-pause', canPause && onWorker('pause', atWork())],
+      ['worker-pause', onWorker('pause', atWork())],
       ['task-restart', hasSource && { fault: 'restart-task', ...atProduce('before') }],
       ['task-restart', hasSink && { fault: 'restart-task', before: 'OffsetCommit' }],
       ['rebalance', hasSource && { fault: 'rebalance', target: 'workers', ...atProduce('before') }],

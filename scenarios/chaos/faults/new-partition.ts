@@ -9,6 +9,7 @@ import { awaitProgress, feedOf } from './consumer-lag.ts'
 import type { Firing, InjectorOptions } from './firing.ts'
 import { rotateLeaders } from './replica-sizes.ts'
 import { restartApp } from './restart-app.ts'
+import { lacksGracefulStop } from './platform-limits.ts'
 
 /** These libraries either rebalance when they receive the new metadata, or never do. */
 const WITHOUT_LATER_CHECK = /apache-kafka-java|aiokafka|kafkajs|segmentio|^kgo$/
@@ -19,7 +20,7 @@ export async function addPartition(
   options: InjectorOptions,
   firing: Firing,
 ): Promise<string | null> {
-  const { environment, history } = options
+  const { scenario, environment, history } = options
   const { cluster } = environment
   const feed = feedOf(options)
   const { topic, partitions: added } = feed
@@ -81,7 +82,7 @@ export async function addPartition(
   const message =
     'whether the consumer notices a new partition on its own, because its client may check only every few minutes'
   history.add({ kind: 'untested', message })
-  if (commandOf(options.scenario) === null) await environment.evictMembers()
+  if (commandOf(scenario) === null || lacksGracefulStop(scenario)) await environment.evictMembers()
   else await restartApp(options, 'stop', firing)
   return null
 }

@@ -102,7 +102,6 @@ export function kindsNamed(name: string, known: readonly string[]): readonly str
 
 function isSupported(kind: RandomFaultKind, scenario: Scenario): boolean {
   if (kind === 'aborted-input') return scenario.input !== undefined
-  if (kind === 'app-pause' && process.platform === 'win32') return false
   return !kind.startsWith('app-') || commandOf(scenario) !== null
 }
 

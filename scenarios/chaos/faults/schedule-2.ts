@@ -153,7 +153,7 @@ export function appBlocks(shape: Shape, scenario: Scenario): readonly Block[] {
     [[['app-restart', isCommand && { fault: 'rolling-restart', target: 'app' }]]],
     [
       [['scale', isCommand && { fault: 'scale-out' }]],
-      [['app-pause', process.platform !== 'win32' && onApp('pause', pause)]],
+      [['app-pause', onApp('pause', pause)]],
       [['scale', isCommand && { fault: 'scale-in' }]],
     ],
     [[['registry-outage', hasRegistry && { fault: 'registry-outage', for: shape.outage }]]],

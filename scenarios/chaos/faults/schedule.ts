@@ -14,6 +14,7 @@ import { hasFired, isActive, type FaultRecord } from '../history/fault-record.ts
 import { eventsOf } from '../history/history.ts'
 import { findWorkingSinceMs } from '../history/processes.ts'
 import { WitnessCounter } from './witness.ts'
+import { findPlatformObstacle } from './platform-limits.ts'
 
 /** Limits the time that a fault for every topic takes. */
 const MAX_TOPICS = 10
@@ -130,8 +131,13 @@ export class Schedule {
   }
 
   async #runFault(record: FaultRecord, onFired: () => void): Promise<void> {
-    const { clock, source, traffic, history, catchUp } = this.#options
+    const { scenario, clock, source, traffic, history, catchUp } = this.#options
     const { fault, number } = record
+    const obstacle = findPlatformObstacle(scenario, fault)
+    if (obstacle !== null) {
+      return history.setOutcome(record, { state: 'unsupported', reason: obstacle })
+    }
+
     if (!this.#isCutShort) await this.#awaitUptime(fault)
     if (this.#isCutShort) return
 

@@ -225,6 +225,8 @@ export type Evidence =
   | MessageEntry<'error'>
   | MessageEntry<'warning'>
   | MessageEntry<'untested'>
+  /** The runner had to end the application, and could only kill it. */
+  | { readonly kind: 'forced-stop'; readonly atMs: number }
   | { readonly kind: 'state'; readonly atMs: number; readonly state: RunState }
 
 /** The responses that delivered a record. */

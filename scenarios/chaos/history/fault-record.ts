@@ -26,6 +26,8 @@ export interface Fired {
 export type FaultOutcome =
   | { readonly state: 'pending' }
   | { readonly state: 'missed'; readonly reason: string }
+  /** The platform cannot inject it. */
+  | { readonly state: 'unsupported'; readonly reason: string }
   | Fired
 
 export interface FaultRecord extends NumberedFault {
@@ -51,7 +53,7 @@ export function isActive({ outcome }: FaultRecord): boolean {
 export function reportOf({ number, fault, outcome }: FaultRecord): FaultReport {
   const description = describeFault(fault)
   if (outcome.state !== 'fired') {
-    const missed = outcome.state === 'missed' ? outcome.reason : 'the run ended first'
+    const missed = outcome.state === 'pending' ? 'the run ended first' : outcome.reason
     return { number, description, firedMs: null, endedMs: null, broker: null, missed }
   }
 

@@ -20,23 +20,29 @@ export function coverageOf(faults: readonly FaultRecord[]): readonly KindReport[
     .sort((a, b) => a.kind.localeCompare(b.kind))
 }
 
-/** Describes what no fault has tested, unless the scenario allows that. */
+/** Describes what no fault has tested, unless the scenario allows that or the platform rules it out. */
 export function findUntested(
   faults: readonly FaultRecord[],
   rules: Pick<Rules, 'allowUntested' | 'app'>,
 ): string | null {
   const classOf = ({ fault }: FaultRecord): string | undefined =>
     FAULT_KINDS[fault.kind ?? '']?.class
-  const demanded = faults.filter(
-    (each) => !rules.allowUntested.some((name) => name === classOf(each)),
-  )
+  const demanded = faults
+    .filter(({ outcome }) => outcome.state !== 'unsupported')
+    .filter((each) => !rules.allowUntested.some((name) => name === classOf(each)))
 
   return findIdle(demanded, rules) ?? findMissedClass(demanded) ?? findUnusedDependency(demanded)
 }
 
-/** The faults that fired without affecting a record, as sentences. */
+/** The faults that affected no record, and the unsupported ones whose kind counts as tested, as sentences. */
 export function listIdleFaults(faults: readonly FaultRecord[]): readonly string[] {
-  return faults.filter(isIdle).map((each) => `${nameOf(each)}, because ${findShortfall(each)}`)
+  const firedKinds = byKind(faults.filter(hasFired))
+  const isHidden = ({ fault, outcome }: FaultRecord): boolean =>
+    outcome.state === 'unsupported' && firedKinds.has(fault.kind ?? '')
+
+  return faults
+    .filter((each) => isIdle(each) || isHidden(each))
+    .map((each) => `${nameOf(each)}, because ${findShortfall(each)}`)
 }
 
 export function allowHint(name: string): string {

@@ -49,6 +49,10 @@ interface Comparisons {
 }
 
 const PRECEDENCE: readonly Conclusion['verdict'][] = ['fail', 'error', 'inconclusive']
+const UNTESTED_SHUTDOWN =
+  'what the application writes or commits while it shuts down, because Windows has no SIGTERM'
+const FORCED_STOP_WARNING =
+  'Windows has no SIGTERM, so the runner killed the application to check its results. That can cause the violation if the application flushes or commits only on shutdown'
 
 /** Judges the history of one cluster. `combine` then requires that the faults have tested enough. */
 export function judge(history: History, rules: Rules): Judgement {
@@ -75,16 +79,21 @@ export function judge(history: History, rules: Rules): Judgement {
   const tallies = isStalled
     ? findings?.deliveries.map((each) => tallyOf(each, 'stalled'))
     : comparisons?.tallies
+  const wasForced = eventsOf(history, 'forced-stop').length > 0
 
   return {
     conclusion,
     tallies: tallies ?? [],
     checks: customChecks,
-    warnings: listWarnings(history, rules),
+    warnings: [
+      ...listWarnings(history, rules),
+      ...(wasForced && conclusion.verdict === 'fail' ? [FORCED_STOP_WARNING] : []),
+    ],
     untested: [
       ...listUncompared(history, rules),
       ...listIdleFaults(history.faults),
       ...eventsOf(history, 'untested').map(({ message }) => message),
+      ...(wasForced ? [UNTESTED_SHUTDOWN] : []),
     ],
   }
 }

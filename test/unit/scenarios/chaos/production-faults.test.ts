@@ -56,15 +56,15 @@ it('never signals an application that is a function', () => {
   )
 })
 
-// Rerun lines select faults by position, so a released schedule must not change. Windows cannot pause.
-it.skipIf(process.platform === 'win32')('keeps the schedules of seed 1', async () => {
+// Rerun lines select faults by position, so a released schedule must not change.
+it('keeps the schedules of seed 1', async () => {
   const lines = Object.entries(SHAPES).flatMap(([name, scenario]) =>
     schedule(scenario).map((fault, index) => `${name} ${index + 1} ${JSON.stringify(fault)}\n`),
   )
   await expect(lines.join('')).toMatchFileSnapshot('production-faults.seed-1.txt')
 })
 
-it.skipIf(process.platform === 'win32')('keeps schedule 3 of seed 1', async () => {
+it('keeps schedule 3 of seed 1', async () => {
   const lines = Object.entries(SHAPES).flatMap(([name, scenario]) =>
     schedule(scenario, 1, { schedule: 3 }).map(
       (fault, index) => `${name} ${index + 1} ${JSON.stringify(fault)}\n`,

@@ -1,6 +1,9 @@
 import { describe, expect, it } from 'vitest'
 import type { ClusterSnapshot } from '../../../../../scenarios/catalogue/real/cluster-watch.ts'
-import { unsupportedFaults } from '../../../../../scenarios/catalogue/real/process-fault-kinds.ts'
+import {
+  checkPlatformSupports,
+  unsupportedFaults,
+} from '../../../../../scenarios/catalogue/real/process-fault-kinds.ts'
 import {
   hostOf,
   nodeNameOf,
@@ -9,6 +12,7 @@ import {
 import type { ProcessNode } from '../../../../../scenarios/catalogue/real/process-node.ts'
 import { failover } from '../../../../../scenarios/catalogue/replication/failover.ts'
 import { at } from '../../../../../scenarios/catalogue/lib/plan-builders.ts'
+import { override } from '../../../../support/ports/windows-fs.ts'
 
 const nodes = [1, 2, 3].map((id) => ({ id, name: `n${id}`, isVoter: id < 3 }) as ProcessNode)
 const snapshot: ClusterSnapshot = {
@@ -81,4 +85,14 @@ describe('fault targets on real processes', () => {
     ])
     expect(unsupportedFaults(plan, 'processes')).toEqual([])
   })
+})
+
+it('skips the faults that need signals on Windows, and rejects a plan without any other', () => {
+  const faults = [at('1s', 'pause', 'n1'), at('1s', 'shutdown', 'n1'), at('1s', 'slow-node', 'n1')]
+  const plan = { ...failover.plan(1), faults }
+  override(process, { platform: 'win32' })
+
+  expect(unsupportedFaults(plan, 'disks')).toEqual(['pause', 'slow-node'])
+  expect(() => checkPlatformSupports(plan, 'disks')).not.toThrow()
+  expect(() => checkPlatformSupports(plan, 'processes')).toThrow('was not tested, because Windows')
 })

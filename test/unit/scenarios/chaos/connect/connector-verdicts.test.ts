@@ -28,7 +28,7 @@ const PIPELINE: Scenario = {
   dependencies: { DB: '127.0.0.1:5432' },
 }
 
-it.skipIf(process.platform === 'win32')('keeps the meaning of a seed', async () => {
+it('keeps the meaning of a seed', async () => {
   const lines = [SINK, PIPELINE].flatMap((each) => [...scheduleOf(each, 1).map(describeFault), ''])
   await expect(lines.join('\n')).toMatchFileSnapshot('connector-faults.seed-1.txt')
 })

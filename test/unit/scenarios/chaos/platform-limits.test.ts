@@ -1,0 +1,84 @@
+import { expect, it } from 'vitest'
+import { findPlatformObstacle } from '../../../../scenarios/chaos/faults/platform-limits.ts'
+import { productionFaults } from '../../../../scenarios/chaos/faults/production-faults.ts'
+import { randomFaults } from '../../../../scenarios/chaos/faults/random-faults.ts'
+import type { FaultRecord } from '../../../../scenarios/chaos/history/fault-record.ts'
+import type { Scenario, ScheduledFault } from '../../../../scenarios/chaos/scenario.ts'
+import { listIdleFaults } from '../../../../scenarios/chaos/verdict/coverage.ts'
+import { combine } from '../../../../scenarios/chaos/verdict/judge.ts'
+import { override } from '../../../support/ports/windows-fs.ts'
+
+const SERVICE: Scenario = {
+  app: ['node', 'app.js'],
+  cluster: { registry: true },
+  input: 'orders',
+  faults: [],
+  expect: { output: 'invoices', guarantee: 'at-least-once' },
+}
+const JAVA = { connect: { java: { pluginPath: ['plugins'] } } }
+
+function unsupported(fault: ScheduledFault): FaultRecord {
+  return { number: 1, step: 1, fault, outcome: { state: 'unsupported', reason: 'no signal' } }
+}
+
+const FIRED: FaultRecord = {
+  number: 2,
+  step: 2,
+  fault: { fault: 'retention', kind: 'retention', optional: true },
+  outcome: { state: 'fired', firedMs: 0, endedMs: 1, broker: null, witness: null },
+}
+
+it('gives a seed the same schedule on every platform', () => {
+  const generators = [randomFaults(), productionFaults(), productionFaults({ schedule: 3 })]
+  const onHost = generators.map((generate) => generate(1, SERVICE))
+  override(process, { platform: 'win32' })
+
+  expect(generators.map((generate) => generate(1, SERVICE))).toEqual(onHost)
+})
+
+it.each([
+  ['darwin', ''],
+  ['win32', 'app-pause app-restart app-stop registry-outage retention scale scale'],
+])('rules out these faults of a service on %s: %s', (platform, kinds) => {
+  override(process, { platform })
+  const faults = productionFaults({ schedule: 3 })(1, SERVICE)
+  const ruledOut = faults.filter((fault) => findPlatformObstacle(SERVICE, fault) !== null)
+
+  expect(
+    ruledOut
+      .map(({ kind = '' }) => kind)
+      .sort()
+      .join(' '),
+  ).toBe(kinds)
+})
+
+it.each([
+  ['pause', 1, {}, null],
+  ['pause', 1, { isolation: 'process' }, 'Windows has no SIGSTOP'],
+  ['stop', 1, { isolation: 'process' }, null],
+  ['pause', 'worker', {}, null],
+  ['stop', 'worker', {}, null],
+  ['pause', 'worker', JAVA, 'Windows has no SIGSTOP'],
+  ['stop', 'worker', JAVA, 'Windows has no SIGTERM'],
+] as const)(
+  'on Windows, a %s of %s in %j has the obstacle %s',
+  (fault, target, cluster, reason) => {
+    override(process, { platform: 'win32' })
+    expect(findPlatformObstacle({ ...SERVICE, cluster }, { fault, target })).toBe(reason)
+  },
+)
+
+it('passes without an unsupported fault only if that is optional and another has fired', () => {
+  const stop = { fault: 'stop', target: 'app', kind: 'app-stop' } as const
+  const verdictOf = (...faults: FaultRecord[]): string =>
+    combine([], faults, { app: 'command', allowUntested: [] }).conclusion.verdict
+
+  expect(verdictOf(unsupported({ ...stop, optional: true }), FIRED)).toBe('pass')
+  expect(verdictOf(unsupported({ ...stop, optional: true }))).toBe('error')
+  expect(verdictOf(unsupported(stop), FIRED)).toBe('error')
+})
+
+it('lists an unsupported fault although another of its kind has fired', () => {
+  const restart = unsupported({ fault: 'retention', kind: 'retention', restart: true })
+  expect(listIdleFaults([restart, FIRED])).toEqual([expect.stringMatching(/^fault 1 .*no signal$/)])
+})
