@@ -7,11 +7,12 @@
 // a group. In half of the cases it also kills a broker. The first test after installation runs
 // once.
 import { execFileSync } from 'node:child_process'
-import { cpSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { cpSync, mkdtempSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { median, type Figures } from './support/figures.ts'
 import { countOption, parseMeasurements } from './support/options.ts'
+import { removeTree } from '../src/real/remove-files.ts'
 
 const ROOT = join(import.meta.dirname, '..')
 const PROGRAMS = join(import.meta.dirname, 'bindings')
@@ -88,7 +89,7 @@ try {
     console.table(rows)
   }
 } finally {
-  rmSync(project, { recursive: true, force: true })
+  removeTree(project)
 }
 
 function summarize(runs: readonly (readonly number[])[]): Figures {

@@ -4,7 +4,7 @@
 // other figures are medians.
 import { Command } from 'commander'
 import { spawnSync } from 'node:child_process'
-import { readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import type { Properties } from '../connect/api/plugin-types.ts'
@@ -15,6 +15,7 @@ import { removeDirectory, temporaryDirectory } from '../src/real/data-directory.
 import { buildPackage, BUILT_MAIN } from './support/contenders.ts'
 import { median, rounded, type Figures } from './support/figures.ts'
 import { positiveInteger } from './support/options.ts'
+import { removeTree } from '../src/real/remove-files.ts'
 
 const ROOT = join(import.meta.dirname, '..')
 const FILES = 100
@@ -54,7 +55,7 @@ function measure(configAt: (index: number) => Properties): Figures {
   const medianMs = (args: readonly string[]): number =>
     median(Array.from({ length: runs }, () => timeCheck(args)))
 
-  rmSync(join(ROOT, WRITTEN_CACHES), { recursive: true, force: true })
+  removeTree(join(ROOT, WRITTEN_CACHES))
   return {
     'first run, ms': rounded(timeCheck(files)),
     'later runs, ms': rounded(medianMs(files)),

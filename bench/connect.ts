@@ -8,7 +8,7 @@
 //
 // It also times how long three in-process Kafkette workers take to assign 100 connectors with 500
 // idle tasks: when the connectors are created one by one, and after a restart.
-import { mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs'
+import { mkdtempSync, statSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
@@ -26,6 +26,7 @@ import { positiveInteger } from './support/options.ts'
 import { cpuMs, residentMib } from './support/process-figures.ts'
 import { showProgress } from './support/progress.ts'
 import { realPorts } from '../fixture/launch/real-ports.ts'
+import { removeTree } from '../src/real/remove-files.ts'
 
 const STARTS = 3
 const LINES = 300_000
@@ -80,7 +81,7 @@ try {
   printFigures(byContender)
   console.table(await measureGroup())
 } finally {
-  rmSync(root, { recursive: true, force: true })
+  removeTree(root)
 }
 
 async function measure(contender: Distribution, { bootstrapServers }: Cluster): Promise<Figures> {

@@ -8,12 +8,13 @@
 // --startup measures only the first two rows, and --tests the first three. --trace turns traces
 // on, except in the baseline. --package measures an installed package instead of this checkout.
 import { execFileSync } from 'node:child_process'
-import { existsSync, rmSync } from 'node:fs'
+import { existsSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { parseArgs } from 'node:util'
 import { buildPackage } from './support/contenders.ts'
 import { median, rounded } from './support/figures.ts'
 import type { Cost, Figures } from './support/fixture-once.ts'
+import { removeTree } from '../src/real/remove-files.ts'
 
 const ROOT = resolve(import.meta.dirname, '..')
 const ONCE = join(import.meta.dirname, 'support/fixture-once.ts')
@@ -53,7 +54,7 @@ for (const { root } of packages) {
 
 // The `cold` task exits without stopping its cluster, so only `whole` writes the code cache.
 for (const { root } of packages) {
-  rmSync(join(root, 'node_modules/.cache/kafkette'), { recursive: true, force: true })
+  removeTree(join(root, 'node_modules/.cache/kafkette'))
 }
 const firstStart = measure('cold', repeats)
 for (const subject of packages) run('whole', subject)

@@ -1,7 +1,7 @@
 // Measures the append and read throughput of one partition log, on disk and in memory.
 //
 //   npm run bench log
-import { mkdtempSync, rmSync } from 'node:fs'
+import { mkdtempSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { Bench } from 'tinybench'
@@ -11,6 +11,7 @@ import { NodeDisk } from '../src/real/node-disk.ts'
 import { writeBatch } from '../src/wire/record-batch.ts'
 import { DEFAULT_LOG_CONFIG } from '../broker/log/log-config.ts'
 import { PartitionLog } from '../broker/log/partition-log.ts'
+import { removeTree } from '../src/real/remove-files.ts'
 
 const NOW_MS = 1_700_000_000_000
 const TIME_MS = 500
@@ -110,5 +111,5 @@ try {
     }),
   )
 } finally {
-  rmSync(directory, { recursive: true, force: true })
+  removeTree(directory)
 }

@@ -1,5 +1,5 @@
 // Lets a server that has no properties file configure itself as a container image would.
-import { lstatSync, rmSync, writeFileSync } from 'node:fs'
+import { lstatSync, writeFileSync } from 'node:fs'
 import { hostname } from 'node:os'
 import { Option } from 'commander'
 import { fileReaders } from '../fixture/compose/images/file-readers.ts'
@@ -8,6 +8,7 @@ import type { Environment, Note, ServiceDefinition } from '../fixture/compose/im
 import { messageOf } from '../src/base/errors.ts'
 import { colors } from '../src/real/colors.ts'
 import { printError } from './print-problem.ts'
+import { removeFile } from '../src/real/remove-files.ts'
 
 export interface ReadyFlags {
   readonly readyFile?: string
@@ -47,7 +48,7 @@ export function prepareReadyFile(path: string | null | undefined): () => void {
   }
   // The path may be a pipe or a device.
   const remove = (file: string): void => {
-    if (lstatSync(file, { throwIfNoEntry: false })?.isFile() === true) rmSync(file)
+    if (lstatSync(file, { throwIfNoEntry: false })?.isFile() === true) removeFile(file)
   }
   attempt(remove)
   return () =>

@@ -364,7 +364,7 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
     'scenarios/chaos',
   ],
   // The sandbox knows nothing about Kafka.
-  'scenarios/sandbox': ['src/base', 'src/ports', 'src/sim'],
+  'scenarios/sandbox': ['src/base', 'src/ports', 'src/real/remove-files.ts', 'src/sim'],
   'scenarios/campaigns': ['src', 'scenarios/sandbox', 'scenarios/simulator', 'fixture'],
   'fixture/compose': [
     'src',
@@ -599,6 +599,15 @@ describe('tidy', () => {
       }
     }
     expect(found).toEqual([])
+  })
+
+  // Both fail on non-ASCII Windows paths in supported Node releases; see src/real/remove-files.ts.
+  it('calls rmSync and cpSync only in code that runs on the pinned Node, and in examples', () => {
+    const exempt = ['test', 'tools', 'examples', 'bench/bindings.ts']
+    const callers = files
+      .filter((file) => !exempt.some((path) => isIn(file, path)))
+      .filter((file) => /\b(rm|cp)Sync\(/.test(sources.get(file)!))
+    expect(callers).toEqual([])
   })
 
   it('gives files descriptive kebab-case names', () => {

@@ -1,5 +1,4 @@
 import { execFileSync } from 'node:child_process'
-import { rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { ApacheKafka } from '../../fixture/launch/apache-kafka/apache-kafka.ts'
@@ -8,6 +7,7 @@ import {
   kafketteDistribution,
   type Distribution,
 } from '../../fixture/launch/process/distribution.ts'
+import { removeTree } from '../../src/real/remove-files.ts'
 
 const ROOT = fileURLToPath(new URL('../..', import.meta.url))
 export const BUILT_MAIN = new URL('../../dist/cli/main.js', import.meta.url)
@@ -16,7 +16,7 @@ export const BUILT_MAIN = new URL('../../dist/cli/main.js', import.meta.url)
 export function buildPackage(): void {
   const args = ['run', 'build', '--', '--if-stale', '--no-declarations']
   execFileSync('npm', args, { cwd: ROOT, stdio: ['ignore', 'ignore', 'inherit'] })
-  rmSync(join(ROOT, 'node_modules/.cache/kafkette'), { recursive: true, force: true })
+  removeTree(join(ROOT, 'node_modules/.cache/kafkette'))
 }
 
 /** Returns a fresh build of Kafkette, and Apache Kafka if Java and Maven are installed. */

@@ -1,7 +1,8 @@
-import { accessSync, constants, lstatSync, rmSync } from 'node:fs'
+import { accessSync, constants, lstatSync } from 'node:fs'
 import { dirname, resolve } from 'node:path'
 import { ConfigError, messageOf } from '../../src/base/errors.ts'
 import { writeAtomically } from '../../src/real/detached-cluster.ts'
+import { removeFile } from '../../src/real/remove-files.ts'
 
 /** A file that exists only while the cluster is ready. */
 export class ReadyFile {
@@ -24,7 +25,7 @@ export class ReadyFile {
   }
 
   remove(): void {
-    rmSync(this.#path, { force: true })
+    removeFile(this.#path)
   }
 
   #checked(action: () => void): void {

@@ -1,13 +1,14 @@
 // The files through which `kafkette status` and `kafkette stop` find a cluster in the background.
 // A file lock shows that it is running, because a process ID may have been reused.
 import { createHash } from 'node:crypto'
-import { existsSync, mkdirSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, renameSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { KafketteError, messageOf } from '../base/errors.ts'
 import { cacheDirectory, contentOf, directoryOwner, lockDirectory } from './data-directory.ts'
 import { signalProcess } from './process-tree.ts'
 import { setInterval } from './system-timers.ts'
 import { poll } from './until.ts'
+import { removeFile } from './remove-files.ts'
 
 /** What a running cluster publishes about itself. */
 export interface Announcement {
@@ -100,7 +101,7 @@ export class DetachedCluster {
 
   /** Returns to the state `stopped` once the process has exited. The log is kept. */
   forget(): void {
-    for (const file of [this.#readyFile, this.#stopFile]) rmSync(file, { force: true })
+    for (const file of [this.#readyFile, this.#stopFile]) removeFile(file)
   }
 
   /** Waits for the process to exit, and kills it after `timeoutMs`. Returns false if it had to. */
@@ -133,6 +134,6 @@ export function writeAtomically(path: string, text: string): void {
     writeFileSync(partial, text)
     renameSync(partial, path)
   } finally {
-    rmSync(partial, { force: true })
+    removeFile(partial)
   }
 }

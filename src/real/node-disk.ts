@@ -7,12 +7,11 @@ import {
   open,
   readdirSync,
   renameSync,
-  rmSync,
   statfsSync,
 } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
 import { assert } from '../base/assert.ts'
-import { BUSY_RETRY_DELAYS_MS, isBusyError } from '../base/busy-files.ts'
+import { isBusyError } from '../base/busy-files.ts'
 import { DiskError, type DiskErrorCode } from '../base/errors.ts'
 import { pathParts } from '../base/file-tree.ts'
 import type { Disk, DiskFile, DiskSpace } from '../ports/disk.ts'
@@ -21,6 +20,7 @@ import { diskErrorCodeOf, diskErrorOf, NODE_WRITE_CALLS, NodeFile } from './node
 import { notePoolProgress } from './thread-pool.ts'
 import type { WriteCalls } from './node-file.ts'
 import { OpenFiles } from './open-files.ts'
+import { removeTree, retryWhileBusy } from './remove-files.ts'
 
 /** How Windows, and some network and FUSE file systems, say that they cannot sync a directory. */
 const DIRECTORY_SYNC_UNSUPPORTED: ReadonlySet<unknown> = new Set([
@@ -263,28 +263,10 @@ function directorySyncError(error: NodeJS.ErrnoException | null): DiskErrorCode 
   return diskErrorCodeOf(error)
 }
 
-function removeTree(path: string): void {
-  retryWhileBusy(() => rmSync(path, { recursive: true, force: true }))
-}
-
 function attempt<T>(verb: string, path: string, action: () => T): T {
   try {
     return action()
   } catch (error) {
     throw diskErrorOf(error, `cannot ${verb} ${path}`)
   }
-}
-
-/** Blocks between attempts, because the Disk port is synchronous. */
-function retryWhileBusy(action: () => void): void {
-  for (const delayMs of BUSY_RETRY_DELAYS_MS) {
-    try {
-      action()
-      return
-    } catch (error) {
-      if (!isBusyError(error)) throw error
-      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, delayMs)
-    }
-  }
-  action()
 }

@@ -130,7 +130,7 @@ export const OPTIONAL_CODE: Readonly<Record<string, readonly string[]>> = {
   ],
   'data-directories': [
     'fixture/node/cluster-file.ts',
-    'src/real/{data-directory,file-lock,lmdb-file-check,lmdb-files,thread-pool}.ts',
+    'src/real/{data-directory,file-lock,lmdb-file-check,lmdb-files,remove-files,thread-pool}.ts',
   ],
   faults: [
     'fixture/faults/{cut,fault,fault-options,faulty-exchange,hit-count,idle-connections,request-observer,virtual-clock}.ts',

@@ -1,9 +1,10 @@
 import { randomUUID } from 'node:crypto'
-import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { messageOf } from '../../../src/base/errors.ts'
 import { tryLockFile } from '../../../src/real/file-lock.ts'
 import { StreamsError } from '../api/errors.ts'
+import { removeTree } from '../../../src/real/remove-files.ts'
 
 export const GLOBAL_TASK_ID = 'global'
 
@@ -53,7 +54,7 @@ export class StateDirectory {
 
   removeTask(taskId: string): void {
     if (this.#path === null || this.#release === null) return
-    rmSync(join(this.#path, taskId), { recursive: true, force: true })
+    removeTree(join(this.#path, taskId))
   }
 
   /** Pass '' after leaving the group. */
@@ -95,7 +96,7 @@ export function removeLocalState(root: string): void {
     try {
       for (const name of readdirSync(path)) {
         const isTask = TASK_ID.test(name) || name === GLOBAL_TASK_ID
-        if (isTask) rmSync(join(path, name), { recursive: true, force: true })
+        if (isTask) removeTree(join(path, name))
       }
     } finally {
       release()

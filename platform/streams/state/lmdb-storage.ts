@@ -1,4 +1,4 @@
-import { existsSync, rmSync } from 'node:fs'
+import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { present } from '../../../src/base/assert.ts'
 import { CorruptionError, messageOf } from '../../../src/base/errors.ts'
@@ -18,6 +18,7 @@ import { LmdbFile, type BoundedRange } from './lmdb-file.ts'
 import { decodeManifest, encodeManifest, MANIFEST_KEY, type StoreEntry } from './lmdb-manifest.ts'
 import { OrderedMap } from './ordered-map.ts'
 import type { TaskStorage } from './task-storage.ts'
+import { removeFile } from '../../../src/real/remove-files.ts'
 
 const FILE_NAME = 'state.mdb'
 /** Per task. A larger buffer saves page writes, because each transaction copies what it touches. */
@@ -192,8 +193,8 @@ class LmdbStorage implements TaskStorage, SharedFile {
     this.#stores = []
     this.#offsets = null
     try {
-      rmSync(this.#path, { force: true })
-      rmSync(`${this.#path}-lock`, { force: true })
+      removeFile(this.#path)
+      removeFile(`${this.#path}-lock`)
     } catch (error) {
       throw this.#fail('delete', error)
     }

@@ -1,5 +1,5 @@
 import { AsyncLocalStorage } from 'node:async_hooks'
-import { mkdirSync, mkdtempSync, rmSync } from 'node:fs'
+import { mkdirSync, mkdtempSync } from 'node:fs'
 import { join } from 'node:path'
 import { didYouMean } from '../../../src/base/nearest-name.ts'
 import { checkIntegerOption, checkOptionNames } from '../../../src/base/option-checks.ts'
@@ -51,6 +51,7 @@ import {
   type TestInputTopicOptions,
   type TestTopicOptions,
 } from './test-topics.ts'
+import { removeTree } from '../../../src/real/remove-files.ts'
 
 export interface TopologyTestDriverOptions extends ExceptionHandlers {
   /** The prefix of internal topics. Default: `test`. */
@@ -512,6 +513,6 @@ export class TopologyTestDriver implements Disposable {
 
   #closeStorage(): void {
     this.#storage.close()
-    if (this.#directory !== null) rmSync(this.#directory, { recursive: true, force: true })
+    if (this.#directory !== null) removeTree(this.#directory)
   }
 }

@@ -1,7 +1,8 @@
-import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { stripTypeScriptTypes } from 'node:module'
 import { dirname, join, relative } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import { removeTree } from '../../../src/real/remove-files.ts'
 
 const ROOT = fileURLToPath(new URL('../../..', import.meta.url))
 const FOLDERS = [
@@ -42,7 +43,7 @@ export function plainSources(): PlainSources {
   writeFileSync(join(folder, 'package.json'), manifest.replaceAll('.ts"', '.js"'))
   return {
     pathOf: (file) => join(folder, plainName(relative(ROOT, file))),
-    [Symbol.dispose]: () => rmSync(folder, { recursive: true, force: true }),
+    [Symbol.dispose]: () => removeTree(folder),
   }
 }
 

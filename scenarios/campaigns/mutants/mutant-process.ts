@@ -1,8 +1,7 @@
-import { fileURLToPath } from 'node:url'
-
 /** The environment variable from which apply-mutant.ts reads the mutant's name. */
 export const MUTANT_VARIABLE = 'KAFKETTE_SIM_MUTANT'
-const HOOK = fileURLToPath(new URL('apply-mutant.ts', import.meta.url))
+/** `--import` would take the drive of a Windows path for a URL scheme. */
+const HOOK = new URL('apply-mutant.ts', import.meta.url).href
 
 /** The Node arguments and environment that apply this mutant. */
 export interface MutantLaunchOptions {

@@ -5,7 +5,6 @@ import {
   readdirSync,
   readSync,
   renameSync,
-  rmSync,
   statSync,
   truncateSync,
   writeFileSync,
@@ -17,6 +16,7 @@ import { NodeDisk } from '../../../src/real/node-disk.ts'
 import { batchesIn, type StoredBatch } from '../../../src/real/stored-batches.ts'
 import type { FaultParams } from '../../simulator/plan/fault.ts'
 import type { Undo } from './link-table.ts'
+import { removeFile, removeTree } from '../../../src/real/remove-files.ts'
 
 interface Segment {
   readonly path: string
@@ -90,7 +90,7 @@ export function corruptIndexes(directories: readonly string[], random: Random): 
   const paths = partitionFiles(directories, /\.(index|timeindex|snapshot)$/)
   for (const path of paths) {
     if (random.below(2) === 0) {
-      rmSync(path, { force: true })
+      removeFile(path)
       continue
     }
     const size = statSync(path).size
@@ -99,7 +99,7 @@ export function corruptIndexes(directories: readonly string[], random: Random): 
 }
 
 export function wipe(directories: readonly string[]): void {
-  for (const path of directories) rmSync(path, { recursive: true, force: true, maxRetries: 3 })
+  for (const path of directories) removeTree(path)
 }
 
 /** Lists the matching files of user topics, sorted. Internal topics are skipped. */

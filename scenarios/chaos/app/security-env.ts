@@ -2,8 +2,7 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Cluster } from '../../../fixture/index.ts'
 import { removeDirectory, temporaryDirectory } from '../../../src/real/data-directory.ts'
-
-type Properties = Readonly<Record<string, string>>
+import { formatProperties, type Properties } from '../../../fixture/launch/process/properties.ts'
 
 export interface SecurityEnvironment {
   readonly env: Record<string, string>
@@ -68,10 +67,6 @@ export async function securityEnvironment(cluster: Cluster): Promise<SecurityEnv
 
 /** Omits the client ID and the retry settings, which would change the application's behaviour. */
 function formatJavaSecurity(properties: Properties): string {
-  // `Properties.load` reads ISO 8859-1, and drops the leading spaces of a value.
-  const escape = (char: string): string => `\\u${char.charCodeAt(0).toString(16).padStart(4, '0')}`
-  return Object.entries(properties)
-    .filter(([name]) => !/^(client\.id|retry\.)/.test(name))
-    .map(([name, value]) => `${name}=${value.replaceAll(/^ |\\|[^ -~]/g, escape)}\n`)
-    .join('')
+  const entries = Object.entries(properties).filter(([name]) => !/^(client\.id|retry\.)/.test(name))
+  return formatProperties(Object.fromEntries(entries))
 }

@@ -4,6 +4,7 @@ import fs from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { assert } from '../../../src/base/assert.ts'
+import { removeTree } from '../../../src/real/remove-files.ts'
 
 /** A private directory that is created on first use. */
 export class Scratch {
@@ -19,7 +20,7 @@ export class Scratch {
 
   remove(): void {
     this.#isRemoved = true
-    if (this.#directory !== null) fs.rmSync(this.#directory, { recursive: true, force: true })
+    if (this.#directory !== null) removeTree(this.#directory)
   }
 }
 

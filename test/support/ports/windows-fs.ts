@@ -39,7 +39,9 @@ export function ignoreCase(root: string): void {
     'existsSync',
     'mkdirSync',
     'readdirSync',
-    'rmSync',
+    'lstatSync',
+    'unlinkSync',
+    'rmdirSync',
   ] as const) {
     const original = fs[name] as (...args: unknown[]) => unknown
     override(fs, { [name]: (path: string, ...rest: unknown[]) => original(stored(path), ...rest) })
@@ -52,7 +54,7 @@ export function ignoreCase(root: string): void {
  * directory can be neither renamed nor removed. Load native addons before calling this.
  */
 export function imitateWindows(root: string): void {
-  const { openSync, closeSync, renameSync, rmSync, fsync } = fs
+  const { openSync, closeSync, renameSync, rmdirSync, fsync } = fs
   const open = new Map<number, string>()
   const hasOpenFiles = (directory: string): boolean =>
     [...open.values()].some((path) => path.startsWith(directory + sep))
@@ -72,9 +74,9 @@ export function imitateWindows(root: string): void {
       renameSync(from, to)
       for (const [fd, path] of open) if (path === from) open.set(fd, to)
     },
-    rmSync: (path: string, options: fs.RmOptions) => {
+    rmdirSync: (path: string) => {
       if (hasOpenFiles(path)) throw systemError('ENOTEMPTY')
-      rmSync(path, options)
+      rmdirSync(path)
     },
     fsync: (fd: number, done: fs.NoParamCallback) => {
       if (fs.fstatSync(fd).isDirectory()) process.nextTick(done, systemError('EPERM'))

@@ -1,5 +1,5 @@
 // The connectors whose other end the runner provides itself: files, HTTP and generated records.
-import { appendFileSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { appendFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { SINK_URL } from '../../scenario-fields.ts'
@@ -14,6 +14,7 @@ import {
   type SystemPlan,
 } from './external-system.ts'
 import { without } from './settings.ts'
+import { removeTree } from '../../../../src/real/remove-files.ts'
 
 export function fileSource({ scratch }: SystemPlan): ExternalSystem {
   const { path, ...file } = scratchFile(scratch, 'source.txt')
@@ -98,6 +99,6 @@ function scratchFile(scratch: string, name: string): Scratch & { readonly path: 
       mkdirSync(directory, { mode: 0o700 })
       writeFileSync(path, '')
     },
-    remove: () => rmSync(directory, { recursive: true, force: true }),
+    remove: () => removeTree(directory),
   }
 }
