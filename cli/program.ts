@@ -11,6 +11,8 @@ import { HIDDEN, redactText } from '../src/base/redaction.ts'
 const FAILED = 1
 const USAGE = 2
 
+const RUNS_COMMAND = ['start', 'compose', 'chaos', 'init']
+
 const MANUAL = `
 Run "kafkette docs" for the manual, or "kafkette docs tutorial" to get started.`
 
@@ -28,6 +30,7 @@ export async function run(argv: readonly string[]): Promise<void> {
     await program.parseAsync(withoutUnknownHelp(argv))
   } catch (error) {
     process.exitCode = report(error)
+    if (process.exitCode === USAGE) explainLostSeparator(program, argv)
   }
 }
 
@@ -78,6 +81,19 @@ function redactUsageErrors(command: Command): void {
 /** Commander quotes all of a misspelled `--user=alice:secret`. */
 function hideOptionValue(message: string): string {
   return message.replace(/^(error: unknown option '[^=']*=).*'/s, `$1${HIDDEN}'`)
+}
+
+/** In PowerShell, npx is a script, and a script does not receive the first bare `--`. */
+function explainLostSeparator(program: Command, argv: readonly string[]): void {
+  if (process.platform !== 'win32' || argv.includes('--')) return
+
+  const name = RUNS_COMMAND.find((each) => each === argv[2])
+  const [first] = program.commands.find((each) => each.name() === name)?.args ?? []
+  if (first === undefined || first.startsWith('-')) return
+
+  process.stderr.write(
+    `  hint: PowerShell can drop a bare --, so quote it: npx kafkette ${name} [options] "--" COMMAND\n`,
+  )
 }
 
 /** A closed pipe, as with `| head`, is not an error. */

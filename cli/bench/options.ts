@@ -4,6 +4,7 @@ import { CODECS, PAYLOADS } from '../../bench/load/payload.ts'
 import { choiceOption, parseChoice } from '../log-flags.ts'
 import { setFileOption } from '../secret-input.ts'
 import { addSetting, duration, integer, list, size } from '../option-values.ts'
+import { collectFiles } from '../file-patterns.ts'
 
 const MIB = 1024 * 1024
 const MAX_BATCH_BYTES = 32 * MIB
@@ -40,7 +41,7 @@ export function commonOptions(runs: string): readonly Option[] {
     new Option(
       '--baseline <file...>',
       'exit with 1 if a figure is worse than in this output of --json, beyond the noise',
-    ),
+    ).argParser(collectFiles),
     option(
       '--tolerance <percent>',
       'for --baseline: a change that is never a regression (default: 5)',

@@ -19,6 +19,7 @@ import { workerLogging, workerPorts } from '../connect/worker-output.ts'
 import type { LogFlags } from '../log-flags.ts'
 import type { MetricsFlags } from '../metrics-flags.ts'
 import { printWarning } from '../print-problem.ts'
+import { collectFiles } from '../file-patterns.ts'
 
 /** The exit codes of Kafka's connect-standalone.sh. */
 const STARTUP_FAILED = 2
@@ -33,6 +34,7 @@ export function connectStandaloneCommand(): Command {
     .argument(
       '[files...]',
       'worker.properties, then connector files: properties, JSON or Strimzi YAML',
+      collectFiles,
     )
     .addOption(strictOption())
   return addWorkerOptions(command).addHelpText('after', EXAMPLES).action(run)

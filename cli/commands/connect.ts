@@ -2,11 +2,12 @@ import { Command } from 'commander'
 import type { CheckFlags } from '../connect/run-check.ts'
 import { addSetting, collect, duration, single } from '../option-values.ts'
 import { javaPluginPathOption } from '../start/cluster-flags.ts'
+import { collectFiles } from '../file-patterns.ts'
 
 export function connectCommand(): Command {
   const check = new Command('check')
     .description('Validate connector files offline, and show what they do to a sample record.')
-    .argument('<file...>', 'JSON, properties or Strimzi YAML files')
+    .argument('<file...>', 'JSON, properties or Strimzi YAML files', collectFiles)
     .option(
       '--record <json|file>',
       'show a sample record after the converter and each transform; may be repeated',

@@ -3,11 +3,16 @@ import { DEFAULT_HTTP_HOST } from '../../src/base/http-options.ts'
 import type { DemoFlags } from '../demo/run-demo.ts'
 import { allowedHostOption, parseHost, parsePort } from '../http-flags.ts'
 import { tokenFileOption } from '../secret-input.ts'
+import { collectFiles } from '../file-patterns.ts'
 
 export function demoCommand(): Command {
   return new Command('demo')
     .description('Learn Kafka in the browser, with short lessons on a live cluster.')
-    .argument('[lesson...]', 'the lesson to start with, and files with lessons of your own')
+    .argument(
+      '[lesson...]',
+      'the lesson to start with, and files with lessons of your own',
+      collectFiles,
+    )
     .option('--list', 'list the lessons')
     .addOption(
       new Option('--html <file>', 'write a page that runs its own cluster in the browser, and exit')

@@ -4,6 +4,7 @@ import type { RecordDecoder } from '../dump-log/record-decoder.ts'
 import { flag, option, type ParsedOptions } from '../options/option-parser.ts'
 import { requireOptions } from '../options/option-rules.ts'
 import { ToolError } from '../tool-errors.ts'
+import { expandPattern } from '../file-patterns.ts'
 
 const INT_MAX = 2_147_483_647
 const STRING_DECODER = 'org.apache.kafka.tools.api.StringDecoder'
@@ -66,7 +67,8 @@ export const dumpLogTool: PlainTool = {
   run: async (options, io) => {
     requireOptions(options, ['files'])
     const { dumpFiles } = await import('../dump-log/dump-log.ts')
-    dumpFiles((options.value('files') ?? '').split(','), await dumpOptions(options), io)
+    const files = (options.value('files') ?? '').split(',').flatMap(expandPattern)
+    dumpFiles(files, await dumpOptions(options), io)
     return 0
   },
 }
