@@ -9,7 +9,7 @@
 // It also times how long three in-process Kafkette workers take to assign 100 connectors with 500
 // idle tasks: when the connectors are created one by one, and after a restart.
 import { mkdtempSync, statSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { EOL, tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
 import { Command } from 'commander'
@@ -30,7 +30,7 @@ import { removeTree } from '../src/real/remove-files.ts'
 
 const STARTS = 3
 const LINES = 300_000
-const LINE = `${'x'.repeat(99)}\n`
+const LINE = `${'x'.repeat(100 - EOL.length)}${EOL}`
 const IDLE_MS = 3000
 const POLLING = { timeoutMs: 600_000, everyMs: 10 }
 const CONNECTORS = 100

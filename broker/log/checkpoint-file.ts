@@ -45,7 +45,8 @@ export function writeCheckpoint(disk: Disk, path: string, entries: readonly stri
 export function readCheckpoint(disk: Disk, path: string): readonly string[] | null {
   const bytes = readFile(disk, path)
   if (bytes === null || bytes.length === 0) return null
-  const lines = bytes.toString('utf8').split('\n')
+  // Apache Kafka writes CRLF on Windows.
+  const lines = bytes.toString('utf8').split(/\r?\n/)
   if (lines.pop() !== '') throw new CorruptionError(`${path}: the last line is incomplete`)
   const [version, count, ...entries] = lines
   if (version !== VERSION) {

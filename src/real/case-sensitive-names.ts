@@ -2,14 +2,18 @@ import { existsSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { crc32 } from 'node:zlib'
 import { diskErrorOf } from './node-file.ts'
+import { DiskError } from '../base/errors.ts'
 
 /** The directory is listed again after this many new names, so deleted names do not pile up. */
 const MAX_NEW_NAMES = 10_000
+const MAX_NAME_LENGTH = 255
+/** No topic name contains these, and every file system accepts them. */
+const MARKS = '+=@#%&~^!,;$'
 
 /**
  * Keeps the entries of one directory apart when their names differ only in case. The topics
  * `orders` and `Orders` are distinct, but macOS and Windows would give them the same partition
- * directories. There, the later name is stored with a suffix that no topic name can contain.
+ * directories. There, the later name is stored under an alias that is not a valid topic name.
  */
 export class CaseSensitiveNames {
   readonly #directory: string
@@ -26,9 +30,16 @@ export class CaseSensitiveNames {
     if (this.#spellings.size >= this.#capacity) this.#reload()
     if (this.#recordSpelling(name)) return name
     const entries = this.#entries()
-    const alias = aliasOf(name)
-    if (entries.includes(alias)) return alias
-    return !entries.includes(name) && existsSync(join(this.#directory, name)) ? alias : name
+    const aliases = aliasesOf(name)
+    const stored =
+      [...aliases, name].find((each) => entries.includes(each)) ??
+      [name, ...aliases].find((each) => !existsSync(join(this.#directory, each)))
+    if (stored !== undefined) return stored
+
+    throw new DiskError(
+      'EIO',
+      `${this.#directory} has too many names that differ from ${name} only in case`,
+    )
   }
 
   /** Returns whether this is the only spelling seen so far. */
@@ -64,10 +75,16 @@ export class CaseSensitiveNames {
 
 /** The inverse of `CaseSensitiveNames.storedName`. */
 export function originalName(stored: string): string {
-  const [name = stored, suffix] = stored.split('+')
-  return suffix !== undefined && aliasOf(name) === stored ? name : stored
+  const [prefix = stored, suffix] = stored.split(/[^\w.-]/)
+  if (suffix === undefined) return stored
+
+  return [prefix, `${prefix}-${suffix}`].find((name) => aliasesOf(name).includes(stored)) ?? stored
 }
 
-function aliasOf(name: string): string {
-  return `${name}+${crc32(name).toString(16)}`
+/** If a checksum does not fit, a mark replaces the hyphen before the partition number. */
+function aliasesOf(name: string): readonly string[] {
+  const alias = `${name}+${crc32(name).toString(16)}`
+  if (alias.length <= MAX_NAME_LENGTH) return [alias]
+
+  return MARKS.split('').map((mark) => name.replace(/-(?=[^-]*$)/, () => mark))
 }

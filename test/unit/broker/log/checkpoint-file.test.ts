@@ -21,6 +21,12 @@ describe('a checkpoint', () => {
     expect(disk.list('d')).toEqual(['c'])
   })
 
+  it('may have CRLF', () => {
+    const disk = new MemoryDisk()
+    overwrite(disk, 'd/c', Buffer.from('0\r\n1\r\norders 0 17\r\n'))
+    expect(readCheckpoint(disk, 'd/c')).toEqual(['orders 0 17'])
+  })
+
   it('is null when its file is missing or empty', () => {
     const disk = new MemoryDisk()
     expect(readCheckpoint(disk, 'd/c')).toBeNull()
