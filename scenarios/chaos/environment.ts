@@ -221,7 +221,7 @@ export class RunEnvironment {
 
   /**
    * Does at once what the session and transaction timeouts would do to a dead application. With
-   * their defaults, every restart would take up to a minute. Returns false if it must be retried.
+   * their defaults, every restart would take up to a minute. The cluster must be stable.
    * `isLive` recognizes the member IDs and transactional IDs of the instances that still run.
    */
   async expireSessions(isLive: (id: string) => boolean): Promise<void> {
