@@ -88,7 +88,7 @@ describe('fault targets on real processes', () => {
 })
 
 it('skips the faults that need signals on Windows, and rejects a plan without any other', () => {
-  const faults = [at('1s', 'pause', 'n1'), at('1s', 'shutdown', 'n1'), at('1s', 'slow-node', 'n1')]
+  const faults = [at('1s', 'pause', 'n1'), at('1s', 'stop', 'n1'), at('1s', 'slow-node', 'n1')]
   const plan = { ...failover.plan(1), faults }
   override(process, { platform: 'win32' })
 
