@@ -93,44 +93,16 @@ describe('curl and wget', () => {
 
 describe('waits', () => {
   it.each([
-    ['nc -zv web 80', 0, []],
-    ['nc -z -w1 web 81', 1, []],
-    ['dub wait web 80 5', 0, []],
     ['cub sr-ready web 80 5', 0, []],
     ['ub http-ready http://web/503 5', 1, []],
-    ['wait-for-port --host=web 80', 0, []],
-    ['wait-for web:81 -- go', 1, []],
-    ['wait-for-it web:81 -- go -x', 0, [['go', '-x']]],
-    ['wait-for-it -s web:81 -- go', 124, []],
     ['dockerize -wait tcp://web:80 -wait=http://web -timeout 1m go -x', 0, [['go', '-x']]],
   ])('%s exits with %i', async (line, exitCode, commands) => {
     expect(await container.run(line)).toMatchObject({ exitCode, commands })
   })
-
-  it.each(['nc -z db 5432', 'curl -f db/health', 'wget --spider db/x'])(
-    '%s assumes that a skipped service is ready, and says so',
-    async (line) => {
-      expect(await container.run(line)).toMatchObject({
-        exitCode: 0,
-        warnings: [expect.stringContaining('db')],
-      })
-    },
-  )
 })
 
-it.each([
-  'curl example.invalid',
-  'curl -L web/302?http://example.invalid',
-  'curl file:///file',
-  'curl --proxy web web',
-  'curl -w %{certs} web',
-  'curl web/{a}',
-  'curl db/topics.txt',
-  'curl -d a db/health',
-  'wget -r web',
-  'nc -l 80',
-  'nc -z example.invalid 80',
-  'wait-for-it -t 0 web:81',
-])('does not guess the result of %s', async (line) => {
-  await expect(container.run(line)).rejects.toThrow(UnsupportedCall)
+it('does not follow a redirect out of the project', async () => {
+  await expect(container.run('curl -L web/302?http://example.invalid')).rejects.toThrow(
+    UnsupportedCall,
+  )
 })

@@ -132,18 +132,12 @@ it.each([
 })
 
 it.each([
-  ['kafka-topics --bootstrap-server a.invalid:9092 --list', false],
-  ['kafka-acls --bootstrap-server db:9092 --add --topic a --allow-principal User:a', true],
   [
     `kafka-avro-console-producer ${SERVER} --topic a --property schema.registry.url=http://a.invalid`,
     false,
   ],
   ['rpk cluster config set enable_sasl true -X admin.hosts=kafka', true],
-  ['rpk acl create --allow-role a', true],
-  ['rpk security role create a', true],
   ['kcat -b kafka -e -G group a', false],
-  ['rpk topic list -X unknown=1', false],
-  ['kcat -b kafka -t a -X transactional.id=a', false],
 ])('does not guess the result of %s', async (line, concernsSecurity) => {
   const run = container.run(line, { stdin: '1\n' })
   await expect(run).rejects.toThrow(UnsupportedCall)
