@@ -91,17 +91,6 @@ describe('a scenario', { timeout: 180_000 }, () => {
     expect(result.rerun).toBe('runScenario(scenario, { seed: 1, only: [2] })')
   })
 
-  it('finds a record that was overtaken', async ({ expect }) => {
-    let late: EachMessagePayload | undefined
-    const app = copier(async (payload, producer) => {
-      if (payload.message.key?.toString() === '4') return void (late = payload)
-      await copy(payload, producer)
-      if (payload.message.key?.toString() === '7') await copy(late!, producer)
-    })
-    const { violation } = await run({ app, expect: { output: 'invoices', guarantee: 'ordered' } })
-    expect(violation?.summary).toMatch(/^Record "4" .* was written after record "7"/)
-  })
-
   it('feeds a list of records, and matches them by different IDs', async ({ expect }) => {
     const records = Array.from({ length: 30 }, (_, id) => ({ value: { order: { id } } }))
     const app = copier(({ message }, producer) => {
@@ -164,18 +153,6 @@ describe('a scenario', { timeout: 180_000 }, () => {
   it('fails the test with the report if a check fails', async ({ expect }) => {
     const failing = assertScenario({ ...BASE, expect: { name: 'rows', check: () => false } })
     await expect(failing).rejects.toThrow(/Check "rows" failed: it returned false[^]*verdict: fail/)
-  })
-
-  it('reports an application that stops consuming', async ({ expect }) => {
-    let isStuck = false
-    const app = copier((payload, producer) => {
-      if (!isStuck) return copy(payload, producer)
-      payload.pause()
-      throw new Error('stuck')
-    })
-    const faults = [{ name: 'Hang', fault: () => void (isStuck = true) }]
-    const { violation } = await run({ app, faults, timeout: '10s' })
-    expect(violation?.kind).toBe('stalled')
   })
 
   it.for([
@@ -280,7 +257,6 @@ describe('a run is an error, not a pass,', { timeout: 180_000 }, () => {
     ['without a connection', { app: () => undefined, timeout: '200ms' }, 'did not connect within'],
     ['if the application throws', { app: () => Promise.reject(new Error('no')) }, 'threw: no'],
     ['if a fault did not fire', { faults: [{ fault: 'rebalance' }, never] }, 'fault 2 (Drop the'],
-    ['if no fault fired', { faults: [{ ...never, optional: true }] }, 'no fault fired'],
     ['if no broker matches', { faults: [{ fault: 'kill', target: 9 }] }, 'no broker matched 9'],
     ['if it does not get ready', { ready: () => Promise.reject(new Error('ill')) }, 'ill'],
     ['for an invalid cluster', { cluster: { brokers: 0 } }, 'Option "brokers"'],

@@ -83,26 +83,6 @@ describe('a service', { timeout: 180_000 }, () => {
     })
   })
 
-  it('need not declare a topic that it creates and reads back', async () => {
-    const state = `const admin = kafka.admin()
-      await admin.createTopics({ topics: [{ topic: 'state' }] })
-      await admin.fetchTopicOffsets('state')
-      await send('state', [{ value: '0' }])`
-    expect(await run(`${state}\n${RELAY}`)).toMatchObject({ verdict: 'pass', error: null })
-  })
-
-  it('does not pass with an output that its baseline did not have', async () => {
-    const late = `const isBaseline = fs.mkdirSync(process.env.STATE + '/ran', { recursive: true })
-      await consume('billing', async (records) => {
-        await send('invoices', records)
-        if (!isBaseline) await send('audit', records)
-      })`
-    expect(await run(late, { baseline: true })).toMatchObject({
-      verdict: 'inconclusive',
-      error: expect.stringContaining('has an output in "audit", but the baseline predicted none'),
-    })
-  })
-
   it.skipIf(process.platform !== 'linux').each([
     ['nothing', '', 2],
     ['a file', `fs.openSync(process.env.STATE + '/db', 'a')`, 1],

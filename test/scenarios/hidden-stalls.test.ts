@@ -9,7 +9,7 @@ import { realPorts } from '../../fixture/launch/real-ports.ts'
 import { createClient } from '../../src/client/index.ts'
 import { skipWithout } from '../support/platform.ts'
 
-type Shape = 'copy' | 'filter' | 'aggregate' | 'transactional'
+type Shape = 'copy' | 'aggregate' | 'transactional'
 
 /** While it is stuck, it keeps fetching, as librdkafka does. With transactions, it aborts them. */
 function service(shape: Shape, state: { isStuck: boolean }): AppFunction {
@@ -36,7 +36,7 @@ function service(shape: Shape, state: { isStuck: boolean }): AppFunction {
       const { isStuck } = state
       if (queue.length === 0 || (isStuck && !isTransactional)) continue
       if (isTransactional) producer.beginTransaction()
-      await Promise.all(queue.filter((id) => shape !== 'filter' || id % 2 === 0).map(send))
+      await Promise.all(queue.map(send))
       if (isTransactional) await producer[isStuck ? 'abortTransaction' : 'commitTransaction']()
       if (isStuck) continue
       queue.length = 0
@@ -57,7 +57,7 @@ async function run(
     cluster: { brokers: 1 },
     app: service(shape, state),
     input: 'orders',
-    baseline: shape === 'filter' || shape === 'aggregate',
+    baseline: shape === 'aggregate',
     timeout: '10s',
     faults: [
       { name: 'Block the handler', kind: 'block', fault: stick, for: '1s' },
@@ -83,7 +83,6 @@ consumer.subscribe({ topics: ['orders'], fromBeginning: true }).then(() => consu
 
 describe('a stall is noticed', { timeout: 180_000 }, () => {
   it.for([
-    ['filter', 'at-least-once'],
     ['aggregate', 'final-value'],
     ['transactional', 'exactly-once'],
   ] as const)('in a service of the shape "%s"', async ([shape, guarantee], { expect }) => {

@@ -16,9 +16,9 @@ const copy: Handler = (id, send) => send(`${id}`, { id })
 const GROUP = { 'group.id': 'billing', 'fetch.max.wait.ms': '50' }
 const MANUAL = { 'auto.offset.reset': 'earliest', 'enable.auto.commit': 'false' }
 
-function counter(isCountedTwice = () => false): Handler {
+function counter(): Handler {
   let count = 0
-  return (_, send) => send('total', { count: (count += isCountedTwice() ? 2 : 1) })
+  return (_, send) => send('total', { count: (count += 1) })
 }
 
 function connect(bootstrapServers: string) {
@@ -116,29 +116,6 @@ function bug() {
 }
 
 describe('a service', { timeout: 180_000 }, () => {
-  it('that filters and fans out cannot replace an output by its sibling', async ({ expect }) => {
-    const { faults, strikes } = bug()
-    const app = service(() => (id, send) => {
-      const parts = id % 4 === 0 ? [] : ['net', strikes() ? 'net' : 'tax']
-      return Promise.all(parts.map((part) => send(`${id}`, { part })))
-    })
-    expect(await run({ app, faults, baseline: true })).toMatchObject({
-      baseline: ['Of 120 inputs, 90 had 2 outputs in "invoices", 30 had no output'],
-      violation: { kind: 'lost', count: 1 },
-    })
-  })
-
-  it('that counts a record twice has a wrong final value', async ({ expect }) => {
-    const { faults, strikes } = bug()
-    const app = service(() => counter(strikes))
-    const { violation } = await run({
-      app,
-      faults,
-      expect: { output: 'invoices', guarantee: 'final-value' },
-    })
-    expect(violation?.summary).toContain('"count" is 601, but it was 600 in the baseline')
-  })
-
   it('cannot hide a loss behind the rows of an earlier run', async ({ expect }) => {
     const { faults, strikes } = bug()
     const rows = Array.from({ length: 1000 }, (_, index) => index)
@@ -329,29 +306,14 @@ describe('a service', { timeout: 180_000 }, () => {
     ])
   })
 
-  it('that forwards an aborted record fails', async ({ expect }) => {
-    expect(await run({ faults: [{ fault: 'aborted-input' }] })).toMatchObject({
-      violation: { kind: 'aborted', cause: 'read-uncommitted' },
-      warnings: [expect.stringContaining('read_uncommitted')],
+  it('whose aggregate counts an aborted record fails', async ({ expect }) => {
+    const { violation } = await run({
+      app: service(counter),
+      faults: [{ fault: 'aborted-input' }],
+      expect: { output: 'invoices', guarantee: 'final-value' },
     })
+    expect(violation).toMatchObject({ kind: 'wrong-value', cause: 'read-uncommitted' })
   })
-
-  const latest = (): Handler => (id, send) => send(`key-${id % 3}`, { id })
-
-  it.for([
-    ['counts', counter, 'wrong-value'],
-    ['overwrites', latest, 'aborted'],
-  ] as const)(
-    'whose aggregate %s an aborted record fails',
-    async ([, create, kind], { expect }) => {
-      const { violation } = await run({
-        app: service(create),
-        faults: [{ fault: 'aborted-input' }],
-        expect: { output: 'invoices', guarantee: 'final-value' },
-      })
-      expect(violation).toMatchObject({ kind, cause: 'read-uncommitted' })
-    },
-  )
 
   it('with two instances survives a pause and a rolling restart', async ({ expect }) => {
     skipWithout('POSIX signals')

@@ -109,6 +109,17 @@ describe('fan-out and routing', () => {
     expect(compare(both, except(both, 5, parts('a', 'a'))).lost).toHaveLength(1)
   })
 
+  it('are learned together with a filter', () => {
+    const app: App = (id, index) => (id % 4 === 0 ? [] : parts('net', 'tax')(id, index))
+    expect(learn([observe(app)], 1)).toMatchObject({
+      summary: 'Of 120 inputs, 90 had 2 outputs in "out", 30 had no output',
+    })
+    expect(judge(app, except(app, 5, parts('net', 'net'))).violation).toMatchObject({
+      kind: 'lost',
+      count: 1,
+    })
+  })
+
   it.each(['*', 'out'])('find a misrouted record with the output %s', (output) => {
     expect(compare(route, route, { output }).lost).toEqual([])
     expect(judge(route, copy, { output }).doubt).toContain('went to "out" instead')

@@ -1,5 +1,9 @@
 import { expect, it } from 'vitest'
-import { diagnoseDuplicate, diagnoseLoss } from '../../../../scenarios/chaos/verdict/diagnose.ts'
+import {
+  diagnoseConnectorLoss,
+  diagnoseDuplicate,
+  diagnoseLoss,
+} from '../../../../scenarios/chaos/verdict/diagnose.ts'
 import type { LossContext, RecordHistory } from '../../../../scenarios/chaos/verdict/diagnose.ts'
 
 const DONE = { topic: 't', partition: 0, error: 'NONE', isDelivered: true, isTransactional: false }
@@ -61,6 +65,23 @@ it.each<[string, { kind: string }[], Partial<LossContext>]>([
     [fetch(0), send(1, { error: 'TOPIC_AUTHORIZATION_FAILED' }), commit(2)],
     CONCURRENT,
   ],
+  ['weak-acks', [fetch(0), send(1, { acks: 0, ...PENDING }), commit(2)], {}],
+  [
+    'marked-before-processing or commit-before-processing',
+    [fetch(0), send(1, REJECTED), fetch(2), commit(3)],
+    WAITS,
+  ],
+  [
+    'dropped-on-rebalance or out-of-order-commit or commit-before-processing',
+    UNSENT,
+    { isSink: true, wasOvertaken: true, hadRebalance: true },
+  ],
+  [
+    'ignored-send-error or unawaited-send or skipped-records',
+    UNSENT,
+    { ...CONCURRENT, isConcurrent: false, hadElection: true },
+  ],
+  ['commit-before-processing', UNSENT, { ...COMMITS_FIRST, isShutdown: true }],
   ['accepted-before-ack', [send(1, REJECTED)], { isAccepted: true }],
   ['commit-before-processing', UNSENT, COMMITS_FIRST],
   ['commit-before-processing', UNSENT, { isSink: true }],
@@ -98,6 +119,17 @@ it.each<[string, { kind: string }[], Partial<LossContext>]>([
   }
   const full = { others: [], wasOvertaken: false, ...plain, ...context }
   expect(diagnoseLoss(historyOf(entries), full).join(' or ')).toBe(causes)
+})
+
+it.each<[string, { kind: string }[], Partial<LossContext>]>([
+  ['offset-reset', [], { isSink: true }],
+  ['commit-before-flush', UNSENT, { isSink: true }],
+  ['ignored-send-error', UNSENT, { isSink: true, hadDependencyErrors: true }],
+  ['source-offset-ahead', [], {}],
+  ['source-ack-before-write', [send(1, REJECTED)], {}],
+  ['weak-acks', [send(1, { acks: 1 })], {}],
+])("attributes a connector's loss first to %s", (cause, entries, context) => {
+  expect(diagnoseConnectorLoss(historyOf(entries), context as LossContext)[0]).toBe(cause)
 })
 
 const takenOver = [fetch(0), send(1, IN_TRANSACTION), fetch(2), send(3, { producerId: 2 })]

@@ -1,124 +1,35 @@
 // Diagnoses handwritten histories of a relay from "in" to "out". A record's ID is its input offset.
 import { describe, expect, it } from 'vitest'
-import type { Evidence, TimeoutEntry } from '../../../../scenarios/chaos/history/evidence.ts'
-import {
-  eventsOf,
-  NO_CONTENTS,
-  type Contents,
-  type History,
-} from '../../../../scenarios/chaos/history/history.ts'
+import type { TimeoutEntry } from '../../../../scenarios/chaos/history/evidence.ts'
+import type { History } from '../../../../scenarios/chaos/history/history.ts'
 import type { Item } from '../../../../scenarios/chaos/record-id.ts'
 import { redactFindings } from '../../../../scenarios/chaos/scenario-secrets.ts'
 import { finalsOf } from '../../../../scenarios/chaos/verdict/baseline-model.ts'
 import { compareContents } from '../../../../scenarios/chaos/verdict/compare-contents.ts'
 import { explainDelivery } from '../../../../scenarios/chaos/verdict/explain.ts'
 import { evidenceOf } from '../../../../scenarios/chaos/verdict/run-evidence.ts'
-import type { Rules } from '../../../../scenarios/chaos/verdict/rules.ts'
 import { diagnoseStall, explainStall } from '../../../../scenarios/chaos/verdict/stall.ts'
 import { Target } from '../../../../scenarios/chaos/verdict/target.ts'
 import { Redactor } from '../../../../src/base/redaction.ts'
-import { topicPartitionKey } from '../../../../src/base/topic-partition.ts'
 import { libraryOf } from '../../../../scenarios/chaos/history/clients.ts'
-
-const IN = { topic: 'in', partition: 0 }
-const OUT = { topic: 'out', partition: 0 }
-const DONE = { error: 'NONE', isDelivered: true, isTransactional: false }
-const PENDING = { error: null, isDelivered: false }
-const NOT_LEADER = { error: 'NOT_LEADER_OR_FOLLOWER' }
-const RELAY = new Target({ output: 'out', guarantee: 'ordered' })
-
-const range = (length: number) => Array.from({ length }, (_, index) => index)
-const item = (place: typeof IN, offset: number, key: number, value = 0): Item => ({
-  ...place,
-  offset,
-  keyBytes: Buffer.from(`${key}`),
-  bytes: Buffer.from(`${value}`),
-  headers: {},
-})
-const fetch = (from: number, to: number, more = {}) => ({
-  kind: 'fetch',
-  ...IN,
-  from,
-  to,
-  isReadCommitted: true,
-  ...more,
-})
-const commit = (offset: number) => ({ kind: 'commit', ...IN, ...DONE, group: 'g', offset })
-const send = (ids: number | number[], more = {}) => ({
-  kind: 'produce',
-  ...OUT,
-  ...DONE,
-  broker: 1,
-  acks: -1,
-  producerId: -1,
-  records: [ids].flat().map((id) => item(OUT, 0, id)),
-  ...more,
-})
-const relay = (id: number) => [fetch(id, id), send(id), commit(id + 1)]
-const exit = (crash?: object) => ({ kind: 'process', name: 'instance 1', change: 'exited', crash })
-const restart = (fault: number | null, ...during: object[]) => [
-  { kind: 'action', fault, text: `Stop ${fault}` },
-  { ...exit(), change: fault === null ? 'stopping' : 'killed' },
-  ...during,
-  exit(),
-  { kind: 'action', fault, text: `Start ${fault}`, isUndo: true },
-]
-
-function reading(committed: number, end = committed, more = {}) {
-  const members = [{ memberId: 'm-1', clientId: 'm', partitions: [IN] }]
-  const offsets = new Map([[topicPartitionKey('in', 0), committed]])
-  const group = { groupId: 'g', protocolType: 'consumer', state: 'Stable', topics: ['in'] }
-  return {
-    kind: 'reading',
-    groups: [{ ...group, members, offsets, ...more }],
-    tails: [],
-    ends: new Map([[0, end]]),
-    reached: new Map([['0 0 out', committed - 1]]),
-  }
-}
-
-/** The events are 10 ms apart. The outputs and the faults follow from them. */
-function historyOf(inputs: number, steps: object[], more: Partial<Contents> = {}): History {
-  const events = steps.flat().map((step, index) => ({ ...step, atMs: index * 10 })) as Evidence[]
-  const outputs: Item[] = []
-  for (const entry of eventsOf({ events }, 'produce')) {
-    entry.baseOffset = entry.error === 'NONE' ? outputs.length : -1
-    if (entry.error !== null) entry.respondedMs = entry.atMs
-    for (const record of entry.error === 'NONE' ? entry.records : [])
-      outputs.push({ ...record, ...OUT, offset: outputs.length })
-  }
-
-  const actions = eventsOf({ events }, 'action').filter(({ fault }) => fault !== null)
-  const faults = [...Map.groupBy(actions, ({ fault }) => fault!)].map(
-    ([number, own]) =>
-      ({
-        number,
-        step: number,
-        fault: { fault: 'kill', target: 'app' },
-        outcome: {
-          state: 'fired',
-          firedMs: own[0]!.atMs,
-          endedMs: own.at(-1)!.atMs,
-          broker: null,
-          witness: null,
-        },
-      }) as const,
-  )
-  const contents = { inputs: range(inputs).map((id) => item(IN, id, id)), outputs: [outputs] }
-  return { events, faults, contents: { ...NO_CONTENTS, ...contents, ...more } }
-}
-
-function rulesOf(target: Target): Rules {
-  return {
-    targets: [target],
-    input: 'unlimited',
-    app: 'command',
-    hasRequests: true,
-    hasUndecodable: false,
-    allowUntested: [],
-    ignoreTopics: [],
-  }
-}
+import {
+  commit,
+  exit,
+  fetch,
+  historyOf,
+  IN,
+  item,
+  NOT_LEADER,
+  OUT,
+  PENDING,
+  range,
+  reading,
+  RELAY,
+  relay,
+  restart,
+  rulesOf,
+  send,
+} from './relay-history.ts'
 
 function explain(history: History, target = RELAY) {
   const rules = rulesOf(target)

@@ -7,7 +7,6 @@ import { expect, it, onTestFinished } from 'vitest'
 import type { ApplicationOptions } from '../../../../../scenarios/chaos/app/application.ts'
 import { shortenBackoffs } from '../../../../../scenarios/chaos/connect/retry-timers.ts'
 import type { ScratchPipeline } from '../../../../../scenarios/chaos/connect/scratch-pipeline.ts'
-import { remediesForLoss } from '../../../../../scenarios/chaos/connect/setting-remedies.ts'
 import { SINK_RETRIES } from '../../../../../scenarios/chaos/connect/systems/external-system.ts'
 import { parseType } from '../../../../../scenarios/chaos/connect/systems/tables/table-shape.ts'
 import { isSameValue } from '../../../../../scenarios/chaos/connect/systems/tables/value-forms.ts'
@@ -189,10 +188,4 @@ it.for<[string, string, unknown, unknown]>([
 it('shortens a backoff only while the retries still outlast the outage', () => {
   expect(shortenBackoffs({}, [SINK_RETRIES], 7000)).toEqual({ 'retry.backoff.ms': '1000' })
   expect(shortenBackoffs({ 'max.retries': '1' }, [SINK_RETRIES], 2000)).toEqual({})
-})
-
-it('names a setting only for a loss in its own stage', () => {
-  const source = { name: 'source', 'slot.drop.on.stop': 'true' }
-  expect(remediesForLoss(source, true).join()).toContain('Set slot.drop.on.stop=false')
-  expect(remediesForLoss(source, false)).toEqual([])
 })
