@@ -1,5 +1,4 @@
 // The request versions and message formats that Kafka 4 removed (KIP-896), under older releases.
-import { readFileSync } from 'node:fs'
 import { Kafka, logLevel } from 'kafkajs'
 import { describe, expect, it } from 'vitest'
 import { startCluster, type Cluster } from '../../fixture/index.ts'
@@ -11,16 +10,9 @@ import { offsetFetchApi } from '../../src/wire/messages/09-offset-fetch.ts'
 import { findCoordinatorApi } from '../../src/wire/messages/10-find-coordinator.ts'
 import { alterConfigsApi } from '../../src/wire/messages/33-alter-configs.ts'
 import { fetchRaw, messageSet, produceRaw } from '../support/client/message-sets.ts'
-import { probeOldFormats } from '../support/client/old-format-probes.ts'
 import { ask } from '../support/client/raw-client.ts'
 
 const topics = { orders: { partitions: 1 } }
-
-it.each(['2.8.2', '3.9.1'] as const)('gives the results of Apache Kafka %s', async (protocol) => {
-  await using k = await startCluster({ protocol })
-  const recording = new URL(`../vectors/old-formats-${protocol}.json`, import.meta.url)
-  expect(await probeOldFormats(k.broker(1))).toEqual(JSON.parse(readFileSync(recording, 'utf8')))
-})
 
 it('follows a dynamic change of log.message.downconversion.enable', async () => {
   await using k = await startCluster({ protocol: '3.9', topics })

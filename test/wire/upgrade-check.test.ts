@@ -1,36 +1,22 @@
-// Each finding is compared with what the default release does with the same request.
+// The upgrade check of a running cluster. test/sim/upgrade-check.test.ts covers each finding.
 import { Kafka } from 'kafkajs'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { startCluster, type Cluster, type StartClusterOptions } from '../../fixture/index.ts'
-import { writeBatch } from '../../src/wire/batch-records.ts'
-import { errorCodesIn } from '../../src/wire/error-response.ts'
-import { produceApi } from '../../src/wire/messages/00-produce.ts'
 import { metadataApi } from '../../src/wire/messages/03-metadata.ts'
-import { findCoordinatorApi } from '../../src/wire/messages/10-find-coordinator.ts'
-import { describeGroupsApi } from '../../src/wire/messages/15-describe-groups.ts'
 import { apiVersionsApi } from '../../src/wire/messages/18-api-versions.ts'
-import { createTopicsApi } from '../../src/wire/messages/19-create-topics.ts'
-import { deleteTopicsApi } from '../../src/wire/messages/20-delete-topics.ts'
-import { describeConfigsApi } from '../../src/wire/messages/32-describe-configs.ts'
-import { alterConfigsApi } from '../../src/wire/messages/33-alter-configs.ts'
-import { incrementalAlterConfigsApi } from '../../src/wire/messages/44-incremental-alter-configs.ts'
-import { alterUserScramCredentialsApi } from '../../src/wire/messages/51-alter-user-scram-credentials.ts'
-import type { Api, Input } from '../../src/wire/schema.ts'
 import { CLOSED, SaslClient, scramProof } from '../support/client/sasl-client.ts'
+import {
+  alter,
+  BROKER,
+  create,
+  HOUR_MS,
+  MIN_ISR,
+  produce,
+  send,
+} from '../support/releases/upgrade-requests.ts'
 
-const TOPIC = 2
-const BROKER = 4
-const HOUR_MS = 3_600_000
-const MIN_ISR = 'min.insync.replicas'
 const CLIENT = { clientId: 'test', software: 'lib 1.2' }
-const TOPICS = {
-  t: {},
-  lenient: { configs: { 'message.timestamp.after.max.ms': String(3 * HOUR_MS) } },
-  stamped: { configs: { 'message.timestamp.type': 'LogAppendTime' } },
-}
-
-/** Resolves to whether the broker accepted the request. */
-type Action = (client: SaslClient) => Promise<boolean>
+const TOPICS = { t: {} }
 
 async function start(options: StartClusterOptions): Promise<Cluster> {
   const k = await startCluster({ leaks: 'ignore', ...options })
@@ -45,85 +31,8 @@ async function connect(k: Cluster, broker = 1): Promise<SaslClient> {
   return client
 }
 
-function send<Req, Res>(api: Api<Req, Res>, version: number, body: Input<Req>): Action {
-  return async (client) => {
-    const response = await client.ask(api, version, body)
-    return response !== CLOSED && errorCodesIn(api.response, response).length === 0
-  }
-}
-
-function create(name: string, value: string, version = 5): Action {
-  const topic = { name: 'new', numPartitions: 1, replicationFactor: 1, configs: [{ name, value }] }
-  return send(createTopicsApi, version, { topics: [topic], timeoutMs: 10_000 })
-}
-
-function alter(
-  resourceType: number,
-  resourceName: string,
-  name: string,
-  value: string | null,
-): Action {
-  const configs = [{ name, value, configOperation: value === null ? 1 : 0 }]
-  return send(incrementalAlterConfigsApi, 1, {
-    resources: [{ resourceType, resourceName, configs }],
-  })
-}
-
-function replaceDefaults(name: string, value: string): Action {
-  const resource = { resourceType: BROKER, resourceName: '', configs: [{ name, value }] }
-  return send(alterConfigsApi, 1, { resources: [resource] })
-}
-
-function produce(name: string, aheadMs: number, acks = 1): Action {
-  const timestampMs = Date.now() + aheadMs
-  const records = writeBatch({
-    timestampMs,
-    records: [{ key: null, value: Buffer.from('v'), headers: [] }],
-  })
-  const topicData = [{ name, partitionData: [{ index: 0, records }] }]
-  return send(produceApi, 7, { acks, timeoutMs: 10_000, topicData })
-}
-
 const metadata = send(metadataApi, 1, { topics: [] })
 const createV0 = create('retention.ms', '1000', 0)
-
-it.each<[string, Action, string | null]>([
-  ['a removed version', createV0, 'CreateTopics v0'],
-  ['the oldest remaining version', create('retention.ms', '1000', 2), null],
-  ['a small segment', create('segment.bytes', '1024'), 'topic config segment.bytes'],
-  [
-    'a removed config',
-    alter(TOPIC, 't', 'message.format.version', '3.0'),
-    'topic config message.format.version',
-  ],
-  [
-    'a small default segment',
-    alter(BROKER, '', 'log.segment.bytes', '1024'),
-    'dynamic broker config log.segment.bytes',
-  ],
-  [
-    'a per-broker minimum ISR',
-    alter(BROKER, '1', MIN_ISR, '1'),
-    `dynamic broker config ${MIN_ISR}`,
-  ],
-  ['a cluster-wide minimum ISR', replaceDefaults(MIN_ISR, '1'), null],
-  ['its deletion', alter(BROKER, '', MIN_ISR, null), `dynamic broker config ${MIN_ISR}`],
-  ['its omission', replaceDefaults('log.retention.ms', '1000'), `dynamic broker config ${MIN_ISR}`],
-  ['a record two hours ahead', produce('t', 2 * HOUR_MS), 'record timestamp'],
-  ['a record half an hour ahead', produce('t', HOUR_MS / 2), null],
-  ['a topic that allows future records', produce('lenient', 2 * HOUR_MS), null],
-  ['a topic with LogAppendTime', produce('stamped', 2 * HOUR_MS), null],
-])('predicts the result on Kafka 4 of %s', async (_, action, subject) => {
-  const older = await start({ protocol: '3.9', topics: TOPICS })
-  const latest = await start({ topics: TOPICS })
-
-  expect(await action(await connect(older))).toBe(true)
-  expect(await action(await connect(latest))).toBe(subject === null)
-  expect(await older.upgradeCheck()).toMatchObject({
-    verdict: subject === null ? 'pass' : 'fail',
-    findings: subject === null ? [] : [{ severity: 'breaks', subject, clients: [CLIENT] }],
-  })
-})
 
 describe('the verdict', () => {
   it("is inconclusive with only probes and the cluster's own traffic", async () => {
@@ -171,18 +80,6 @@ describe('the verdict', () => {
     expect((await sibling.upgradeCheck()).findings).toEqual([])
   })
 
-  it('is inconclusive if the release offered no version that Kafka 4 has', async () => {
-    const k = await start({ protocol: '0.10.2' })
-    const client = new SaslClient(k.broker(1).port)
-    await create('retention.ms', '1000', 1)(client)
-    client.close()
-
-    expect(await k.upgradeCheck()).toMatchObject({
-      verdict: 'inconclusive',
-      findings: [{ severity: 'unknown' }],
-    })
-  })
-
   it('ignores what the older release rejects too, and what a reset deletes', async () => {
     const k = await start({ protocol: '3.9' })
     const client = await connect(k)
@@ -191,24 +88,6 @@ describe('the verdict', () => {
     await k.reset()
 
     expect(await k.upgradeCheck()).toMatchObject({ verdict: 'pass', findings: [] })
-  })
-
-  it('is a pass if Kafka 4 only behaves differently', async () => {
-    const name = 'log.message.downconversion.enable'
-    const k = await start({ protocol: '3.9', properties: { [name]: true } })
-    const client = await connect(k)
-    const resource = { resourceType: BROKER, resourceName: '1', configurationKeys: [name] }
-    await client.ask(describeConfigsApi, 2, { resources: [resource] })
-    await client.ask(findCoordinatorApi, 1, { key: 'absent' })
-    await expect.poll(() => send(describeGroupsApi, 5, { groups: ['absent'] })(client)).toBe(true)
-
-    const { verdict, findings } = await k.upgradeCheck()
-    expect(verdict).toBe('pass')
-    expect(findings.map(({ subject }) => subject)).toEqual([
-      `broker config ${name}`,
-      `DescribeConfigs for ${name}`,
-      'DescribeGroups for an unknown group',
-    ])
   })
 
   it('needs an older release', async () => {
@@ -244,53 +123,6 @@ it.each(['inline', 'process'] as const)(
     expect((await k.upgradeCheck()).findings).toMatchObject([{ subject: 'CreateTopics v0' }])
   },
 )
-
-it('reports the changed rules for min.insync.replicas', async () => {
-  const configs = { [MIN_ISR]: '2' }
-  const k = await start({ protocol: '2.8', topics: { single: { configs } } })
-  const added = await k.addBroker()
-  const pair = await k.topic({ partitions: 1, replicationFactor: 2, configs })
-  await added.stop()
-  await k.until.isr(pair, 0, 1)
-
-  const client = await connect(k)
-  expect([await produce('single', 0, -1)(client), await produce(pair, 0)(client)]).toEqual([
-    false,
-    true,
-  ])
-  expect((await k.upgradeCheck()).findings).toMatchObject([
-    { severity: 'differs', subject: `${MIN_ISR} above the replication factor`, topics: ['single'] },
-    { severity: 'differs', subject: `Produce while the ISR is below ${MIN_ISR}`, topics: [pair] },
-  ])
-})
-
-it('reports requests that depend on ZooKeeper', async () => {
-  const properties = { 'auto.create.topics.enable': true }
-  const k = await start({ protocol: '2.8', properties, topics: { a: {}, b: {} } })
-  const client = await connect(k)
-  const credential = {
-    name: 'u',
-    iterations: 4096,
-    salt: Buffer.of(1),
-    saltedPassword: Buffer.of(1),
-  }
-  const upsertions = [1, 2].map((mechanism) => ({ ...credential, mechanism }))
-
-  await client.ask(deleteTopicsApi, 3, { topicNames: ['a'], timeoutMs: 0 })
-  await client.ask(deleteTopicsApi, 6, {
-    topics: [{ name: 'b' }, { name: 'b' }],
-    timeoutMs: 10_000,
-  })
-  await client.ask(alterUserScramCredentialsApi, 0, { upsertions })
-  await client.ask(metadataApi, 1, { topics: [{ name: 'c' }] })
-
-  expect((await k.upgradeCheck()).findings).toMatchObject([
-    { severity: 'breaks', subject: 'DeleteTopics without a positive timeout' },
-    { severity: 'breaks', subject: 'DeleteTopics that lists a topic twice' },
-    { severity: 'breaks', subject: 'AlterUserScramCredentials that lists a user twice' },
-    { severity: 'unknown', subject: 'automatic topic creation', topics: ['c'] },
-  ])
-})
 
 it("keeps the findings of a client whose ID looks like a Connect worker's", async () => {
   const properties = { 'auto.create.topics.enable': true }

@@ -3,20 +3,21 @@ import { ClientConnection } from '../../../src/client/network/connection.ts'
 import { NodeClock } from '../../../src/real/node-clock.ts'
 import { NodeNetwork } from '../../../src/real/node-network.ts'
 import type { Address } from '../../../src/ports/network.ts'
+import type { NodePorts } from '../../../src/ports/ports.ts'
 import type { Api, Input } from '../../../src/wire/schema.ts'
 
 const TIMEOUT_MS = 10_000
 
 /** Sends one request over a new TCP connection. */
 export function ask<Req, Res>(
-  address: Address,
+  address: Address & { readonly ports?: NodePorts },
   api: Api<Req, Res>,
   version: number,
   body: Input<Req>,
 ): Promise<Res> {
   const connection = new ClientConnection({
-    network: new NodeNetwork(),
-    clock: new NodeClock(),
+    network: address.ports?.network ?? new NodeNetwork(),
+    clock: address.ports?.clock ?? new NodeClock(),
     address: { host: address.host, port: address.port },
     clientId: 'test',
   })

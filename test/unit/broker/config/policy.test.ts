@@ -60,3 +60,30 @@ it('rejects a setting that is not JSON, too long or deeply nested', () => {
   expect(() => parsePolicy(' '.repeat(32_001))).toThrow('exceeds 32,000 characters')
   expect(() => parsePolicy('['.repeat(16_000) + ']'.repeat(16_000))).toThrow('must be an object')
 })
+
+it('lets a new topic set a config that cannot be altered', () => {
+  const policy = policyOf({ topicConfigs: { 'retention.ms': { alterable: false } } })
+  const current = mapOf({ 'retention.ms': '5' })
+  const alter = (target: Record<string, string>) =>
+    policy.validateConfigs('t', mapOf(target), current)?.errorMessage
+
+  expect(policy.validateConfigs('t', current, null)).toBeNull()
+  expect(alter({ 'retention.ms': '+5' })).toBeUndefined()
+  expect(alter({ 'retention.ms': '6' })).toContain('cannot be changed')
+  expect(alter({})).toContain('cannot be changed')
+})
+
+it('restricts replication factors, except those of internal topics', () => {
+  const policy = policyOf({ replicationFactors: [2, 4] })
+  const allowed = [1, 2, 3, 4, 5].filter((each) => !policy.validateReplicationFactor('t', each))
+
+  expect(allowed).toEqual([2, 4])
+  expect(policy.validateReplicationFactor('__consumer_offsets', 1)).toBeNull()
+})
+
+it.each([
+  [{}, [0, 1, 2, 3, 4]],
+  [{ codecs: ['lz4'] }, [0, 3]],
+])('the policy %j allows the codec IDs %j', (input, allowed) => {
+  expect([0, 1, 2, 3, 4].filter((id) => !policyOf(input).validateCodec(id))).toEqual(allowed)
+})
