@@ -1,6 +1,7 @@
 import type { IncomingMessage, RequestOptions } from 'node:http'
 import type { SecureContextOptions } from 'node:tls'
 import { messageOf } from '../../src/base/errors.ts'
+import { createRequest, isOwnServer } from '../../src/real/http-direct.ts'
 import { RequestError } from '../api/errors.ts'
 
 /** Matches the default timeout of the REST request that is waiting for this one. */
@@ -65,11 +66,9 @@ function send({ method, url, body, headers, tls, signal }: WorkerRequest): Promi
         resolve({ status: response.statusCode ?? 0, body: Buffer.concat(chunks) })
       })
     }
-    // Importing these modules would also load Node's fetch, which costs each worker 12 MiB.
-    const { request } = process.getBuiltinModule(
-      url.startsWith('https:') ? 'node:https' : 'node:http',
-    )
-    const sent = request(url, options, onResponse)
+    const target = new URL(url)
+    const sent = createRequest(target, options, isOwnServer(target))
+    sent.once('response', onResponse)
     sent.once('error', reject)
     sent.once('timeout', () => sent.destroy(new Error(`no response within ${TIMEOUT_MS} ms`)))
     sent.end(body ?? undefined)

@@ -1,6 +1,7 @@
 import { createServer, type Server } from 'node:net'
 import { KafketteError } from '../base/errors.ts'
 import { NodeRandom } from './node-random.ts'
+import { withDirectListen } from './direct-socket.ts'
 
 /**
  * This range is below the ephemeral ports, so an outgoing connection cannot take the port of a
@@ -82,6 +83,6 @@ function listen(host: string, port: number): Promise<Server | null> {
   return new Promise((resolve) => {
     const server = createServer((socket) => socket.destroy())
     server.once('error', () => resolve(null))
-    server.listen({ host, port, exclusive: true }, () => resolve(server))
+    withDirectListen(server).listen({ host, port, exclusive: true }, () => resolve(server))
   })
 }

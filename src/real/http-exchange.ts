@@ -1,6 +1,7 @@
 import type { IncomingHttpHeaders, IncomingMessage } from 'node:http'
 import type { RequestOptions } from 'node:https'
 import { ConnectionError, messageOf, TimeoutError } from '../base/errors.ts'
+import { createRequest, isOwnServer } from './http-direct.ts'
 import { clearTimeout, setTimeout } from './system-timers.ts'
 
 const MAX_RESPONSE_BYTES = 256 * 1024 * 1024
@@ -28,19 +29,17 @@ export interface ExchangeOptions {
   readonly tls?: RequestOptions
   readonly createConnection?: RequestOptions['createConnection']
   readonly signal?: AbortSignal
+  /** Whether to bypass the process's mocks and proxies. Default: only for our servers in it. */
+  readonly isDirect?: boolean
 }
 
 /** Sends one request, without following redirects. Throws `ConnectionError` or `TimeoutError`. */
 export async function exchange(
   base: URL,
   { method, path, headers, body }: HttpRequest,
-  { server, mediaType, timeoutMs, tls, createConnection, signal }: ExchangeOptions,
+  { server, mediaType, timeoutMs, tls, createConnection, signal, isDirect }: ExchangeOptions,
 ): Promise<HttpResponse & { readonly headers: IncomingHttpHeaders }> {
-  // Importing node:http would evaluate its lazy getters, which load undici.
-  const { request } =
-    base.protocol === 'https:'
-      ? process.getBuiltinModule('node:https')
-      : process.getBuiltinModule('node:http')
+  const origin = new URL(base.origin)
   const expiry = new AbortController()
   const timeout = expiry.signal
   const timer = setTimeout(() => expiry.abort(), Math.min(timeoutMs, MAX_TIMER_MS)).unref()
@@ -62,7 +61,8 @@ export async function exchange(
     const response = await new Promise<IncomingMessage>((resolve, reject) => {
       const send = (): void => {
         let hasResponse = false
-        const sent = request(base.origin, options, (received) => {
+        const sent = createRequest(origin, options, isDirect ?? isOwnServer(origin))
+        sent.on('response', (received) => {
           hasResponse = true
           resolve(received)
         })
@@ -88,6 +88,16 @@ export async function exchange(
   } finally {
     clearTimeout(timer)
   }
+}
+
+/** The status of a GET request to a server that we launched, or null if it does not respond. */
+export async function probeStatus(url: string, timeoutMs: number): Promise<number | null> {
+  const { origin, pathname, search } = new URL(url)
+  const request = { method: 'GET', path: pathname + search, headers: { connection: 'close' } }
+  const options = { server: 'The server', mediaType: '*/*', timeoutMs, isDirect: true }
+
+  const response = await exchange(new URL(origin), request, options).catch(() => null)
+  return response?.status ?? null
 }
 
 async function readText(response: AsyncIterable<Buffer>): Promise<string> {

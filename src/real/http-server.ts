@@ -5,6 +5,7 @@ import type { FastifyInstance, FastifyServerOptions } from 'fastify'
 import { KafketteError, messageOf } from '../base/errors.ts'
 import { formatHttpUrl, reachableHost } from '../base/http-url.ts'
 import type { Address } from '../ports/network.ts'
+import { markOwnServer } from './http-direct.ts'
 import { addLimits } from './http-limits.ts'
 import { acceptOnIpv6Loopback } from './ipv6-loopback.ts'
 import { clientCertificateProblem } from './tls-settings.ts'
@@ -36,6 +37,7 @@ export async function createHttpServer(
       else socket.destroy()
     })
   }
+  markOwnServer(app.server)
   addLimits(app)
   return app
 }

@@ -1,5 +1,6 @@
 import { createServer, isIPv6, type AddressInfo, type Server } from 'node:net'
 import type { Address } from '../ports/network.ts'
+import { withDirectListen } from './direct-socket.ts'
 
 /**
  * `listen` tests the host with Node's large IPv6 pattern, which V8 would compile twice: to bytecode
@@ -26,6 +27,6 @@ export function acceptOnIpv6Loopback(server: Server, wanted: Address): () => voi
     )
   })
   isIPv6(LONG_TEXT)
-  second.unref().listen({ host: '::1', port, exclusive: true })
+  withDirectListen(second).unref().listen({ host: '::1', port, exclusive: true })
   return () => void second.close()
 }

@@ -9,6 +9,7 @@ import type {
   ConnectionHandler,
   FileSender,
 } from '../ports/network.ts'
+import { createReadingSocket } from './direct-socket.ts'
 import { resetSocket } from './reset-socket.ts'
 import { loadSendFile } from './send-file.ts'
 import { readOptions, reopenWithReader, type SocketReader } from './socket-reader.ts'
@@ -73,7 +74,7 @@ export class NodeConnection implements Connection, FileSender, SocketReader {
     })
     this.#batchesSmallResponses = batchesSmallResponses && !isOutgoing
     this.#highWaterBytes = highWaterBytes
-    this.#local = localOf(socket)
+    this.#local = isOutgoing ? { host: '', port: 0 } : localOf(socket)
     this.#remote = isOutgoing ? { host: peer.host, port: peer.port } : remoteOf(socket)
     this.#attachListeners(isOutgoing, isOutgoing && peer.tls !== undefined)
   }
@@ -161,8 +162,9 @@ export class NodeConnection implements Connection, FileSender, SocketReader {
 
   /** A TLS socket is already connecting. The caller connects a plain socket. */
   #create(address: ConnectAddress): Socket {
-    if (address.tls === undefined) return new Socket({ onread: readOptions(this) })
-    return this.#readDataEvents(connectTls(address, address.tls))
+    const { host, tls } = address
+    if (tls !== undefined) return this.#readDataEvents(connectTls(address, tls))
+    return createReadingSocket(host, readOptions(this)) ?? this.#readDataEvents(new Socket())
   }
 
   #adopt(accepted: Socket): Socket {

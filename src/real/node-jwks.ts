@@ -1,12 +1,19 @@
 import { readFileSync, statSync } from 'node:fs'
+import type { IncomingMessage } from 'node:http'
 import type { JSONWebKeySet } from 'jose'
 import { messageOf } from '../base/errors.ts'
 import type { JwksEndpoint, KeySet, SignatureCheck } from '../ports/jwks.ts'
+import { createRequest, isLocalServer } from './http-direct.ts'
 import { clearTimeout, setTimeout } from './system-timers.ts'
 
 const MAX_KEY_SET_BYTES = 1024 * 1024
 const TIMEOUT_MS = 10_000
 const TOO_LARGE = `the key set is larger than ${MAX_KEY_SET_BYTES} bytes`
+
+interface KeySetResponse {
+  readonly status: number
+  readonly body: AsyncIterable<Uint8Array> | null
+}
 
 /**
  * Opens an `http:`, `https:` or `file:` URL. Throws for any other URL, and for a file that is not a
@@ -38,19 +45,29 @@ async function download(url: URL): Promise<Buffer> {
     return await fetchBody(url, timeout.signal)
   } finally {
     clearTimeout(timer)
+    // Closes the connection of a response whose body was not read.
+    timeout.abort()
   }
 }
 
+/** Follows no redirect, which could lead from https to http. */
+async function get(url: URL, signal: AbortSignal): Promise<KeySetResponse> {
+  if (!(await isLocalServer(url))) return fetch(url, { redirect: 'manual', signal })
+
+  const body = await new Promise<IncomingMessage>((resolve, reject) => {
+    const request = createRequest(url, { signal, agent: false }, true)
+    request.on('response', resolve).on('error', reject).end()
+  })
+  return { status: body.statusCode ?? 0, body }
+}
+
 async function fetchBody(url: URL, signal: AbortSignal): Promise<Buffer> {
-  // A redirect could lead from https to http.
-  const response = await fetch(url, { redirect: 'manual', signal })
-  if (!response.ok) {
-    await response.body?.cancel()
-    throw new Error(`the endpoint returned HTTP status ${response.status}`)
-  }
+  const { status, body } = await get(url, signal)
+  if (status >= 300) throw new Error(`the endpoint returned HTTP status ${status}`)
+
   const chunks: Uint8Array[] = []
   let bytes = 0
-  for await (const chunk of (response.body ?? []) as AsyncIterable<Uint8Array>) {
+  for await (const chunk of body ?? []) {
     bytes += chunk.length
     if (bytes > MAX_KEY_SET_BYTES) throw new Error(TOO_LARGE)
     chunks.push(chunk)

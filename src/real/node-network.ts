@@ -10,6 +10,7 @@ import type {
   Network,
 } from '../ports/network.ts'
 import type { TokenEndpoint } from '../ports/token-endpoint.ts'
+import { withDirectListen } from './direct-socket.ts'
 import { acceptOnIpv6Loopback } from './ipv6-loopback.ts'
 import { NodeConnection, type ConnectionOptions } from './node-connection.ts'
 import { nodeTokenEndpoint } from './node-token-endpoint.ts'
@@ -91,7 +92,7 @@ export class NodeNetwork implements Network {
       }
       done(null, listenerOf(server, address, onClose))
     })
-    if (isPort(port, 0)) server.listen({ host, port, backlog: BACKLOG })
+    if (isPort(port, 0)) withDirectListen(server).listen({ host, port, backlog: BACKLOG })
     else setImmediate(fail, new Error(`ERR_SOCKET_BAD_PORT: ${port} is not a valid port`))
   }
 

@@ -1,5 +1,6 @@
 import { ConnectionError, isError, messageOf } from '../base/errors.ts'
 import type { TokenEndpoint, TokenRequest, TokenResponse } from '../ports/token-endpoint.ts'
+import { createRequest, isLocalServer } from './http-direct.ts'
 import { clearTimeout, setTimeout } from './system-timers.ts'
 import { tlsFailure } from './tls-client.ts'
 import { clientTls } from './tls-settings.ts'
@@ -30,7 +31,16 @@ async function read(url: URL): Promise<TokenResponse> {
   return { status: 200, body: await readFile(url, 'utf8') }
 }
 
-function post({ url, authorization, form, tls, timeoutMs }: TokenRequest): Promise<TokenResponse> {
+async function post({
+  url,
+  authorization,
+  form,
+  tls,
+  timeoutMs,
+}: TokenRequest): Promise<TokenResponse> {
+  const target = new URL(url)
+  const isDirect = await isLocalServer(target)
+
   return new Promise((resolve, reject) => {
     const headers = {
       accept: 'application/json',
@@ -38,10 +48,9 @@ function post({ url, authorization, form, tls, timeoutMs }: TokenRequest): Promi
       'cache-control': 'no-cache',
       'content-type': 'application/x-www-form-urlencoded',
     }
-    const options = { method: 'POST', headers, agent: false }
-    const request = url.startsWith('https:')
-      ? process.getBuiltinModule('node:https').request(url, { ...options, ...clientTls(tls, '') })
-      : process.getBuiltinModule('node:http').request(url, options)
+    const trust = target.protocol === 'https:' ? clientTls(tls, '') : {}
+    const options = { method: 'POST', headers, agent: false, ...trust }
+    const request = createRequest(target, options, isDirect)
     const fail = (error: Error): void => {
       reject(error)
       request.destroy()

@@ -2,6 +2,7 @@ import { isIP, Socket } from 'node:net'
 import type { ConnectionOptions, TLSSocket } from 'node:tls'
 import { ConfigError, messageOf, TlsError } from '../base/errors.ts'
 import type { ConnectAddress } from '../ports/network.ts'
+import { connectTlsTransport } from './direct-socket.ts'
 import { clientTls } from './tls-settings.ts'
 
 type Properties = NonNullable<ConnectAddress['tls']>
@@ -23,8 +24,15 @@ export function connectTls(
       cache.set(properties, options)
     }
     const servername = container?.serverName ?? host
+    const socket = connectTlsTransport({ host, port })
     // SNI does not allow IP addresses (RFC 6066, section 3).
-    return connect({ ...options, host, port, ...(isIP(servername) === 0 && { servername }) })
+    return connect({
+      ...options,
+      host,
+      port,
+      socket,
+      ...(isIP(servername) === 0 && { servername }),
+    })
   } catch (error) {
     return new Socket().destroy(new ConfigError(messageOf(error)))
   }

@@ -3,6 +3,7 @@ import type { RequestListener, Server } from 'node:http'
 import type { AddressInfo, Socket } from 'node:net'
 import type { TlsOptions } from 'node:tls'
 import type { FastifyInstance } from 'fastify'
+import { markOwnServer } from '../../../src/real/http-direct.ts'
 import { listenError } from '../../../src/real/http-server.ts'
 import { acceptOnIpv6Loopback } from '../../../src/real/ipv6-loopback.ts'
 import { errorResponse } from './dispatch.ts'
@@ -44,6 +45,8 @@ export async function openListener(options: ListenerOptions): Promise<OpenListen
     tls === null
       ? process.getBuiltinModule('node:http').createServer(settings, onRequest)
       : process.getBuiltinModule('node:https').createServer(settings, onRequest)
+  markOwnServer(server)
+
   // `closeAllConnections` would miss a connection in its TLS handshake.
   const sockets = new Set<Socket>()
   server.on('connection', (socket) => {

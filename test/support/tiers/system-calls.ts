@@ -28,7 +28,7 @@ export function assertNoSystemCalls(): void {
 function watch(owner: object, method: string, action: string): void {
   const original = Reflect.get(owner, method) as (...args: unknown[]) => unknown
 
-  Reflect.set(owner, method, function watched(this: unknown, ...args: unknown[]): unknown {
+  function watched(this: unknown, ...args: unknown[]): unknown {
     if (violation === undefined) {
       violation = new Error(
         `A unit test must not ${action}, but this one called ${method}(). ` +
@@ -37,5 +37,8 @@ function watch(owner: object, method: string, action: string): void {
       Error.captureStackTrace(violation, watched)
     }
     return original.apply(this, args)
-  })
+  }
+
+  // Without the mark, src/real/direct-socket.ts would bypass this function as it does a mock.
+  Reflect.set(owner, method, Object.assign(watched, { [Symbol.for('kafkette.wrapped')]: original }))
 }

@@ -1,0 +1,115 @@
+// Keeps HTTP between our own components away from the mocks, agents, proxies and tracers of the
+// process. A request to any other server goes through them, because a test may be mocking it.
+import { EventEmitter } from 'node:events'
+import type * as Http from 'node:http'
+import type { Agent, ClientRequest } from 'node:http'
+import type { RequestOptions } from 'node:https'
+import type { AddressInfo, Server, Socket } from 'node:net'
+import type { ConnectionOptions } from 'node:tls'
+import type { Address } from '../ports/network.ts'
+import {
+  connectTlsTransport,
+  createSocket,
+  hasNodeSockets,
+  loopbackAddresses,
+  withDirectListen,
+} from './direct-socket.ts'
+
+/** The URL of a schema registry that a parent process has started for this one. */
+export const SHARED_REGISTRY_VARIABLE = 'KAFKETTE_SHARED_REGISTRY'
+
+const OWN_PORTS = 'kafkette.httpPorts'
+/** The options of Node's global agent. */
+const POOLING = { keepAlive: true, timeout: 5000 }
+
+const pools: Record<string, Agent> = {}
+
+/** Hides a server from tracers, and makes `isOwnServer` true while it listens. Call before `listen`. */
+export function markOwnServer(server: Server): void {
+  // Tracers wrap `emit` on the prototype of HTTP servers.
+  server.emit = EventEmitter.prototype.emit.bind(server)
+
+  withDirectListen(server).once('listening', () => {
+    const { port } = server.address() as AddressInfo
+    ownPorts().add(port)
+    server.once('close', () => ownPorts().delete(port))
+  })
+}
+
+export function isOwnServer(url: URL): boolean {
+  if (!hasNodeSockets()) return false
+  if (url.origin === process.env[SHARED_REGISTRY_VARIABLE]) return true
+
+  const { host, port } = addressOf(url)
+  return loopbackAddresses(host).length > 0 && ownPorts().has(port)
+}
+
+/** Whether `url` is on a loopback address and a real server, not a mock, accepts connections there. */
+export async function isLocalServer(url: URL): Promise<boolean> {
+  const address = addressOf(url)
+  if (!hasNodeSockets() || loopbackAddresses(address.host).length === 0) return false
+
+  const probe = createSocket(address.host).connect(address)
+  return new Promise<boolean>((resolve) => {
+    probe.on('connect', () => resolve(true)).on('error', () => resolve(false))
+  }).finally(() => probe.destroy())
+}
+
+/** Like `request` of node:http or node:https. A caller's agent or `createConnection` always applies. */
+export function createRequest(url: URL, options: RequestOptions, isDirect: boolean): ClientRequest {
+  const hasTransport = typeof options.agent === 'object' || options.createConnection !== undefined
+  if (!isDirect || hasTransport || !hasNodeSockets()) {
+    return moduleFor(url).request(url.href, options)
+  }
+
+  const agent =
+    options.agent === false
+      ? createAgent(url, {})
+      : (pools[url.protocol] ??= createAgent(url, POOLING))
+  const target = process.getBuiltinModule('node:url').urlToHttpOptions(url)
+  const NodeRequest = findRequestClass()
+  return new NodeRequest({ ...target, ...options, agent })
+}
+
+function createAgent(url: URL, pooling: Partial<typeof POOLING>): Agent {
+  const agent = new (moduleFor(url).Agent)(pooling)
+  agent.createConnection = (options): Socket => {
+    const address = { host: options.host ?? '', port: Number(options.port) }
+    if (url.protocol === 'http:') return createSocket(address.host).setNoDelay().connect(address)
+
+    const socket = connectTlsTransport(address)
+    return process
+      .getBuiltinModule('node:tls')
+      .connect({ ...(options as ConnectionOptions), socket })
+  }
+  return agent
+}
+
+/** A replacement of the class has to inherit from Node's, or `instanceof` would fail. */
+function findRequestClass(): typeof ClientRequest {
+  const http = process.getBuiltinModule('node:http')
+  let prototype: object = http.ClientRequest.prototype
+  while (Object.getPrototypeOf(prototype) instanceof http.OutgoingMessage) {
+    prototype = Object.getPrototypeOf(prototype) as object
+  }
+  return prototype.constructor as typeof ClientRequest
+}
+
+/** Importing these modules would evaluate their lazy getters, which load undici. */
+function moduleFor({ protocol }: URL): Pick<typeof Http, 'request' | 'Agent'> {
+  return protocol === 'https:'
+    ? process.getBuiltinModule('node:https')
+    : process.getBuiltinModule('node:http')
+}
+
+/** Every copy of the package in a thread shares environment data, and a new thread inherits it. */
+function ownPorts(): Set<number> {
+  const { getEnvironmentData, setEnvironmentData } = process.getBuiltinModule('node:worker_threads')
+  if (getEnvironmentData(OWN_PORTS) === undefined) setEnvironmentData(OWN_PORTS, new Set())
+  return getEnvironmentData(OWN_PORTS) as Set<number>
+}
+
+function addressOf({ protocol, hostname, port }: URL): Address {
+  const defaultPort = protocol === 'https:' ? 443 : 80
+  return { host: hostname.replaceAll(/[[\]]/g, ''), port: Number(port || defaultPort) }
+}
