@@ -26,7 +26,7 @@ const EXCEPTIONS = {
   'src/real/node-jwks.ts': 'leaves a remote identity provider to the mock',
   'src/real/socket-reader.ts': 'adopts an accepted connection',
   'src/real/tcp-relay.ts': "runs only in a command's process",
-  'src/real/tls-client.ts': 'passes a direct socket',
+  'src/real/tls-client.ts': 'creates a secure context',
   'src/real/tls-server.ts': 'creates a server',
 }
 

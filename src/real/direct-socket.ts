@@ -3,6 +3,7 @@
 // is opened on Node's TCP handle instead. Connections to other hosts go through the replacements.
 import { isIP, isIPv4, Socket } from 'node:net'
 import type { LookupFunction, OnReadOpts, Server, SocketConstructorOpts } from 'node:net'
+import type { ConnectionOptions, TLSSocket } from 'node:tls'
 import type { Address } from '../ports/network.ts'
 import { nextTick } from './system-timers.ts'
 import { loadTcpBinding, TcpHandleSocket } from './tcp-handle-socket.ts'
@@ -31,11 +32,20 @@ export function createReadingSocket(host: string, onread: OnReadOpts): Socket | 
   return createBypass(host, { onread }) ?? (isConnectReplaced() ? null : new Socket({ onread }))
 }
 
-/** The `socket` option of `tls.connect`. Undefined if Node can open the connection itself. */
-export function connectTlsTransport({ host, port }: Address): Socket | undefined {
+/** Like `tls.connect`. */
+export function openTlsSocket(options: ConnectionOptions & Address): TLSSocket {
+  const { host, port } = options
+  const tls = process.getBuiltinModule('node:tls')
   // The handle does not validate a port, so Node has to reject a bad one.
-  if (port !== (port & 0xffff)) return undefined
-  return createBypass(host, {})?.connect({ host, port })
+  const isDirect = loopbackAddresses(host).length > 0 && port === (port & 0xffff)
+  if (!isDirect || !hasNodeSockets()) return tls.connect(options)
+
+  // This deprecated module has its own reference to `connect`.
+  const isReplaced = !sourceOf(tls.connect).includes('new TLSSocket(')
+  const original = isReplaced ? process.getBuiltinModule('node:_tls_wrap') : undefined
+  const { connect } = (original ?? tls) as typeof tls
+
+  return connect({ ...options, socket: createBypass(host, {})?.connect({ host, port }) })
 }
 
 /** Makes `listen` bind an IP address without a replaced `dns.lookup`, which Node calls even then. */

@@ -8,10 +8,10 @@ import type { AddressInfo, Server, Socket } from 'node:net'
 import type { ConnectionOptions } from 'node:tls'
 import type { Address } from '../ports/network.ts'
 import {
-  connectTlsTransport,
   createSocket,
   hasNodeSockets,
   loopbackAddresses,
+  openTlsSocket,
   withDirectListen,
 } from './direct-socket.ts'
 
@@ -76,23 +76,15 @@ function createAgent(url: URL, pooling: Partial<typeof POOLING>): Agent {
   agent.createConnection = (options): Socket => {
     const address = { host: options.host ?? '', port: Number(options.port) }
     if (url.protocol === 'http:') return createSocket(address.host).setNoDelay().connect(address)
-
-    const socket = connectTlsTransport(address)
-    return process
-      .getBuiltinModule('node:tls')
-      .connect({ ...(options as ConnectionOptions), socket })
+    return openTlsSocket({ ...(options as ConnectionOptions), ...address })
   }
   return agent
 }
 
-/** A replacement of the class has to inherit from Node's, or `instanceof` would fail. */
+/** Mocks replace the exports of node:http, but not those of the module that defines the class. */
 function findRequestClass(): typeof ClientRequest {
-  const http = process.getBuiltinModule('node:http')
-  let prototype: object = http.ClientRequest.prototype
-  while (Object.getPrototypeOf(prototype) instanceof http.OutgoingMessage) {
-    prototype = Object.getPrototypeOf(prototype) as object
-  }
-  return prototype.constructor as typeof ClientRequest
+  const client = process.getBuiltinModule('node:_http_client') as typeof Http | undefined
+  return (client ?? process.getBuiltinModule('node:http')).ClientRequest
 }
 
 /** Importing these modules would evaluate their lazy getters, which load undici. */

@@ -2,7 +2,7 @@ import { isIP, Socket } from 'node:net'
 import type { ConnectionOptions, TLSSocket } from 'node:tls'
 import { ConfigError, messageOf, TlsError } from '../base/errors.ts'
 import type { ConnectAddress } from '../ports/network.ts'
-import { connectTlsTransport } from './direct-socket.ts'
+import { openTlsSocket } from './direct-socket.ts'
 import { clientTls } from './tls-settings.ts'
 
 type Properties = NonNullable<ConnectAddress['tls']>
@@ -15,7 +15,7 @@ export function connectTls(
   { host, port, container }: ConnectAddress,
   properties: Properties,
 ): Socket {
-  const { connect, createSecureContext } = process.getBuiltinModule('node:tls')
+  const { createSecureContext } = process.getBuiltinModule('node:tls')
   try {
     let options = cache.get(properties)
     if (options === undefined) {
@@ -24,15 +24,8 @@ export function connectTls(
       cache.set(properties, options)
     }
     const servername = container?.serverName ?? host
-    const socket = connectTlsTransport({ host, port })
     // SNI does not allow IP addresses (RFC 6066, section 3).
-    return connect({
-      ...options,
-      host,
-      port,
-      socket,
-      ...(isIP(servername) === 0 && { servername }),
-    })
+    return openTlsSocket({ ...options, host, port, ...(isIP(servername) === 0 && { servername }) })
   } catch (error) {
     return new Socket().destroy(new ConfigError(messageOf(error)))
   }
