@@ -191,6 +191,7 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   'connect/rest': [
     ...CONNECT,
     'src/real/basic-login.ts',
+    'src/real/http-direct.ts',
     'src/real/http-limits.ts',
     'src/real/http-server.ts',
     'src/real/properties-file.ts',

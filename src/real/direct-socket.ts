@@ -29,6 +29,9 @@ export function createSocket(host: string): Socket {
 
 /** Like `createSocket`. Returns null if the socket may be intercepted, which breaks `onread`. */
 export function createReadingSocket(host: string, onread: OnReadOpts): Socket | null {
+  // In these runtimes, a replaced `connect` cannot be told from the original.
+  if ('bun' in process.versions || 'deno' in process.versions) return null
+
   return createBypass(host, { onread }) ?? (isConnectReplaced() ? null : new Socket({ onread }))
 }
 
