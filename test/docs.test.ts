@@ -7,6 +7,7 @@ import { expect, it, onTestFinished } from 'vitest'
 import { CONTENTS_LIST, sectionsOf } from '../cli/docs/markdown.ts'
 import { manifest, ROOT } from '../tools/build/manifest.ts'
 import { cliReference } from '../tools/cli-reference.ts'
+import { codeBlocks } from '../tools/markdown-code.ts'
 import { brokenLinks, linksOf, missingPaths, PAGE_PATH } from './support/markdown-links.ts'
 import { listFiles } from './support/repository-files.ts'
 
@@ -79,6 +80,20 @@ it('packs nothing that running an example leaves behind', () => {
   const output = execSync('npm pack --dry-run --json', { cwd: folder })
   const [{ files }] = JSON.parse(output.toString()) as [{ files: { path: string }[] }]
   expect(files.map(({ path }) => path).sort()).toEqual([...kept, 'package.json'])
+})
+
+it('has only commands in the README that Bash, PowerShell and cmd.exe read alike', () => {
+  const commands = codeBlocks(read('README.md'))
+    .filter(({ language, text }) => language === 'sh' || text.startsWith('npm '))
+    .flatMap(({ text }) => text.trim().split('\n'))
+  expect(commands.slice(0, 2)).toEqual([
+    'npm ci && npm run scenario failover',
+    'npm ci && npm test',
+  ])
+
+  // An argument is a plain word other than `--`, or plain text in double quotes.
+  const portable = /^(npm ci && )?(npm|npx|node)( (?!-- )[\w./:-]+| "[\w ,-]+")+$/
+  expect(commands.filter((command) => !portable.test(command))).toEqual([])
 })
 
 it('names the current version', () => {

@@ -1,4 +1,4 @@
-// Takes the README's screenshots of the playground and the map. It needs Chromium.
+// Takes the docs' screenshots of the playground and the map. It needs Chromium.
 //
 //   node tools/dashboard-picture.ts && pngquant --force --ext .png docs/pictures/{flow,map}.png
 import { mkdtempDisposableSync, writeFileSync } from 'node:fs'

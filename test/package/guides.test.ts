@@ -1,6 +1,7 @@
 import { spawnSync } from 'node:child_process'
 import { expect, it } from 'vitest'
 import { EXAMPLES, JAVA_WORKER_EXAMPLE, README, runExample, writeFiles } from './support/guide.ts'
+import { expectFixtureExample, expectOtherExamples } from './support/readme.ts'
 import { UserProject } from './support/user-project.ts'
 
 const LANGUAGES = new Set([
@@ -22,13 +23,15 @@ it.each([22, 24, 26] as const)(
   "the README's example installs and passes on Node %i",
   async (node) => {
     const project = await UserProject.empty(node)
-    writeFiles(README, project)
     expect(await project.run('node --version')).toMatch(`v${node}.`)
-    const output = await project.run(README.scripts.join(''))
-    expect(output).toMatch(/ pass 1$/m)
-    expect(output).toMatch(/^127\.0\.0\.1:\d+(,127\.0\.0\.1:\d+){2}$/m)
+    await expectFixtureExample(project, (command, code) => project.run(command, code))
   },
 )
+
+it("the README's other examples give the results that it describes", async () => {
+  const project = await UserProject.install()
+  await expectOtherExamples(project, (command, code) => project.run(command, code))
+})
 
 // languages.test.ts runs the examples that need Python or Java.
 for (const example of EXAMPLES.filter(

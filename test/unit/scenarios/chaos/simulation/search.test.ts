@@ -85,7 +85,8 @@ it.each([
   await expect(simulate({ ...scenario, ...change }, options)).rejects.toThrow(text)
 })
 
-it("has the example's service in the README", () => {
+it("quotes the example's service in the README", () => {
   const read = (path: string) => readFileSync(join(ROOT, path), 'utf8')
-  expect(read('README.md')).toContain(read('examples/simulation/billing.mts'))
+  const excerpt = /^```js\n([^]+?)^```/m.exec(read('README.md'))![1]!
+  expect(read('examples/simulation/billing.mts').replaceAll(/^ +/gm, '')).toContain(excerpt)
 })
