@@ -98,8 +98,9 @@ describe('a real disk', () => {
   })
 })
 
+/** Only Linux lists them. */
 function openDescriptors(): number {
-  return existsSync('/proc/self/fd') ? readdirSync('/proc/self/fd').length : 0
+  return process.platform === 'linux' ? readdirSync('/proc/self/fd').length : 0
 }
 
 function shortWrites(mostBytes: number): WriteCalls {
