@@ -30,7 +30,12 @@ export function createClone() {
 
 /** The variables that let another user's npm reach our registry. */
 export function registryVariables() {
-  const variables: NodeJS.ProcessEnv = { npm_config_update_notifier: 'false' }
+  const variables: NodeJS.ProcessEnv = {
+    NODE_EXTRA_CA_CERTS: process.env['NODE_EXTRA_CA_CERTS'],
+    npm_config_audit: 'false',
+    npm_config_update_notifier: 'false',
+  }
+
   for (const name of ['registry', 'cafile']) {
     const value = execFileSync('npm', ['config', 'get', name], { encoding: 'utf8' }).trim()
     if (value !== 'null') variables[`npm_config_${name}`] = value
