@@ -3,6 +3,8 @@ import { expect, it } from 'vitest'
 import type { PluginJars } from '../../../../connect/check/jars/plugin-jars.ts'
 import { check, JDBC_SINK, POSTGRES, type Settings } from './check-files.ts'
 
+type Validation = Awaited<ReturnType<PluginJars['validate']>>
+
 /** Its validator accepts everything. */
 function jarsOf(file: Settings, version: string, names: readonly string[]): PluginJars {
   const types = Object.fromEntries([...Object.keys(file), ...names].map((name) => [name, 'STRING']))
@@ -45,5 +47,40 @@ it.each([
 
     expect(JSON.stringify(report)).toContain('--debezium-version 1.9 was not used')
     expect(report.verdict).toBe(verdict)
+  },
+)
+
+const REJECTION: Validation = { kind: 'returned', result: [{ setting: 'topics', message: 'bad' }] }
+const BLOCKED: Validation = { kind: 'blocked', operations: ['connect to db:5432'] }
+const ACCEPTED: Validation = { kind: 'returned', result: [] }
+
+it.each<[Validation, Validation, string]>([
+  [REJECTION, ACCEPTED, 'failed'],
+  [ACCEPTED, REJECTION, 'incomplete'],
+  [BLOCKED, ACCEPTED, 'incomplete'],
+  [BLOCKED, REJECTION, 'failed'],
+  [{ kind: 'unknown', reason: 'it timed out' }, ACCEPTED, 'incomplete'],
+  [{ kind: 'threw', message: 'bad' }, ACCEPTED, 'failed'],
+])(
+  'judges the validation %j with the ConfigDef result %j as %s',
+  async (validated, parsed, verdict) => {
+    const jars = {
+      ...jarsOf(JDBC_SINK, '5.0', []),
+      validate: async () => validated,
+      parse: async () => parsed,
+    }
+    expect((await check([JDBC_SINK], { jars })).verdict).toBe(verdict)
+  },
+)
+
+it.each([
+  [true, 'incomplete'],
+  [false, 'failed'],
+])(
+  'gives a validator an unresolved password only if it cannot connect (%s)',
+  async (allowsConnections, verdict) => {
+    const file = { ...JDBC_SINK, 'connection.password': '${vault:password}' }
+    const jars = { ...jarsOf(file, '5.0', []), allowsConnections, validate: async () => REJECTION }
+    expect((await check([file], { jars })).verdict).toBe(verdict)
   },
 )

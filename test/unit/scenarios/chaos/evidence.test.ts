@@ -3,9 +3,10 @@ import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { Recorder } from '../../../../scenarios/chaos/history/recorder.ts'
 import { judge, type Conclusion } from '../../../../scenarios/chaos/verdict/judge.ts'
+import { itSampled } from '../../../support/tiers/long-tests.ts'
 import { runModel, type Bug, type Model } from './model-service.ts'
 
-const RUNS = { seed: 1, numRuns: 200, endOnFailure: true }
+const RUNS = [20, 200].map((numRuns) => ({ seed: 1, numRuns, endOnFailure: true }))
 const DESIGNS = ['relay', 'inbox', 'buffer'] as const
 const BUGS = [
   'kill',
@@ -36,25 +37,27 @@ const resultOf = (conclusion: Conclusion) =>
   conclusion.verdict === 'fail' ? conclusion.violation.kind : conclusion.verdict
 
 describe('no delay', () => {
-  it('turns a violation into a pass', () =>
+  itSampled(RUNS)('turns a violation into a pass, in $numRuns runs', (runs) =>
     fc.assert(
       fc.asyncProperty(modelsWith(BUGS), async (model) => {
         const { conclusion, isViolated } = await runModel(model)
         fc.pre(isViolated)
         expect(conclusion.verdict).not.toBe('pass')
       }),
-      RUNS,
-    ))
+      runs,
+    ),
+  )
 
-  it('turns a correct history into a loss', () =>
+  itSampled(RUNS)('turns a correct history into a loss, in $numRuns runs', (runs) =>
     fc.assert(
       fc.asyncProperty(modelsWith(['none', 'kill']), async (model) => {
         const { conclusion, isViolated } = await runModel(model)
         fc.pre(!isViolated)
         expect(['pass', 'stalled', 'inconclusive']).toContain(resultOf(conclusion))
       }),
-      RUNS,
-    ))
+      runs,
+    ),
+  )
 })
 
 describe.each(DESIGNS)('a prompt %s', (design) => {

@@ -4,6 +4,7 @@ import type { Evidence } from '../../../../scenarios/chaos/history/evidence.ts'
 import { eventsOf } from '../../../../scenarios/chaos/history/history.ts'
 import { findTopicRoles } from '../../../../scenarios/chaos/history/topic-use.ts'
 import { ClientEvidence } from '../../../../scenarios/chaos/watch/client-evidence.ts'
+import { noteResults, requestEntries } from '../../../../scenarios/chaos/watch/request-evidence.ts'
 import { TOPIC_APIS, TopicEvidence } from '../../../../scenarios/chaos/watch/topic-evidence.ts'
 import { ErrorCode } from '../../../../src/wire/error-codes.ts'
 
@@ -63,4 +64,36 @@ it('counts equal responses at one offset, until the runner gives up', () => {
 
   run.events.push({ kind: 'crash-loop', atMs: 0, message: '' })
   expect(countAfter(3)).toBe(2)
+})
+
+it.each([
+  [-1, true],
+  [0, false],
+])(
+  'a TxnOffsetCommit with the generation %i is unfenced: %s',
+  (generationIdOrMemberEpoch, isUnfenced) => {
+    const request = requestOf('TxnOffsetCommit')
+    const entries = requestEntries(
+      request,
+      { ...bodyOf({ committedOffset: 5 }), generationIdOrMemberEpoch },
+      0,
+    )
+    expect(entries).toMatchObject([{ offset: 5, isTransactional: true, isUnfenced, error: null }])
+
+    noteResults(entries, request, bodyOf({ errorCode: ErrorCode.NOT_COORDINATOR }), 1)
+    expect(entries).toMatchObject([{ error: 'NOT_COORDINATOR', isDelivered: false }])
+  },
+)
+
+it("takes a share group's accepted and rejected records for committed, but not its released ones", () => {
+  const acknowledgementBatches = [
+    { firstOffset: 0, lastOffset: 4, acknowledgeTypes: [1] },
+    { firstOffset: 5, lastOffset: 6, acknowledgeTypes: [2, 3] },
+  ]
+  expect(
+    requestEntries(requestOf('ShareAcknowledge'), bodyOf({ acknowledgementBatches }), 0),
+  ).toMatchObject([
+    { from: 0, offset: 5 },
+    { from: 6, offset: 7 },
+  ])
 })
