@@ -196,6 +196,7 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
     'src/real/http-server.ts',
     'src/real/properties-file.ts',
     'src/real/same-secret.ts',
+    'src/real/shared-port.ts',
     'src/real/system-timers.ts',
     'src/real/tls-settings.ts',
   ],

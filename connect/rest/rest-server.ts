@@ -29,6 +29,7 @@ import { serveBothLoopbacks } from '../../src/real/http-server.ts'
 import { Redactor } from '../../src/base/redaction.ts'
 import { networkInterfaces } from 'node:os'
 import type { Config } from '../../src/base/config-def.ts'
+import { rejectSharedPort } from '../../src/real/shared-port.ts'
 
 const REQUEST_TIMEOUT_MS = 90_000
 const LOGGER = 'org.apache.kafka.connect.runtime.rest.RestServer'
@@ -225,6 +226,7 @@ function bindAddresses(host: string): Promise<readonly string[]> {
 
 /** An empty host binds all interfaces, falling back to IPv4 if IPv6 is unavailable. */
 async function listenOn(app: RestApp, host: string, port: number): Promise<void> {
+  await rejectSharedPort({ host, port })
   if (host !== '') {
     await app.listen({ port, host })
     return

@@ -2,6 +2,7 @@ import { createServer, type Server } from 'node:net'
 import { KafketteError } from '../base/errors.ts'
 import { NodeRandom } from './node-random.ts'
 import { withDirectListen } from './direct-socket.ts'
+import { isPortShared } from './shared-port.ts'
 
 /**
  * This range is below the ephemeral ports, so an outgoing connection cannot take the port of a
@@ -58,7 +59,7 @@ async function claimBlock(): Promise<void> {
     return
   }
   if (blocks.length === 0) {
-    const text = `Other processes have reserved all ports from ${FIRST_PORT} to ${LAST_PORT}`
+    const text = `Other processes have reserved all ports from ${FIRST_PORT} to ${LAST_PORT}, or the system denies access to them`
     throw new KafketteError('NO_PORT', text)
   }
   // Reuse the ports allocated earlier. The caller probes each one.
@@ -71,6 +72,8 @@ function portsOf(first: number): number[] {
 }
 
 export async function isFree(host: string, port: number): Promise<boolean> {
+  if (await isPortShared({ host, port })) return false
+
   const server = await listen(host, port)
   if (server === null) return false
   return new Promise((resolve) => {
@@ -78,11 +81,20 @@ export async function isFree(host: string, port: number): Promise<boolean> {
   })
 }
 
-/** Resolves with null if the port cannot be bound. */
+/** Resolves with null if the port is taken. Rejects if another port would fail too. */
 function listen(host: string, port: number): Promise<Server | null> {
-  return new Promise((resolve) => {
+  return new Promise((resolve, reject) => {
     const server = createServer((socket) => socket.destroy())
-    server.once('error', () => resolve(null))
+    server.once('error', (cause: NodeJS.ErrnoException) => {
+      // Windows reports the ports that Hyper-V has reserved with EACCES.
+      if (cause.code === 'EADDRINUSE' || cause.code === 'EACCES') return resolve(null)
+
+      const hint =
+        cause.code === 'EADDRNOTAVAIL' ? '; enable a network interface with that address' : ''
+      reject(
+        new KafketteError('NO_PORT', `Cannot listen on ${host} (${cause.code})${hint}`, { cause }),
+      )
+    })
     withDirectListen(server).listen({ host, port, exclusive: true }, () => resolve(server))
   })
 }

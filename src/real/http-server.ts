@@ -9,6 +9,7 @@ import { markOwnServer } from './http-direct.ts'
 import { addLimits } from './http-limits.ts'
 import { acceptOnIpv6Loopback } from './ipv6-loopback.ts'
 import { clientCertificateProblem } from './tls-settings.ts'
+import { rejectSharedPort } from './shared-port.ts'
 
 /** Saves loading ajv and fast-json-stringify at start-up. */
 const NO_SCHEMA_COMPILERS = {
@@ -66,6 +67,7 @@ export async function listenHttp(
 ): Promise<ListeningServer> {
   serveBothLoopbacks(app, { host, port })
   try {
+    await rejectSharedPort({ host, port })
     await app.listen({ port, host })
   } catch (error) {
     await app.close()

@@ -16,6 +16,7 @@ import { NodeConnection, type ConnectionOptions } from './node-connection.ts'
 import { nodeTokenEndpoint } from './node-token-endpoint.ts'
 import { setImmediate } from './system-timers.ts'
 import { createTlsServer, type TlsServer } from './tls-server.ts'
+import { rejectSharedPort } from './shared-port.ts'
 
 const HIGH_WATER_BYTES = 1024 * 1024
 const LARGEST_PORT = 65_535
@@ -92,7 +93,9 @@ export class NodeNetwork implements Network {
       }
       done(null, listenerOf(server, address, onClose))
     })
-    if (isPort(port, 0)) withDirectListen(server).listen({ host, port, backlog: BACKLOG })
+
+    const bind = (): unknown => withDirectListen(server).listen({ host, port, backlog: BACKLOG })
+    if (isPort(port, 0)) rejectSharedPort(address).then(bind).catch(fail)
     else setImmediate(fail, new Error(`ERR_SOCKET_BAD_PORT: ${port} is not a valid port`))
   }
 

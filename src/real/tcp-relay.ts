@@ -2,6 +2,7 @@
 import { createServer, Socket, type AddressInfo, type ListenOptions, type Server } from 'node:net'
 import type { Address } from '../ports/network.ts'
 import { resetSocket } from './reset-socket.ts'
+import { rejectSharedPort } from './shared-port.ts'
 
 /** The size, API key, version, correlation ID and the length of the client ID come first. */
 const CLIENT_ID_AT = 14
@@ -25,7 +26,9 @@ export class TcpRelay<Connection extends RelayedConnection = RelayedConnection> 
   }
 
   /** Resolves with the bound port, or rejects with Node's error. */
-  listen(options: ListenOptions): Promise<number> {
+  async listen(options: ListenOptions): Promise<number> {
+    await rejectSharedPort(options)
+
     const server = this.#server
     return new Promise((resolve, reject) => {
       server.on('error', reject)

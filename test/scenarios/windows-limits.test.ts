@@ -23,7 +23,7 @@ it('claims no SIGTERM, and keeps the member of a surviving instance', async () =
   const { readFile } = fs.promises
   override(fs.promises, {
     readFile: async (path: string, encoding: 'utf8') =>
-      /^\/proc\/net/.test(path) ? '' : readFile(path, encoding),
+      typeof path === 'string' && path.startsWith('/proc/net') ? '' : readFile(path, encoding),
   })
 
   const lines: string[] = []

@@ -8,6 +8,7 @@ import { listenError } from '../../../src/real/http-server.ts'
 import { acceptOnIpv6Loopback } from '../../../src/real/ipv6-loopback.ts'
 import { errorResponse } from './dispatch.ts'
 import { clientCertificateProblem } from '../../../src/real/tls-settings.ts'
+import { rejectSharedPort } from '../../../src/real/shared-port.ts'
 
 const SERVICE = { name: 'schema registry', code: 'REGISTRY_PORT' }
 /** Fastify's default. It is longer than clients keep an idle connection. */
@@ -54,6 +55,7 @@ export async function openListener(options: ListenerOptions): Promise<OpenListen
     if (unref) socket.unref()
   })
   try {
+    await rejectSharedPort(options)
     await once(server.listen(port, host), 'listening')
   } catch (error) {
     throw listenError(SERVICE, options, error)
