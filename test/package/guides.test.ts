@@ -1,5 +1,6 @@
 import { spawnSync } from 'node:child_process'
 import { expect, it } from 'vitest'
+import { CORE, coreIf } from '../support/tiers/core-tests.ts'
 import { EXAMPLES, JAVA_WORKER_EXAMPLE, README, runExample, writeFiles } from './support/guide.ts'
 import { expectFixtureExample, expectOtherExamples } from './support/readme.ts'
 import { UserProject } from './support/user-project.ts'
@@ -21,6 +22,7 @@ const LANGUAGES = new Set([
 
 it.each([22, 24, 26] as const)(
   "the README's example installs and passes on Node %i",
+  CORE,
   async (node) => {
     const project = await UserProject.empty(node)
     expect(await project.run('node --version')).toMatch(`v${node}.`)
@@ -28,7 +30,7 @@ it.each([22, 24, 26] as const)(
   },
 )
 
-it("the README's other examples give the results that it describes", async () => {
+it("the README's other examples give the results that it describes", CORE, async () => {
   const project = await UserProject.install()
   await expectOtherExamples(project, (command, code) => project.run(command, code))
 })
@@ -37,21 +39,25 @@ it("the README's other examples give the results that it describes", async () =>
 for (const example of EXAMPLES.filter(
   ({ needsPython, name }) => !needsPython && name !== JAVA_WORKER_EXAMPLE,
 )) {
-  it(`the example "${example.name}" runs as written`, async ({ skip }) => {
-    const needsDocker = example.scripts.some((script) => /^docker /m.test(script))
-    skip(needsDocker && spawnSync('docker', ['info']).status !== 0, 'no Docker engine is running')
-    await expect(runExample(example)).resolves.toBeUndefined()
-  })
+  it(
+    `the example "${example.name}" runs as written`,
+    coreIf(example.name === 'tutorial'),
+    async ({ skip }) => {
+      const needsDocker = example.scripts.some((script) => /^docker /m.test(script))
+      skip(needsDocker && spawnSync('docker', ['info']).status !== 0, 'no Docker engine is running')
+      await expect(runExample(example)).resolves.toBeUndefined()
+    },
+  )
 }
 
-it('every code block names its language, so that none is left out by accident', () => {
+it('every code block names its language, so that none is left out by accident', CORE, () => {
   const unnamed = EXAMPLES.flatMap(({ blocks }) =>
     blocks.filter(({ language }) => !LANGUAGES.has(language)).map(({ place }) => place),
   )
   expect(unnamed).toEqual([])
 })
 
-it('the guides assert their results instead of showing them in unchecked comments', () => {
+it('the guides assert their results instead of showing them in unchecked comments', CORE, () => {
   const resultComment =
     /^.*\S +\/\/ *(=>.*|-?[\d.]+|true|false|null|undefined|'.*'|\[.*\]|\{.*\})$/gm
   const unchecked = [README, ...EXAMPLES].flatMap(({ blocks }) =>
@@ -60,7 +66,7 @@ it('the guides assert their results instead of showing them in unchecked comment
   expect(unchecked).toEqual([])
 })
 
-it('the guides and the README type-check against the installed declarations', async () => {
+it('the guides and the README type-check against the installed declarations', CORE, async () => {
   const project = await UserProject.shared()
   for (const example of [README, ...EXAMPLES]) writeFiles(example, project, `pages/${example.name}`)
   project.write('tsconfig.json', {
