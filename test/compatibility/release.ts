@@ -6,7 +6,7 @@ import { pathToFileURL } from 'node:url'
 const [checkout, directory] = process.argv.slice(2)
 if (checkout === undefined || directory === undefined) throw new Error('Expected two directories')
 
-const release = resolve(checkout)
+export const release = resolve(checkout)
 export const output = resolve(directory)
 export const releaseMain = join(release, 'dist/cli/main.js')
 

@@ -1,13 +1,30 @@
 // What the writer of a sample and the test that opens it have in common.
-import { mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
-import { dirname, join, resolve } from 'node:path'
+import {
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs'
+import { tmpdir } from 'node:os'
+import { dirname, join } from 'node:path'
 import { gunzipSync, gzipSync } from 'node:zlib'
 import type * as Chaos from '../../scenarios/chaos/index.ts'
 import type * as Streams from '../../platform/streams/index.ts'
 import type { PlaygroundApi, Update } from '../../fixture/observer/model/playground.ts'
-import { findFreePort } from '../../src/real/free-port.ts'
-import { kraftService } from '../support/compose/project-folder.ts'
-import { CliProcess } from '../support/process/cli-process.ts'
+
+const RELEASES = ['0.1.0', '08c8650b', 'da99d549', 'e8544078'] as const
+
+/** A sample also has a data directory that was written as each of these Kafka releases. */
+export const OLDER_PROTOCOLS: readonly string[] = ['2.8', '3.9']
+
+/** Kafka 4 rejects the first value, and has removed the second config. */
+export const OLDER_CONFIGS: Readonly<Record<string, string>> = {
+  'segment.bytes': '1024',
+  'message.timestamp.difference.max.ms': '86400000',
+}
 
 /** Retention is off, because a sample only gets older. */
 export const NO_RETENTION = { 'log.retention.ms': '-1', 'offsets.retention.minutes': '2147483647' }
@@ -17,6 +34,41 @@ export const ORDER_SCHEMAS = [[], [{ name: 'note', type: 'string', default: '' }
 }))
 
 export const BENCHMARK = 'bench throughput --warm-up 0 --max-bytes 1MiB --partitions 1'.split(' ')
+
+const RELAY: Chaos.Scenario = {
+  input: 'orders',
+  app: ['node', 'app.js'],
+  faults: [],
+  expect: { output: 'invoices', guarantee: 'at-least-once' },
+}
+
+/** The samples that have a format, given the first release that wrote it. */
+export function releasesSince(first: (typeof RELEASES)[number]): readonly string[] {
+  return RELEASES.slice(RELEASES.indexOf(first))
+}
+
+export function samplePath(release: string, file: string): string {
+  return join(import.meta.dirname, release, file)
+}
+
+export function readJson(file: string): unknown {
+  return JSON.parse(readFileSync(file, 'utf8'))
+}
+
+/**
+ * Samples use relative paths, so that they name no machine's directories. Returns a function that
+ * leaves and deletes the directory.
+ */
+export function enterTemporaryDirectory(): () => void {
+  const previous = process.cwd()
+  const work = mkdtempSync(join(tmpdir(), 'kafkette-sample-'))
+  process.chdir(work)
+
+  return () => {
+    process.chdir(previous)
+    rmSync(work, { recursive: true })
+  }
+}
 
 export function archive(directory: string, file: string) {
   const files = readdirSync(directory, { recursive: true, encoding: 'utf8' })
@@ -60,37 +112,37 @@ export function chaosSchedules({ randomFaults }: typeof Chaos) {
 
 /** The schedules behind `kafkette chaos --schedule 2` and `kafkette chaos --connector`. */
 export function productionSchedules({ connectorFaults, productionFaults }: typeof Chaos) {
-  const scenario: Chaos.Scenario = {
-    input: 'orders',
-    app: ['node', 'app.js'],
-    faults: [],
-    expect: { output: 'invoices', guarantee: 'at-least-once' },
-  }
   const sink: Chaos.Scenario = {
-    ...scenario,
+    ...RELAY,
     app: { connectors: [{ topics: 'orders' }] },
     expect: { sink: { http: 0 }, guarantee: 'at-least-once' },
   }
   const selected = productionFaults({ kinds: ['app-kill'], duplicateInput: true })
 
   return {
-    'seed 1': productionFaults()(1, scenario),
-    'seed 4000000000, two kinds': selected(4_000_000_000, scenario),
+    'seed 1': productionFaults()(1, RELAY),
+    'seed 4000000000, two kinds': selected(4_000_000_000, RELAY),
     'seed 7, a sink connector': connectorFaults()(7, sink),
   }
 }
 
-/** Runs `kafkette compose` with the data directory `platform/compose`, on a new port each time. */
-export async function withCompose(main: string, action: (address: string) => Promise<void>) {
-  const port = await findFreePort()
-  const kafka = kraftService(port, { KAFKA_LOG_RETENTION_MS: -1 })
-  writeFileSync('compose.yaml', JSON.stringify({ services: { kafka } }))
+/** The schedules behind `kafkette chaos --schedule 3`. */
+export function thirdSchedules({
+  productionFaults,
+}: typeof Chaos): Record<string, readonly Chaos.ScheduledFault[]> {
+  const declared = productionFaults({
+    schedule: 3,
+    duplicateInput: true,
+    transactionalInput: true,
+    inputCompression: ['gzip', 'zstd'],
+  })
+  const selected = productionFaults({ schedule: 3, kinds: ['idle-drop', 'interrupted-recovery'] })
 
-  const flags = ['--file', resolve('compose.yaml'), '--data-dir', resolve('platform/compose')]
-  await using compose = new CliProcess(main, ['compose', '--json', ...flags])
-  await compose.text(/bootstrapServers/)
-  await action(`localhost:${port}`)
-  await compose.stop()
+  return {
+    'seed 1': productionFaults({ schedule: 3 })(1, RELAY),
+    'seed 4000000000, declared input': declared(4_000_000_000, RELAY),
+    'seed 7, two kinds': selected(7, RELAY),
+  }
 }
 
 export async function finishSeek(playground: PlaygroundApi, call: Promise<Update>) {

@@ -2,8 +2,7 @@
 // MongoDB offsets, Compose data, chaos seeds, playground links and a benchmark baseline. It takes
 // the arguments of write-sample.ts, and needs the MongoDB server of `npm run test:connectors`.
 import { execFileSync } from 'node:child_process'
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
 import { MongoClient } from 'mongodb'
@@ -15,18 +14,19 @@ import type * as Streams from '../../platform/streams/index.ts'
 import { mongoUri, startMongo } from '../../fixture/launch/servers/database-servers.ts'
 import type { Action, Setup } from '../../fixture/observer/model/playground.ts'
 import type * as Teaching from '../../teaching/playground/playground.ts'
+import { withCompose } from './commands.ts'
 import { load, output, releaseMain } from './release.ts'
 import {
   archive,
   BENCHMARK,
   chaosSchedules,
   clickCounter,
+  enterTemporaryDirectory,
   finishSeek,
   NO_RETENTION,
   ORDER_SCHEMAS,
   productionSchedules,
   replayLink,
-  withCompose,
 } from './sample.ts'
 
 const { linkClusters, startCluster } = (await load('fixture/index.ts')) as typeof Kafkette
@@ -35,8 +35,7 @@ const chaos = (await load('scenarios/chaos/index.ts')) as typeof Chaos
 const { OffsetFile } = (await load('connect/main/offset-file.ts')) as typeof Offsets
 const { Playground } = (await load('teaching/playground/playground.ts')) as typeof Teaching
 
-const work = mkdtempSync(join(tmpdir(), 'kafkette-sample-'))
-process.chdir(work)
+const leaveDirectory = enterTemporaryDirectory()
 const primary = await startCluster({
   dataDir: 'platform/primary',
   properties: NO_RETENTION,
@@ -94,8 +93,7 @@ writeFileSync('platform/production-seeds.json', JSON.stringify(productionSchedul
 
 archive('platform', join(output, 'platform.json.gz'))
 writeFileSync(join(output, 'chaos-seeds.json'), JSON.stringify(chaosSchedules(chaos)))
-process.chdir(output)
-rmSync(work, { recursive: true })
+leaveDirectory()
 
 function runRelease(args: readonly string[], input = ''): Buffer {
   return execFileSync(process.execPath, [releaseMain, ...args], { input })

@@ -1,0 +1,73 @@
+// Adds to a sample what users keep outside a cluster: seeds of chaos schedule 3, simulation replays,
+// a policy file and course progress. It takes the arguments of write-sample.ts.
+import { copyFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import type * as ConfigFile from '../../cli/start/config-file.ts'
+import type * as Chaos from '../../scenarios/chaos/index.ts'
+import type * as Faults from '../../scenarios/chaos/simulation/fault-table.ts'
+import type * as Plans from '../../scenarios/chaos/simulation/run-plan.ts'
+import type * as Teaching from '../../teaching/playground/playground.ts'
+import { loadCourseHooks, renderWithStorage } from './course-hooks.ts'
+import { simulateBilling } from './commands.ts'
+import { load, output, release, releaseMain } from './release.ts'
+import { archive, enterTemporaryDirectory, thirdSchedules } from './sample.ts'
+
+const chaos = (await load('scenarios/chaos/index.ts')) as typeof Chaos
+
+const leaveDirectory = enterTemporaryDirectory()
+mkdirSync('user')
+
+writeFileSync('user/schedule-3.json', JSON.stringify(thirdSchedules(chaos)))
+await writePolicy()
+await writeProgress()
+await writeReplays()
+
+archive('user', join(output, 'user-files.json.gz'))
+leaveDirectory()
+
+/** Stores the example of the release's manual, and the options that the release reads from it. */
+async function writePolicy(): Promise<void> {
+  const { readPolicyFile } = (await load('cli/start/config-file.ts')) as typeof ConfigFile
+  const page = readFileSync(join(release, 'docs/reference/policy.md'), 'utf8')
+
+  writeFileSync('user/policy.yaml', /```yaml\n(.*?)```/s.exec(page)![1]!)
+  writeFileSync('user/policy.json', JSON.stringify(await readPolicyFile('user/policy.yaml')))
+}
+
+/** Stores the `localStorage` of a student who has completed every lesson and challenge. */
+async function writeProgress(): Promise<void> {
+  const hooks = await loadCourseHooks(load)
+  const { Playground } = (await load('teaching/playground/playground.ts')) as typeof Teaching
+
+  const { lessons, challenges } = await new Playground().catalogue()
+  const completed = lessons.map(({ name }) => name)
+  const solved = challenges.map(({ name }) => name)
+
+  const items = {}
+  renderWithStorage(hooks, items, () => {
+    hooks.useCompleted('challenge', solved)
+    hooks.useCourse(lessons, { revision: 1, lessons, completed, current: null }).setShowsAll(true)
+  })
+  writeFileSync('user/progress.json', JSON.stringify({ items, completed, solved }))
+}
+
+/** Stores the loss that a search finds in the example, and a `--replay` value for every fault. */
+async function writeReplays(): Promise<void> {
+  const { FAULT_NAMES } = (await load('scenarios/chaos/simulation/fault-table.ts')) as typeof Faults
+  const { formatReplay, parseReplay } = (await load(
+    'scenarios/chaos/simulation/run-plan.ts',
+  )) as typeof Plans
+
+  copyFileSync(join(release, 'examples/simulation/billing.mts'), 'billing.mts')
+  const search = ['--faults', 'app-kill', '--sample', '1', '--jobs', '1']
+  const report = simulateBilling(releaseMain, search)
+  copyFileSync('billing.mts', 'user/billing.mts')
+  writeFileSync('user/simulation.json', JSON.stringify(report))
+
+  const { plan, traceHash } = parseReplay(report.replay!.value)
+  const values = FAULT_NAMES.map((name, at) => {
+    const replay = { plan: { ...plan, faults: [{ name, at }, ...plan.faults] }, traceHash }
+    return { value: formatReplay(replay), replay }
+  })
+  writeFileSync('user/replay-values.json', JSON.stringify(values))
+}
