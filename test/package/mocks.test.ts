@@ -10,7 +10,7 @@ import { CORE, coreIf } from '../support/tiers/core-tests.ts'
 import { UserProject } from './support/user-project.ts'
 import type { NodeMajor } from './support/workspace.ts'
 
-const DIAGNOSIS = 'Kafkette diagnosis: possible cause'
+const DIAGNOSIS = 'Kafkette diagnosis: no client connected'
 const VITEST = `vitest run --testTimeout=${PATIENCE_MS}`
 const COMMANDS = {
   'before the package': 'node --import ./install-mock.mjs',
