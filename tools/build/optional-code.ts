@@ -115,7 +115,6 @@ export const OPTIONAL_CODE: Readonly<Record<string, readonly string[]>> = {
   'java-patterns': ['src/base/patterns/*'],
 
   // The fixture, its client and the real ports.
-  'socket-bypass': ['src/real/tcp-handle-socket.ts'],
   advice: ['fixture/base/caller-names.ts'],
   tls: [
     'fixture/security/certificates.ts',
