@@ -207,7 +207,11 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
     'src/real/memory-budget.browser.ts',
   ],
   'connect/main/config-providers.ts': [...CONNECT, 'src/real/config-providers.ts'],
-  'connect/main/plugin-path.ts': [...CONNECT, 'src/real/user-module.ts'],
+  'connect/main/plugin-path.ts': [
+    ...CONNECT,
+    'src/real/runtime-limits.ts',
+    'src/real/user-module.ts',
+  ],
   'connect/main/thread-plugins.ts': [...CONNECT, 'src/real/user-module.ts'],
   // A thread has to create its own ports.
   'connect/main/task-thread.ts': [...CONNECT, 'src/real'],
@@ -230,6 +234,7 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   'connect/bundled': [
     'src/base',
     'src/real',
+    'src/wire/compression/snappy-block.ts',
     'connect/api',
     'connect/converters',
     'connect/built-in',
@@ -470,6 +475,7 @@ const EDGE_ONLY =
   /^(node:(?!zlib$|events$).*|fastify|prom-client|lmdb|commander|cli-table3|picocolors|kafkajs|vitest|tinybench|fast-check)/
 const NODE_IN_CORE: Readonly<Record<string, readonly string[]>> = {
   'broker/config/documentation-file.ts': ['node:module'],
+  'src/base/arm-atomics.ts': ['node:fs', 'node:process'],
   'src/base/hashes.ts': ['node:crypto'],
   // Codecs and re2js are loaded on first use.
   'src/base/lazy-package.ts': ['node:module'],

@@ -1,10 +1,7 @@
-import type * as Snappy from 'snappy'
 import { WireError } from '../../base/errors.ts'
 import { Reader } from '../reader.ts'
-import { lazyPackage } from '../../base/lazy-package.ts'
 import { toWireError } from './compression-errors.ts'
-
-const snappy = lazyPackage<typeof Snappy>('snappy')
+import { compressSnappyBlock, decompressSnappyBlock } from './snappy-block.ts'
 
 /** The snappy-java stream header: the magic, the version and the minimum compatible version. */
 const XERIAL_HEADER = Buffer.from('82534e41505059000000000100000001', 'hex')
@@ -18,7 +15,7 @@ const EXPANSION_MAX = 64
 export function compressSnappy(bytes: Buffer): Buffer {
   const chunks: Buffer[] = [XERIAL_HEADER]
   for (let position = 0; position < bytes.length; position += BLOCK_BYTES) {
-    const block = snappy().compressSync(bytes.subarray(position, position + BLOCK_BYTES))
+    const block = compressSnappyBlock(bytes.subarray(position, position + BLOCK_BYTES))
     const size = Buffer.allocUnsafe(SIZE_BYTES)
     size.writeInt32BE(block.length)
     chunks.push(size, block)
@@ -34,7 +31,8 @@ export function decompressSnappy(bytes: Buffer, maxBytes: number): Buffer {
 function isXerial(bytes: Buffer, position: number): boolean {
   const magicEnd = position + XERIAL_MAGIC_BYTES
   if (bytes.length < magicEnd) return false
-  return XERIAL_HEADER.compare(bytes, position, magicEnd, 0, XERIAL_MAGIC_BYTES) === 0
+  // With the buffers swapped, Deno 2.9 rejects the range.
+  return bytes.compare(XERIAL_HEADER, 0, XERIAL_MAGIC_BYTES, position, magicEnd) === 0
 }
 
 function decompressXerial(bytes: Buffer, maxBytes: number): Buffer {
@@ -59,7 +57,7 @@ function decompressBlock(bytes: Buffer, maxBytes: number): Buffer {
     throw new WireError(`snappy block declares an excessive size of ${outputBytes} bytes`)
   }
   try {
-    return snappy().uncompressSync(bytes, { asBuffer: true }) as Buffer
+    return decompressSnappyBlock(bytes)
   } catch (error) {
     throw toWireError('snappy', error)
   }

@@ -5,7 +5,7 @@ import { AvroEncoder, checkFileSchema, type AvroRecord } from './avro-encoder.ts
 import type { EmitChunk, FileFormat, FileWriter } from './file-format.ts'
 import type { AvroCodec, FormatOptions } from './format-settings.ts'
 import { PendingBytes } from './pending-bytes.ts'
-import { compressSnappy } from './snappy-block.ts'
+import { compressSnappyBlock } from '../../../../src/wire/compression/snappy-block.ts'
 
 const MAGIC = Buffer.from('Obj\x01')
 /** The default sync interval of Java's DataFileWriter. */
@@ -18,7 +18,7 @@ const COMPRESSORS: Readonly<Record<AvroCodec, (block: Buffer) => Buffer>> = {
   snappy: (block) => {
     const checksum = Buffer.alloc(4)
     checksum.writeUInt32BE(crc32(block))
-    return Buffer.concat([compressSnappy(block), checksum])
+    return Buffer.concat([compressSnappyBlock(block), checksum])
   },
 }
 

@@ -9,7 +9,7 @@ import type { EmitChunk, FileFormat, FileWriter, RecordEncoder } from './file-fo
 import type { FormatOptions, ParquetCodec } from './format-settings.ts'
 import { parquetLayoutOf, type ParquetLayout } from './parquet-layout.ts'
 import { PendingBytes } from './pending-bytes.ts'
-import { compressSnappy } from './snappy-block.ts'
+import { compressSnappyBlock } from '../../../../src/wire/compression/snappy-block.ts'
 
 /** Measured in Avro's encoding, in which the rows of a group wait. */
 const ROW_GROUP_BYTES = 4 * 1024 * 1024
@@ -26,7 +26,7 @@ const CODECS = {
 } as const satisfies Record<ParquetCodec, object>
 
 const COMPRESSORS = {
-  SNAPPY: compressSnappy,
+  SNAPPY: compressSnappyBlock,
   GZIP: (page: Uint8Array) => gzipSync(page),
   // The default quality, 11, compresses less than 1 MB per second.
   BROTLI: (page: Uint8Array) =>

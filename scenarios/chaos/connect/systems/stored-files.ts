@@ -9,6 +9,7 @@ import {
 import { BinaryReader } from '../../../../platform/registry/formats/avro/binary-reader.ts'
 import { readJson } from '../../../../platform/registry/formats/avro/value-decoder.ts'
 import { resolveDriver } from '../../../../connect/bundled/common/drivers.ts'
+import { decompressSnappyBlock } from '../../../../src/wire/compression/snappy-block.ts'
 import { hookError } from '../../external/hook-output.ts'
 import { comparableJson } from '../../record-id.ts'
 import type { SinkEntry } from '../../scenario.ts'
@@ -56,12 +57,12 @@ async function readRecords(
   separator: string,
 ): Promise<readonly string[]> {
   if (path.endsWith('.parquet')) return await readParquet(bytes)
-  if (bytes.toString('latin1', 0, AVRO_MAGIC.length) === AVRO_MAGIC) return await readAvro(bytes)
+  if (bytes.toString('latin1', 0, AVRO_MAGIC.length) === AVRO_MAGIC) return readAvro(bytes)
   const text = (path.endsWith('.gz') ? zlib.gunzipSync(bytes) : bytes).toString()
   return text.split(separator).filter((line) => line !== '')
 }
 
-async function readAvro(bytes: Buffer): Promise<readonly string[]> {
+function readAvro(bytes: Buffer): readonly string[] {
   const file = new BinaryReader(bytes, AVRO_MAGIC.length)
   const header = new Map<string, string>()
   for (let count = file.block(); count > 0; count = file.block()) {
@@ -71,18 +72,17 @@ async function readAvro(bytes: Buffer): Promise<readonly string[]> {
   const records: string[] = []
   for (file.fixed(AVRO_SYNC_BYTES); file.position < bytes.length; file.fixed(AVRO_SYNC_BYTES)) {
     const count = Number(file.long())
-    const block = new BinaryReader(await uncompress(header.get('avro.codec'), file.bytes()), 0)
+    const block = new BinaryReader(uncompress(header.get('avro.codec'), file.bytes()), 0)
     for (let index = 0; index < count; index += 1) records.push(readJson(type, block))
   }
   return records
 }
 
-async function uncompress(codec = 'null', block: Buffer): Promise<Buffer> {
+function uncompress(codec = 'null', block: Buffer): Buffer {
   if (codec === 'null') return block
   if (codec === 'deflate') return zlib.inflateRawSync(block)
   if (codec !== 'snappy') throw hookError(`the Avro codec ${codec} is not supported`)
-  const { uncompressSync } = await import('snappy')
-  return uncompressSync(block.subarray(0, -SNAPPY_CHECKSUM_BYTES), { asBuffer: true }) as Buffer
+  return decompressSnappyBlock(block.subarray(0, -SNAPPY_CHECKSUM_BYTES))
 }
 
 /** The reader is a dependency of the writer, which the sinks need for Parquet. */
