@@ -3,6 +3,7 @@
 // after this module was loaded.
 import { performance } from 'node:perf_hooks'
 import timers from 'node:timers'
+import { correctedClock } from './corrected-clock.ts'
 import { schedulerTimers } from './scheduler-timers.ts'
 
 /** @sinonjs/fake-timers, which vitest and jest also use, attaches its clock to each fake. */
@@ -23,21 +24,23 @@ export const queueMicrotask: (callback: () => void) => void = original(globalThi
 
 export const nextTick: (callback: () => void) => void = original(process, 'nextTick')
 
+/** Bun fakes its clocks inside their native functions. Only another realm's `Date` stays real. */
+const IS_BUN = process.versions['bun'] !== undefined
+
 /** Milliseconds since the Unix epoch. */
 export const wallClockMs: () => number = realDateNow()
 
-/** Spies do not replace the prototype's `now`. In Bun, the prototype has none. */
-const prototype = Object.getPrototypeOf(performance) as typeof performance
-
-/** Milliseconds on a monotonic clock. */
-export const monotonicMs: () => number = (
-  Reflect.has(prototype, 'now') ? prototype : performance
-).now.bind(performance)
+/** Milliseconds on a monotonic clock. Spies do not replace the prototype's `now`. */
+export const monotonicMs: () => number = IS_BUN
+  ? correctedClock(performance.now.bind(performance), wallClockMs)
+  : (Object.getPrototypeOf(performance) as typeof performance).now.bind(performance)
 
 const hrtime = original(process, 'hrtime')
 
-/** Milliseconds on a monotonic clock that all processes of this machine share. */
+/** Milliseconds on a monotonic clock that all processes of this machine share, on Node. */
 export function systemMonotonicMs(): number {
+  if (IS_BUN) return monotonicMs()
+
   const [seconds, nanoseconds] = hrtime()
   return seconds * 1000 + nanoseconds / 1_000_000
 }
@@ -77,6 +80,9 @@ function realTimers(): typeof schedulerTimers {
 }
 
 function realDateNow(): () => number {
-  if (/^function now\(\) \{\s+\[native code\]/.test(String(Date.now))) return Date.now
-  return process.getBuiltinModule('node:vm').runInNewContext('Date.now') as () => number
+  const isNative = /^function now\(\) \{\s+\[native code\]/.test(String(Date.now))
+  if (isNative && !IS_BUN) return Date.now
+
+  // Once Bun has optimized a call of `Date.now`, it reads the clock of the caller's realm.
+  return process.getBuiltinModule('node:vm').runInNewContext('() => Date.now()') as () => number
 }
