@@ -11,10 +11,10 @@ if (problem !== null) {
 }
 
 // Node's compile cache covers the modules that our own code cache does not. Node writes it on a
-// normal exit, which a server that is killed never reaches.
+// normal exit, which a server that is killed never reaches. Deno has no such cache.
 const { enableCompileCache, flushCompileCache } = process.getBuiltinModule('node:module')
-enableCompileCache()
-setTimeout(flushCompileCache, FLUSH_DELAY_MS).unref()
+enableCompileCache?.()
+setTimeout(() => flushCompileCache?.(), FLUSH_DELAY_MS).unref()
 const { useCodeCacheProfile } = await import('../src/real/code-cache.ts')
 useCodeCacheProfile('commands')
 

@@ -1,4 +1,3 @@
-import { flushCompileCache } from 'node:module'
 import { saveCodeCache } from '../src/real/code-cache.ts'
 
 /**
@@ -29,10 +28,12 @@ const OWN_CHOICE = /--(max|min)[-_]semi[-_]space[-_]size/
 
 /** Trades CPU time for lower memory use, unless the user has sized the young generation. */
 export function keepHeapSmall(role: keyof typeof FLAGS): void {
-  if (!TESTED_NODE.test(process.versions.node)) return
+  // Bun and Deno report a Node version too.
+  const { node, bun, deno } = process.versions
+  if (!TESTED_NODE.test(node) || (bun ?? deno) !== undefined) return
   if (OWN_CHOICE.test([...process.execArgv, process.env['NODE_OPTIONS']].join(' '))) return
   // Save the caches first: the next start would reject code cached under different flags.
   saveCodeCache()
-  flushCompileCache()
+  process.getBuiltinModule('node:module').flushCompileCache()
   process.getBuiltinModule('node:v8').setFlagsFromString(FLAGS[role].join(' '))
 }

@@ -5,6 +5,7 @@ import { RunningProject, type RunOptions } from '../../fixture/compose/running-p
 import { bootstrapVariables } from '../../fixture/internal.ts'
 import { colors } from '../../src/real/colors.ts'
 import { removeDirectory, temporaryDirectory } from '../../src/real/data-directory.ts'
+import { assertRuntimeSupports } from '../../src/real/runtime-limits.ts'
 import type { LogFlags } from '../log-flags.ts'
 import { printWarning } from '../print-problem.ts'
 import type { ServeFlags, Service } from '../start/serve.ts'
@@ -48,6 +49,7 @@ export async function startProject(
   hasCommand: boolean,
   signal: AbortSignal,
 ): Promise<Service> {
+  assertRuntimeSupports('compose')
   if (callerLanguage() === 'shell') setCallerLanguage('compose')
 
   const startedMs = performance.now()

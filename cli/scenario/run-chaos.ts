@@ -1,3 +1,4 @@
+import { assertRuntimeSupports } from '../../src/real/runtime-limits.ts'
 import { BLOCKED_WARNING, ignoreWarnings } from '../ignore-warnings.ts'
 import { readChaosSettings } from './chaos-compose.ts'
 import { checkFlags, scenarioWords, type ChaosFlags } from './chaos-flags.ts'
@@ -15,6 +16,7 @@ export async function runChaos(
   checkFlags(given)
 
   if (given.simulate === true) {
+    assertRuntimeSupports('service-simulation')
     const { runSimulation } = await import('./run-simulation.ts')
     const { flags, settings } = await readChaosSettings(given)
     return runSimulation(chaosScenario(command, flags, settings, process.env), flags, command)

@@ -2,6 +2,7 @@ import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs'
 import { dirname, extname, join, resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { messageOf } from '../../src/base/errors.ts'
+import { describeRuntimeLimit } from '../../src/real/runtime-limits.ts'
 import { importUserModule } from '../../src/real/user-module.ts'
 import type { AnyPlugin, Properties } from '../api/plugin-types.ts'
 import { pluginsOfModule } from '../plugins/plugin-check.ts'
@@ -75,7 +76,12 @@ function filesOf(entry: string): FoundFiles {
   }
   const folder = exists ? path : PACKAGE_NAME.test(entry) ? packageFolder(entry) : null
   if (folder === null) {
-    return { files: [], problem: `${entry} is not a file, a directory or an installed package` }
+    const limit = PACKAGE_NAME.test(entry) ? describeRuntimeLimit('plugin-packages') : null
+    const problem =
+      limit === null
+        ? `${entry} is not a file, a directory or an installed package`
+        : `${entry} is not a file or a directory. ${limit}`
+    return { files: [], problem }
   }
   if (existsSync(join(folder, 'package.json'))) return packageFile(folder)
   const names = readdirSync(folder).sort()

@@ -1,6 +1,7 @@
 import { createRequire } from 'node:module'
 
-const require = createRequire(import.meta.url)
+// Deno resolves a relative path only from a directory that exists, which `dist/src/base` does not.
+const require = createRequire(new URL('../../index.js', import.meta.url).href)
 
 /** The build lists the packages that it has copied to `dist/libraries`. */
 const BUNDLED: readonly string[] = []
@@ -21,5 +22,5 @@ export function packageFilePath(specifier: string): string {
 
 function locate(specifier: string): string {
   const isBundled = BUNDLED.some((name) => `${specifier}/`.startsWith(`${name}/`))
-  return isBundled ? `../../libraries/${specifier}` : specifier
+  return isBundled ? `./libraries/${specifier}` : specifier
 }

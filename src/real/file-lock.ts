@@ -18,6 +18,9 @@ export type LockResult = { readonly release: () => void } | 'held' | 'unsupporte
  * two processes could then lock different files of the same name.
  */
 export function tryLockFile(path: string): LockResult {
+  // The addon calls a function of libuv that Deno lacks, which would kill the process.
+  if (process.versions['deno'] !== undefined) return tryLockWithSqlite(path)
+
   let native: NativeLocks
   try {
     native = nativeLocks()

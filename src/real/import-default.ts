@@ -1,10 +1,10 @@
 import { isUtf8 } from 'node:buffer'
 import { accessSync, readFileSync } from 'node:fs'
-import { registerHooks, type ModuleHooks, type ResolveHookSync } from 'node:module'
+import nodeModule, { type ModuleHooks, type ResolveHookSync } from 'node:module'
 import { pathToFileURL } from 'node:url'
 import { compileFunction } from 'node:vm'
 import { decodeConfigText } from '../base/properties-text.ts'
-import { resolveProvided } from './user-module.ts'
+import { importUserModule, resolveProvided } from './user-module.ts'
 
 const SCRIPT = /^file:.*\.m?[jt]s$/
 const IMPORT_OR_EXPORT = /^\s*(import|export)(\s+\w|\s*[{*'"])/m
@@ -16,6 +16,15 @@ export async function importDefault(path: string): Promise<unknown> {
   // Throws ENOENT with the path as the user wrote it.
   accessSync(path)
   const href = pathToFileURL(path).href
+
+  // Bun has no hooks, and detects the format of a file by itself.
+  const load = 'registerHooks' in nodeModule ? importInDetectedFormat : importUserModule
+  const loaded = ((await load(href)) as { default?: { default?: unknown } }).default
+  // A CommonJS module that was compiled from an ES module has one more level.
+  return loaded?.default ?? loaded
+}
+
+async function importInDetectedFormat(href: string): Promise<unknown> {
   const modules = new Set<string | undefined>()
   const resolve: ResolveHookSync = (specifier, context, next) => {
     const resolved = resolveProvided(specifier, context, next)
@@ -31,11 +40,9 @@ export async function importDefault(path: string): Promise<unknown> {
     modules.add(url)
     return { ...resolved, format }
   }
-  const hooks = [registerHooks({ resolve })]
+  const hooks = [nodeModule.registerHooks({ resolve })]
   try {
-    const loaded = ((await import(href)) as { default?: { default?: unknown } }).default
-    // A CommonJS module that was compiled from an ES module has one more level.
-    return loaded?.default ?? loaded
+    return (await import(href)) as unknown
   } finally {
     for (const each of hooks) each.deregister()
   }
@@ -61,7 +68,7 @@ function isValidScript(source: string): boolean {
  * Node 22 runs CommonJS, so other files get none.
  */
 function replaceSource(url: string, format: string, source: string): ModuleHooks {
-  return registerHooks({
+  return nodeModule.registerHooks({
     load: (loaded, context, next) =>
       loaded === url ? { format, source, shortCircuit: true } : next(loaded, context),
   })

@@ -1,4 +1,5 @@
 import type { ResolveHookSync } from 'node:module'
+import { assertRuntimeSupports } from './runtime-limits.ts'
 
 // A project in another language has no node_modules, and a global installation is not in one. Its
 // plugins and scenarios get these packages from the running installation.
@@ -22,7 +23,10 @@ export const resolveProvided: ResolveHookSync = (specifier, context, next) => {
 
 /** Imports a user's file. A hook affects the whole process, so it is used only if it is needed. */
 export async function importUserModule(url: string): Promise<Readonly<Record<string, unknown>>> {
-  const hooks = hasKafkette(url) ? null : modules.registerHooks({ resolve: resolveProvided })
+  const needsHook = !hasKafkette(url)
+  if (needsHook) assertRuntimeSupports('provided-packages')
+
+  const hooks = needsHook ? modules.registerHooks({ resolve: resolveProvided }) : null
   try {
     return (await import(url)) as Readonly<Record<string, unknown>>
   } finally {

@@ -5,6 +5,7 @@ import { ConfigError, messageOf } from '../../../src/base/errors.ts'
 import { checkOptionNames } from '../../../src/base/option-checks.ts'
 import { ChildCalls } from '../../../src/real/child-calls.ts'
 import { removeDirectory, temporaryDirectory } from '../../../src/real/data-directory.ts'
+import { assertRuntimeSupports } from '../../../src/real/runtime-limits.ts'
 import type { ClusterOptions } from '../scenario.ts'
 import { adoptProject, type ComposeSettings } from './adopt-project.ts'
 import type { DescribeCalls, ProjectQuery, ProjectState } from './project-state.ts'
@@ -83,6 +84,7 @@ async function describeProject(
   onNote: (line: string) => void,
   signal: AbortSignal | undefined,
 ): Promise<ProjectState> {
+  assertRuntimeSupports('compose')
   signal?.throwIfAborted()
   const scratch = temporaryDirectory()
   const killer = new AbortController()

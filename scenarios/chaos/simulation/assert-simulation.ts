@@ -1,4 +1,5 @@
 import { KafketteError } from '../../../src/base/errors.ts'
+import { assertRuntimeSupports } from '../../../src/real/runtime-limits.ts'
 import { formatReport } from '../report-text.ts'
 import type { ScenarioReport } from '../report.ts'
 import type { SimulatedScenario, SimulationOptions } from './simulation-options.ts'
@@ -12,6 +13,8 @@ export async function assertSimulation(
   scenario: SimulatedScenario,
   options: SimulationOptions = {},
 ): Promise<ScenarioReport> {
+  assertRuntimeSupports('service-simulation')
+
   const { simulate } = await import('./simulate.ts')
   const report = await simulate(scenario, options)
   if (report.verdict === 'pass') return report

@@ -6,6 +6,7 @@ import { defineLesson, type Lesson } from '../../lessons/api/lesson.ts'
 import { LESSONS } from '../../lessons/catalogue.ts'
 import { ConfigError, messageOf } from '../../../src/base/errors.ts'
 import { importDefault } from '../../../src/real/import-default.ts'
+import { assertRuntimeSupports } from '../../../src/real/runtime-limits.ts'
 import { NotPortableError, packLessons } from './pack-lessons.ts'
 import { allNodes, locate, parseModule } from './parse-module.ts'
 
@@ -26,6 +27,8 @@ export async function loadLessonFiles(
   files: readonly string[],
   { needsPage }: { readonly needsPage: boolean },
 ): Promise<readonly LessonFile[]> {
+  if (files.length > 0) assertRuntimeSupports('lesson-files')
+
   const loaded = new Map<string, LessonFile>()
   for (const file of files) {
     const pageProblem = checkFile(file, needsPage)

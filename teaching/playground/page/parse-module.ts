@@ -1,4 +1,4 @@
-import { stripTypeScriptTypes } from 'node:module'
+import modules from 'node:module'
 import { getLineInfo, parse, type AnyNode, type Pattern, type Program } from 'acorn'
 import { ConfigError, messageOf } from '../../../src/base/errors.ts'
 import { readLimitedText } from '../../../src/real/input-file.ts'
@@ -28,7 +28,7 @@ export function parseModule(file: string): ParsedModule {
 }
 
 function toJavaScript(file: string, text: string): string {
-  if (/\.[cm]?ts$/.test(file)) return stripTypeScriptTypes(text)
+  if (/\.[cm]?ts$/.test(file)) return modules.stripTypeScriptTypes(text)
   if (!file.endsWith('.json')) return text
   return `export default JSON.parse(${JSON.stringify(JSON.stringify(JSON.parse(text)))})`
 }
