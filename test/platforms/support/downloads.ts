@@ -8,7 +8,7 @@ import { manifest } from '../../../tools/build/manifest.ts'
  * Runs an installer on first use, and returns its directory in the user's cache. Several processes
  * can call this at once.
  */
-export async function download(installer: 'wine' | 'npm-package', ...args: string[]) {
+export async function download(installer: 'wine' | 'musl' | 'npm-package', ...args: string[]) {
   const script = join(import.meta.dirname, `../install/${installer}.sh`)
   const specification = [readFileSync(script, 'utf8'), ...args].join()
   const directory = cachedDirectory(installer, specification, process.env)
