@@ -12,7 +12,6 @@ const lmdb = lazyPackage<typeof Lmdb>('lmdb')
 
 const OPTIONS = {
   noSubdir: true,
-  noMemInit: true,
   // A commit completes when it is durable, not as soon as it is visible.
   overlappingSync: false,
   // lmdb's own batching creates a promise that callers cannot reach, and that a failed commit

@@ -102,7 +102,6 @@ export class LmdbFile {
     this.#database = lmdb().open({
       path,
       noSubdir: true,
-      noMemInit: true,
       overlappingSync: false,
       encoding: 'binary',
       keyEncoder: KEY_ENCODER,
