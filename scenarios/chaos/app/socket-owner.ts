@@ -12,6 +12,9 @@ export async function findSocketOwner(
   groupIds: readonly number[],
 ): Promise<number | null> {
   if (process.platform === 'darwin') return await askLsof(localPort, groupIds).catch(() => null)
+  // Wine shows its host's /proc, which is slow to read and has other process IDs.
+  if (process.platform !== 'linux') return null
+
   const inodes = await findSocketInodes(localPort)
   if (inodes.length === 0) return null
   return findGroupMembers(groupIds).find(({ pid }) => hasSocket(pid, inodes))?.groupId ?? null

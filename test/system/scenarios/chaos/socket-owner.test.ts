@@ -4,6 +4,7 @@ import { networkInterfaces } from 'node:os'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { AppProcess } from '../../../../scenarios/chaos/app/app-process.ts'
 import { findSocketOwner } from '../../../../scenarios/chaos/app/socket-owner.ts'
+import { override } from '../../../support/ports/windows-fs.ts'
 
 const HAS_IPV6 = Object.values(networkInterfaces())
   .flat()
@@ -28,5 +29,8 @@ describe.skipIf(process.platform === 'win32')('findSocketOwner', () => {
     expect(await findSocketOwner(socket.remotePort!, [other.pid, owner.pid])).toBe(owner.pid)
     expect(await findSocketOwner(socket.remotePort!, [other.pid])).toBeNull()
     expect(await findSocketOwner(port, [owner.pid])).toBeNull()
+
+    override(process, { platform: 'win32' })
+    expect(await findSocketOwner(socket.remotePort!, [owner.pid])).toBeNull()
   })
 })
