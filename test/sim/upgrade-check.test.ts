@@ -9,6 +9,7 @@ import { describeGroupsApi } from '../../src/wire/messages/15-describe-groups.ts
 import { apiVersionsApi } from '../../src/wire/messages/18-api-versions.ts'
 import { deleteTopicsApi } from '../../src/wire/messages/20-delete-topics.ts'
 import { describeConfigsApi } from '../../src/wire/messages/32-describe-configs.ts'
+import { alterConfigsApi } from '../../src/wire/messages/33-alter-configs.ts'
 import { alterUserScramCredentialsApi } from '../../src/wire/messages/51-alter-user-scram-credentials.ts'
 import {
   alter,
@@ -18,6 +19,7 @@ import {
   MIN_ISR,
   produce,
   replaceDefaults,
+  send,
   TOPIC,
   type Action,
 } from '../support/releases/upgrade-requests.ts'
@@ -66,6 +68,12 @@ it.each<[string, Action, string | null]>([
     'a per-broker minimum ISR',
     alter(BROKER, '1', MIN_ISR, '1'),
     `dynamic broker config ${MIN_ISR}`,
+  ],
+  ['a deleted topic config', alter(TOPIC, 't', 'segment.bytes', null), null],
+  [
+    "replacing one broker's configs",
+    send(alterConfigsApi, 1, { resources: [{ resourceType: BROKER, resourceName: '1' }] }),
+    null,
   ],
   ['a cluster-wide minimum ISR', replaceDefaults(MIN_ISR, '1'), null],
   ['its deletion', alter(BROKER, '', MIN_ISR, null), `dynamic broker config ${MIN_ISR}`],
@@ -116,7 +124,11 @@ it('reports a static config with which Kafka 4 does not start', async () => {
 it('passes if Kafka 4 only behaves differently', async () => {
   const name = 'log.message.downconversion.enable'
   const { client, report } = await start('3.9', { [name]: 'true' })
-  const resource = { resourceType: BROKER, resourceName: '1', configurationKeys: [name, MIN_ISR] }
+  const resource = {
+    resourceType: BROKER,
+    resourceName: '1',
+    configurationKeys: [name, MIN_ISR, 'unknown'],
+  }
 
   await client.ask(describeConfigsApi, 2, { resources: [resource] })
   await client.ask(findCoordinatorApi, 1, { key: 'absent' })
@@ -155,6 +167,7 @@ it('reports the changed rules for min.insync.replicas', async () => {
 it('reports requests that depend on ZooKeeper', async () => {
   const { client, report } = await start('2.8', { 'auto.create.topics.enable': 'true' })
   await createTopics(client, { a: {}, b: {}, once: {} })
+  await client.ask(deleteTopicsApi, 3, { topicNames: ['absent', 'absent'], timeoutMs: 10_000 })
   await client.ask(deleteTopicsApi, 3, { topicNames: ['once'], timeoutMs: 10_000 })
   expect(report().findings).toEqual([])
 

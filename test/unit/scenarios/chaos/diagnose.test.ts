@@ -82,6 +82,18 @@ it.each<[string, { kind: string }[], Partial<LossContext>]>([
     { ...CONCURRENT, isConcurrent: false, hadElection: true },
   ],
   ['commit-before-processing', UNSENT, { ...COMMITS_FIRST, isShutdown: true }],
+  [
+    'commit-before-processing',
+    UNSENT,
+    { ...COMMITS_FIRST, fitsKafkajsDefect: true, hadWriteErrors: true },
+  ],
+  ['out-of-order-commit or unawaited-send', UNSENT, { ...CONCURRENT, fitsKafkajsDefect: true }],
+  [
+    'ignored-dependency-error or commit-before-processing',
+    UNSENT,
+    { ...CONCURRENT, hadDependencyErrors: true },
+  ],
+  ['out-of-order-commit', UNSENT, { ...CONCURRENT, ...COMMITS_FIRST, hadRebalance: true }],
   ['accepted-before-ack', [send(1, REJECTED)], { isAccepted: true }],
   ['commit-before-processing', UNSENT, COMMITS_FIRST],
   ['commit-before-processing', UNSENT, { isSink: true }],
@@ -141,6 +153,8 @@ it.each([
   ['application-retry', [fetch(0), send(1), send(2)]],
   ['redelivery', [fetch(0), send(1), fetch(2), send(3)]],
   ['offsets-outside-transaction', [fetch(0), send(1), fetch(2), send(3, IN_TRANSACTION)]],
+  ['redelivery', [...takenOver, commit(4, { ...IN_TRANSACTION, ...REJECTED, isUnfenced: true })]],
+  ['redelivery', [...takenOver, commit(2, { ...IN_TRANSACTION, isUnfenced: true })]],
   ['zombie-not-fenced', [...takenOver, commit(4, { ...IN_TRANSACTION, isUnfenced: true })]],
   ['redelivery', [...takenOver, commit(4, { ...IN_TRANSACTION, isUnfenced: false })]],
 ])('attributes a duplicate to %s', (cause, entries) => {

@@ -78,6 +78,18 @@ describe('the cause', () => {
       2,
       [fetch(0, 1), send(0, { error: 'TOPIC_AUTHORIZATION_FAILED' }), send(1), send(0)],
     ],
+    [
+      'an idempotent retry',
+      'concurrent-sends',
+      3,
+      [fetch(0, 2), send([0, 1], NOT_LEADER), send(2), send([0, 1], { producerId: 1 })],
+    ],
+    [
+      'a retry of single records',
+      'concurrent-sends or reordered-retry',
+      2,
+      [fetch(0, 1), send(0, NOT_LEADER), send(1), send(0)],
+    ],
     ['a reordering without a retry', 'concurrent-sends', 2, [fetch(0, 1), send(1), send(0)]],
   ])('of %s is %s', (_, causes, inputs, steps) => {
     expect(explain(historyOf(inputs, steps)).causes).toBe(causes)
@@ -231,6 +243,25 @@ describe('a stall', () => {
         lag,
       ],
     ],
+    ['request-loop', [request({ result: 'FENCED_LEADER_EPOCH', count: 3 }), lag]],
+    ['empty-fetches', [request({ result: 'FENCED_LEADER_EPOCH', count: 2 }), lag]],
+    ['not-fetched', [request({ api: 'OffsetFetch', lastMs: -1e6 }), lag]],
+    [
+      'not-fetched',
+      [
+        request({ api: 'OffsetFetch', result: 'NOT_COORDINATOR', isPending: true, lastMs: -1e6 }),
+        lag,
+      ],
+    ],
+    [
+      'not-fetched',
+      [request({ api: 'OffsetCommit', result: 'NOT_COORDINATOR', group: 'other' }), lag],
+    ],
+    [
+      'not-fetched',
+      [fetch(2, 4, { partition: 1 }), reading(2, 5, { members: [], protocolType: '' })],
+    ],
+    ['crashing', [fetch(2, 2), crash, fetch(3, 4), crash, lag]],
     ['refetching', [fetch(2, 4), request(), lag]],
     ['empty-fetches', [request(), lag]],
     ['crashing-at-offset', [fetch(2, 4), crash, fetch(2, 4), crash, lag]],

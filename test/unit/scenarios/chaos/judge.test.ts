@@ -79,6 +79,9 @@ describe('a pass', () => {
 
   it('needs the output of the last input, unless the input never ends', () => {
     expect(verdictOf(4, complete())).toContain('to tell a loss from a delay')
+    expect(verdictOf(4, complete(), { app: 'connectors', input: 'finite' })).toMatch(
+      /^inconclusive/,
+    )
     expect(verdictOf(4, complete(), { app: 'connectors' })).toBe('pass')
   })
 
@@ -101,6 +104,8 @@ describe('a pass', () => {
 
   it('of a custom check needs all input to be committed', () => {
     expect(verdictOf(3, complete(), { targets: [] })).toBe('pass')
+    const staged = complete().map((each) => ({ ...each, tails: [{ ...AUDIT, offset: 0 }] }))
+    expect(verdictOf(3, staged, { targets: [] })).toMatch(ENDED_EARLY)
     expect(verdictOf(4, complete(), { targets: [] })).toMatch(ENDED_EARLY)
   })
 })
@@ -269,6 +274,21 @@ describe('an application that makes no progress', () => {
     )
   })
 
+  it('has a mistake in its setup if it never wrote, or its requests are unknown', () => {
+    expect(verdictOf(3, [fetch(0, 1), reading(0, 3), TIMEOUT])).toMatch(
+      /^error.*It never committed/,
+    )
+    expect(verdictOf(3, [behind, TIMEOUT], { hasRequests: false })).toMatch(/^error/)
+  })
+
+  it('is not blamed on an undecodable record after a fault, or before it got one', () => {
+    for (const steps of [[restart(1), behind], [reading(0, 2)]]) {
+      expect(judgeRun(2, [...steps, TIMEOUT], { hasUndecodable: true }).conclusion).toMatchObject({
+        violation: { cause: 'unknown' },
+      })
+    }
+  })
+
   it('has not stalled if the input is used up and committed', () => {
     const contents = { isExhausted: true }
     expect(verdictOf(2, [restart(1), behind, TIMEOUT], {}, contents)).toBe('stalled')
@@ -319,4 +339,44 @@ describe('the parts of a schedule', () => {
     const { tallies } = combine([part('passed'), part('passed')], [fired], rulesOf(RELAY))
     expect(tallies).toMatchObject([{ passed: true, counts: { 'input records': 6, missing: 0 } }])
   })
+})
+
+describe('a route that no marker has taken', () => {
+  it.each([
+    [119, ENDED_EARLY],
+    [120, /^pass$/],
+  ])('is out of use only after a full round of inputs (%i)', (inputs, verdict) => {
+    const steps = untilRestart().map((each) => ({ ...each, inputs: 0 }))
+    expect(verdictOf(2, [steps, { ...reading(2), inputs }])).toMatch(verdict)
+  })
+})
+
+it.each([
+  ['at-least-once', true],
+  ['exactly-once', false],
+] as const)('warns that duplicate input tests nothing under %s: %s', (guarantee, warns) => {
+  const history = historyOf(3, [restart(1), complete()])
+  const faults = history.faults.map((each) => ({
+    ...each,
+    fault: { fault: 'duplicate-input' } as const,
+  }))
+  const { warnings } = judge(
+    { ...history, faults },
+    rulesOf(new Target({ output: 'out', guarantee })),
+  )
+  expect(warnings.join().includes('did not test idempotence')).toBe(warns)
+})
+
+it('compares values with the input if that is requested', () => {
+  const targets = [new Target({ output: 'out', guarantee: 'at-least-once', values: 'input' })]
+  const changed = send(0, { records: [item(OUT, 0, 0, 7)] })
+  expect(verdictOf(3, complete(), { targets })).toBe('pass')
+  expect(verdictOf(3, [complete(), changed], { targets })).toBe('wrong-value')
+})
+
+it('blames a duplicate on an aborted copy only if that was read uncommitted', () => {
+  const extras = [{ item: item(IN, 9, 0), original: item(IN, 0, 0), isAborted: true, fault: 1 }]
+  const after = (isReadCommitted: boolean) =>
+    verdictOf(3, [complete(), fetch(9, 9, { isReadCommitted }), send(0)], {}, { extras })
+  expect([after(true), after(false)]).toEqual(['pass', 'aborted'])
 })
