@@ -37,9 +37,10 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     # .ci/run installs Debian's packages as root. --init reaps the processes that tests kill.
+    # The musl tests create namespaces and mounts.
     container:
       image: node:24-bookworm
-      options: --init --shm-size 2g
+      options: --init --shm-size 2g ${{ matrix.step == 'platform:musl' && '--privileged' || '' }}
     strategy:
       fail-fast: false
       matrix:
