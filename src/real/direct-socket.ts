@@ -35,6 +35,17 @@ export function createReadingSocket(host: string, onread: OnReadOpts): Socket | 
   return createBypass(host, { onread }) ?? (isConnectReplaced() ? null : new Socket({ onread }))
 }
 
+/** Whether a real server, not a mock, accepts connections at this loopback address. */
+export function acceptsConnections(address: Address, timeoutMs = 0): Promise<boolean> {
+  const probe = createSocket(address.host)
+
+  return new Promise<boolean>((resolve) => {
+    probe.on('connect', () => resolve(true)).on('error', () => resolve(false))
+    probe.setTimeout(timeoutMs, () => resolve(false))
+    probe.connect(address)
+  }).finally(() => probe.destroy())
+}
+
 /** Like `tls.connect`. */
 export function openTlsSocket(options: ConnectionOptions & Address): TLSSocket {
   const { host, port } = options

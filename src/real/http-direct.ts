@@ -8,6 +8,7 @@ import type { AddressInfo, Server, Socket } from 'node:net'
 import type { ConnectionOptions } from 'node:tls'
 import type { Address } from '../ports/network.ts'
 import {
+  acceptsConnections,
   createSocket,
   hasNodeSockets,
   loopbackAddresses,
@@ -49,10 +50,7 @@ export async function isLocalServer(url: URL): Promise<boolean> {
   const address = addressOf(url)
   if (!hasNodeSockets() || loopbackAddresses(address.host).length === 0) return false
 
-  const probe = createSocket(address.host).connect(address)
-  return new Promise<boolean>((resolve) => {
-    probe.on('connect', () => resolve(true)).on('error', () => resolve(false))
-  }).finally(() => probe.destroy())
+  return acceptsConnections(address)
 }
 
 /** Like `request` of node:http or node:https. A caller's agent or `createConnection` always applies. */

@@ -2,7 +2,7 @@
 // Elsewhere, one server would silently take the other's clients. The probe connects, because
 // binding 0.0.0.0 would open a firewall dialog.
 import type { Address } from '../ports/network.ts'
-import { createSocket, loopbackAddresses } from './direct-socket.ts'
+import { acceptsConnections, loopbackAddresses } from './direct-socket.ts'
 
 const PROBE_TIMEOUT_MS = 500
 const LOOPBACK_OF_WILDCARD = new Map([
@@ -18,12 +18,7 @@ export async function isPortShared({ host = '', port = 0 }: Partial<Address>): P
   const [loopback] = loopbackAddresses(LOOPBACK_OF_WILDCARD.get(host) ?? host)
   if (loopback === undefined) return false
 
-  const probe = createSocket(loopback)
-  return new Promise<boolean>((resolve) => {
-    probe.on('connect', () => resolve(true)).on('error', () => resolve(false))
-    probe.setTimeout(PROBE_TIMEOUT_MS, () => resolve(false))
-    probe.connect({ host: loopback, port })
-  }).finally(() => probe.destroy())
+  return acceptsConnections({ host: loopback, port }, PROBE_TIMEOUT_MS)
 }
 
 /** Call this before `listen`. Rejects with the error that `listen` has on Linux. */
