@@ -40,7 +40,7 @@ export const ERROR_CODES = {
     THREAD_POOL: ["Brokers that run in this process cannot write to disk, because every thread of libuv's thread pool is blocked, for example by native Kafka consumers.", "Start Node with a larger `UV_THREADPOOL_SIZE`, or use `storage: 'memory'` or `isolation: 'process'`."],
     STOPPED: ['The cluster, link or scenario run has already stopped.', 'Await every operation before the test ends or `stop()` is called.'],
     TOPIC_ALREADY_EXISTS: ['A broker rejected a duplicate topic, or a client kept recreating a topic during `k.reset()`.', 'Use another name, or disconnect that client before the reset.'],
-    UNSUPPORTED: ['A broker process or a Java worker cannot be paused on Windows, a Java worker has no `metrics()`, a method of `kafkette/testcontainers` needs a real container, or a feature does not work with Bun, Deno or Yarn PnP.', "Use `isolation: 'inline'` to pause a broker, JMX for the metrics, and `startCluster` or a container for the method. Otherwise, follow the message."],
+    UNSUPPORTED: ['A broker process or a Java worker cannot be paused on Windows, every fault of a scenario needs a signal that Windows lacks, a Java worker has no `metrics()`, a method of `kafkette/testcontainers` needs a real container, or a feature does not work with Bun, Deno or Yarn PnP.', "Use `isolation: 'inline'` to pause a broker, JMX for the metrics, and `startCluster` or a container for the method. Otherwise, follow the message."],
   },
   'Faults and checks': {
     CHECK_FAILED: ['A `k.check` method found a violation, or had nothing to check.', 'Read the message, which describes the problem and how to rerun the test.'],
