@@ -40,7 +40,8 @@ const LIMITS = [
 ]
 
 const { home, clone } = createClone()
-const env = registryVariables()
+// Under Wine, a test worker can take longer to write Node's compile cache than vitest waits.
+const env: NodeJS.ProcessEnv = { ...registryVariables(), NODE_DISABLE_COMPILE_CACHE: '1' }
 let wine: Wine
 
 function run(line: string) {
