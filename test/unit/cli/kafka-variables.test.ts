@@ -57,7 +57,10 @@ describe('server', () => {
     using folder = new ServerFolder()
     const credentials = join(folder.path, 'credentials')
     writeFileSync(credentials, 'secret\n')
-    const env = { KAFKA_SSL_KEYSTORE_FILENAME: 'k.p12', KAFKA_SSL_KEY_CREDENTIALS: credentials }
+    const env = {
+      KAFKA_SSL_KEYSTORE_FILENAME: 'k.p12',
+      KAFKA_SSL_KEY_CREDENTIALS: credentials.replaceAll('\\', '\\\\'),
+    }
     const { properties } = await loadServerSettings({ file: devNull, env, overrides: [] }, warn)
     expect(properties).toEqual({
       'ssl.keystore.location': '/etc/kafka/secrets/k.p12',
