@@ -16,8 +16,8 @@ describe('under Wine, as José', () => {
     )
   })
 
-  // Streams' default stores need the real LMDB, which hangs under Wine.
-  tour(windows, checksExcept('Streams'))
+  // These open the real LMDB, which hangs under Wine. A container does not inherit the stand-in.
+  tour(windows, checksExcept('Streams', 'KafkaContainer'))
 
   it('chaos does not pass a service whose graceful stop it cannot test', async () => {
     const command = 'chaos --input orders --output invoices --faults app-stop --shrink 0 --seed 1'
