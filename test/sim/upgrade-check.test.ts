@@ -107,6 +107,14 @@ it.each([
   },
 )
 
+it('counts neither a follower nor an unsupported request as a client', async () => {
+  const { client, report } = await start('2.8', {}, 2)
+  await createTopics(client, { t: { replicas: [1, 2] } })
+  await client.ask(metadataApi, 12, { topics: [] })
+
+  expect(report().clients).toEqual([{ ...CLIENT, requests: ['CreateTopics v2'] }])
+})
+
 it('ignores what the older release rejects too', async () => {
   const { client, report } = await start('3.9')
   expect(await create('no.such.config', '1')(client)).toBe(false)

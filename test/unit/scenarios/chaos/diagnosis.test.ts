@@ -146,6 +146,17 @@ describe('a timeline', () => {
     expect(explain(historyOf(1, steps)).lines[0]).toBe('Election')
   })
 
+  it("has only the elections of the record's own output partition", () => {
+    const elections = [0, 1].map((partition) => ({
+      kind: 'log',
+      ...OUT,
+      partition,
+      text: `Election ${partition}`,
+    }))
+    const { lines } = explain(historyOf(1, [fetch(0, 0), send(0, PENDING), elections, commit(1)]))
+    expect(lines.filter((line) => line.startsWith('Election'))).toEqual(['Election 0'])
+  })
+
   it('omits the restart that proves a loss', () => {
     const steps = [fetch(0, 0), send(0, PENDING), relay(1), reading(2), restart(null)]
     expect(explain(historyOf(2, steps)).lines.join()).not.toContain('Stop')
