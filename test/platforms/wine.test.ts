@@ -26,7 +26,7 @@ describe('under Wine, as José', () => {
       2,
     )
 
-    expect(output).toMatch(/app-stop.*Windows/)
+    expect(output).toContain('did not fire: Windows has no SIGTERM')
     expect(output).not.toMatch(/gets SIGTERM|Fired: app-stop|verdict: pass/)
   })
 })
