@@ -1,0 +1,62 @@
+import { ContainerFiles } from '../../../fixture/compose/model/container-files.ts'
+import type { FileSource } from '../../../fixture/compose/model/project-files.ts'
+import type { Service } from '../../../fixture/compose/model/project.ts'
+import type { Server } from '../../../fixture/compose/servers.ts'
+
+/** By container path. A string is the content of a file. */
+export type Mounts = Readonly<Record<string, FileSource | string>>
+
+export interface ServiceFields extends Partial<Service> {
+  readonly mounts?: Mounts
+  readonly dependsOn?: readonly string[]
+}
+
+export function containerFiles(mounts: Mounts = {}): ContainerFiles {
+  const sources = Object.entries(mounts).map(
+    ([path, source]) => [path, typeof source === 'string' ? { content: source } : source] as const,
+  )
+  return new ContainerFiles(new Map<string, FileSource>(sources))
+}
+
+/** A service that needs no Compose file. */
+export function plainService({ mounts, dependsOn = [], ...fields }: ServiceFields = {}): Service {
+  const { name = 'job', entrypoint = null, command = null } = fields
+  return {
+    name,
+    image: 'own',
+    isBuilt: false,
+    environment: {},
+    missingEnvFiles: [],
+    entrypoint,
+    command,
+    startup: { entrypoint, command },
+    postStart: [],
+    healthCheck: [],
+    dependencies: new Map(dependsOn.map((each) => [each, false])),
+    restartsOnFailure: false,
+    isOneShot: false,
+    ports: [],
+    usesHostNetwork: false,
+    hostname: name,
+    names: [name],
+    extraHosts: {},
+    files: containerFiles(mounts),
+    replicas: 1,
+    exclusion: null,
+    ...fields,
+  }
+}
+
+export function plainServer(fields: Partial<Server> = {}): Server {
+  const service = plainService({ name: 'kafka' })
+  return {
+    service,
+    kind: 'broker',
+    properties: {},
+    environment: {},
+    notes: [],
+    broker: null,
+    zookeeper: [],
+    ...fields,
+  }
+}
