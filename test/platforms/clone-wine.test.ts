@@ -18,6 +18,7 @@ import { windowsPath, Wine } from './support/wine.ts'
 
 const NPM = 'npm@11.19.1'
 const CONTROL = join(import.meta.dirname, 'programs/wine-limits.cjs')
+const LMDB_STAND_IN = join(import.meta.dirname, 'programs/lmdb-stand-in.cjs')
 const CONTROL_TIMEOUT_MS = 45_000
 
 /** For each feature that Wine lacks: the control program's result, and the tests that need it. */
@@ -44,8 +45,12 @@ const { home, clone } = createClone()
 const env: NodeJS.ProcessEnv = { ...registryVariables(), NODE_DISABLE_COMPILE_CACHE: '1' }
 let wine: Wine
 
-function run(line: string) {
-  return wine.run(['cmd', '/c', line], { cwd: clone, env, timeoutMs: COMMAND_TIMEOUT_MS })
+function run(line: string, variables = {}) {
+  return wine.run(['cmd', '/c', line], {
+    cwd: clone,
+    env: { ...env, ...variables },
+    timeoutMs: COMMAND_TIMEOUT_MS,
+  })
 }
 
 /** Node's package on npm has no npm, and Wine's cmd.exe prints a comment of the original npm.cmd. */
@@ -102,8 +107,10 @@ describe.each(LIMITS)('the control program for $feature', ({ feature, result }) 
 })
 
 describe('a clone under Wine', { timeout: TEST_TIMEOUT_MS }, () => {
-  it('passes npm run scenario failover', async () => {
-    expectSuccess(await run('npm run scenario failover'), /verdict: pass/)
+  it('passes npm run scenario failover, with a stand-in for LMDB', async () => {
+    const preload = { NODE_OPTIONS: `--require "Z:${LMDB_STAND_IN}"` }
+
+    expectSuccess(await run('npm run scenario failover', preload), /verdict: pass/)
   })
 
   it('passes npm test, apart from the tests that need a feature that Wine lacks', async () => {
