@@ -1,7 +1,6 @@
 // Writes a sample of stored data with a released version. Run all three write-*.ts scripts, and
 // add the release to RELEASES in sample.ts.
 // Usage: node test/compatibility/write-sample.ts CHECKOUT_OF_THE_RELEASE OUTPUT_DIRECTORY
-// On Linux, set MALLOC_PERTURB_=255, or unused parts of LMDB pages may contain process memory.
 // Never rewrite an existing sample. The sample 0.1.0 was written by commit e64399a, and every
 // other sample by the commit in its name.
 import { rmSync, writeFileSync } from 'node:fs'

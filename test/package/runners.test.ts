@@ -64,10 +64,21 @@ describe('node:test', CORE, () => {
   })
 })
 
-describe.each(['3.0.9', '3.2.7', '4.1.12'])('vitest %s', defineVitestTests)
-describe.each(['5.1.0'])('vitest %s', CORE, defineVitestTests)
-describe.each([['29.7.0', '29.5.14']])('jest %s', defineJestTests)
-describe.each([['30.5.2', '30.0.0']])('jest %s', CORE, defineJestTests)
+describe.each(['3.0.9', '3.2.7', '4.1.12'])('vitest %s', (version) => {
+  defineVitestTests(version)
+})
+
+describe('vitest 5.1.0', CORE, () => {
+  defineVitestTests('5.1.0')
+})
+
+describe('jest 29.7.0', () => {
+  defineJestTests('29.7.0', '29.5.14')
+})
+
+describe('jest 30.5.2', CORE, () => {
+  defineJestTests('30.5.2', '30.0.0')
+})
 
 function defineVitestTests(version: string) {
   let project: UserProject

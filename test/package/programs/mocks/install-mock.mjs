@@ -41,7 +41,10 @@ function replaceGlobals() {
   setGlobalDispatcher(dispatcher)
 
   const nodeFetch = fetch
-  globalThis.fetch = (url) => (String(url).endsWith('/quote') ? nodeFetch(url) : reject(url))
+  globalThis.fetch = (input) => {
+    const { url } = new Request(input)
+    return url.endsWith('/quote') ? nodeFetch(url) : reject(url)
+  }
 
   for (const module of [http, https]) {
     module.globalAgent = new module.Agent()
