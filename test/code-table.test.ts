@@ -16,8 +16,11 @@ const USES = [
   /\bnew ActiveFaults\(\s*'[^']+',\s*'(\w+)'/g,
   /'([A-Z_]+)'(?<=^export type \w+ErrorCode = .*)/gm,
 ]
-/** A simulated service must get the codes that Node would give it. */
-const NODE_CODES = new Set(['ABORT_ERR', 'ERR_INVALID_ARG_TYPE', 'ERR_UNHANDLED_REJECTION'])
+/** These sources raise the errors that Node would raise in their place. */
+const NODE_CODES = Object.entries({
+  'scenarios/sandbox/': ['ABORT_ERR', 'ERR_INVALID_ARG_TYPE', 'ERR_UNHANDLED_REJECTION'],
+  'src/real/shared-port.ts': ['EADDRINUSE'],
+})
 
 const sources = listFiles('*.ts', ':!test', ':!examples').map((file) => ({
   file,
@@ -34,7 +37,10 @@ test('docs/reference/errors.md is up to date (npm run generate)', () => {
 
 test('every code that is used is declared in src/base/code-table.ts or by Kafka or Node', () => {
   const unknown = uses
-    .filter(({ file, code }) => !(file.startsWith('scenarios/sandbox/') && NODE_CODES.has(code)))
+    .filter(
+      ({ file, code }) =>
+        !NODE_CODES.some(([path, codes]) => file.startsWith(path) && codes.includes(code)),
+    )
     .filter(({ code }) => !declared.includes(code) && !(code in ErrorCode))
   expect(unknown).toEqual([])
 })
