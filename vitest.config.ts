@@ -56,7 +56,7 @@ const DEFAULT_PROJECTS = [
     ...SIMULATION,
     setupFiles: [...SETUP, 'test/support/tiers/unit-guard.ts'],
   }),
-  // The checks of the repository are here because they run git.
+  // The checks of the repository are here because one of them runs npm.
   project('smoke', ['test/*.test.ts', 'test/smoke/*.test.ts'], COMPUTING),
   project('system', ['test/{cli,compatibility,fixture,scenarios,system,wire}/**/*.test.ts'], {
     ...SYSTEM,

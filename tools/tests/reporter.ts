@@ -138,7 +138,9 @@ function formatOtherTiers(tiers: readonly Tier[]): string[] {
 }
 
 function formatName(test: TestCase): string {
-  return `  ${test.module.relativeModuleId} > ${test.fullName}`
+  const result = test.result()
+  const reason = result.state === 'skipped' && result.note !== undefined ? ` (${result.note})` : ''
+  return `  ${test.module.relativeModuleId} > ${test.fullName}${reason}`
 }
 
 function formatSeconds(ms: number): string {

@@ -7,7 +7,7 @@ it('prints failures, times and skipped tests, and ends with counts that include 
       it('passes', () => {})
       afterAll(() => { throw new Error('broken hook') })
     })`,
-    'test/unit/skip.test.ts': `it('needs Java', ({ skip }) => skip())
+    'test/unit/skip.test.ts': `it('needs Java', ({ skip }) => skip('no JVM'))
       it('compares', () => expect('left').toBe('right'))`,
   }
 
@@ -16,7 +16,7 @@ it('prints failures, times and skipped tests, and ends with counts that include 
   expect(stderr).toContain('Error: broken hook')
   expect(stderr).toContain('Expected: "right"')
   expect(stdout).toMatch(/^Slowest files:\n( +[\d.]+ s CPU +[\d.]+ s wall {2}test\S+\n){2}/m)
-  expect(stdout).toContain('Skipped tests:\n  test/unit/skip.test.ts > needs Java\n')
+  expect(stdout).toContain('Skipped tests:\n  test/unit/skip.test.ts > needs Java (no JVM)\n')
   expect(stdout).toMatch(/\n1 passed, 2 failed, 1 skipped\n$/)
   expect(code).toBe(1)
 })
