@@ -110,6 +110,10 @@ const COMMAND_CHECKS = {
 
   async chaos(terminal: Terminal) {
     const script = terminal.copyExample('chaos/commit-before-processing/buggy.mjs')
+    // A busy emulator can stall for the example's whole session. The runner evicts a killed member.
+    const source = readFileSync(join(terminal.path, script), 'utf8')
+    terminal.write(script, source.replace(/sessionTimeout: \d+/, 'sessionTimeout: 60_000'))
+
     const flags = '--input orders --output invoices --faults app-kill --shrink 0 --seed 1'.split(
       ' ',
     )
