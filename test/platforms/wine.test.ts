@@ -19,6 +19,10 @@ describe('under Wine, as José', () => {
   // These open the real LMDB, which hangs under Wine. A container does not inherit the stand-in.
   tour(windows, checksExcept('Streams', 'KafkaContainer'))
 
+  it('keeps the history of a busy broker process that is killed', async () => {
+    expect(await new Terminal(windows).run(['../kill-under-load.mjs'])).toMatch(/^passed$/m)
+  })
+
   it('chaos does not pass a service whose graceful stop it cannot test', async () => {
     const command = 'chaos --input orders --output invoices --faults app-stop --shrink 0 --seed 1'
     const output = await new Terminal(windows).kafkette(
