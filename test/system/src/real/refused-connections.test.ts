@@ -38,7 +38,8 @@ it('an HTTP request reports the failure of each address', async () => {
 it('a Kafka connection reports the failure of each address', async () => {
   skipWithout('127.0.0.2')
 
-  const client = connectTo(network, { host: 'localhost', port })
+  // A connection to localhost would bypass the mocked lookup.
+  const client = connectTo(network, { host: 'kafka.invalid', port })
 
   await until(() => client.closes.length > 0)
 
