@@ -27,6 +27,7 @@ const EXCEPTIONS = {
   'src/real/socket-reader.ts': 'adopts an accepted connection',
   'src/real/tcp-relay.ts': "runs only in a command's process",
   'src/real/tls-client.ts': 'creates a secure context',
+  'src/real/tls-identity.ts': 'checks a certificate',
   'src/real/tls-server.ts': 'creates a server',
 }
 

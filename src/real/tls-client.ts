@@ -3,6 +3,7 @@ import type { ConnectionOptions, TLSSocket } from 'node:tls'
 import { ConfigError, messageOf, TlsError } from '../base/errors.ts'
 import type { ConnectAddress } from '../ports/network.ts'
 import { openTlsSocket } from './direct-socket.ts'
+import { checkServerIdentity } from './tls-identity.ts'
 import { clientTls } from './tls-settings.ts'
 
 type Properties = NonNullable<ConnectAddress['tls']>
@@ -25,7 +26,13 @@ export function connectTls(
     }
     const servername = container?.serverName ?? host
     // SNI does not allow IP addresses (RFC 6066, section 3).
-    return openTlsSocket({ ...options, host, port, ...(isIP(servername) === 0 && { servername }) })
+    return openTlsSocket({
+      checkServerIdentity,
+      ...options,
+      host,
+      port,
+      ...(isIP(servername) === 0 && { servername }),
+    })
   } catch (error) {
     return new Socket().destroy(new ConfigError(messageOf(error)))
   }

@@ -118,7 +118,7 @@ export const OPTIONAL_CODE: Readonly<Record<string, readonly string[]>> = {
   advice: ['fixture/base/caller-names.ts'],
   tls: [
     'fixture/security/certificates.ts',
-    'src/real/{key-stores,tls-client,tls-protocols,tls-server,tls-settings}.ts',
+    'src/real/{key-stores,tls-client,tls-identity,tls-protocols,tls-server,tls-settings}.ts',
   ],
   logins: [
     'fixture/client/{cluster-acls,needed-acls}.ts',

@@ -13,8 +13,8 @@ const LOGIN_RULES = `hostssl tls_pem,tls_der,tls_anonymous all 127.0.0.1/32 cert
 hostnossl tls_pem,tls_der,tls_anonymous,tls_prefer,tls_require all 127.0.0.1/32 reject
 hostssl tls_fallback all 127.0.0.1/32 reject
 `
-// The resolver maps this to 127.0.0.1 without DNS, but it is not a name in the certificate.
-const OTHER_HOST = '127.1'
+// A connection to this address reaches 127.0.0.1, but it is not in the certificate.
+const OTHER_HOST = '0.0.0.0'
 
 export const STREAMS = 'The connector streams'
 

@@ -4,6 +4,7 @@ import https from 'node:https'
 import { createConnection } from 'node:net'
 import { connect, type ConnectionOptions } from 'node:tls'
 import type { Address } from '../../../src/ports/network.ts'
+import { checkServerIdentity } from '../../../src/real/tls-identity.ts'
 import { ErrorCode } from '../../../src/wire/error-codes.ts'
 import { describeAclsApi } from '../../../src/wire/messages/29-describe-acls.ts'
 import { bearerMessage } from './oauth-tokens.ts'
@@ -41,7 +42,7 @@ export async function kafkaAccess(
   { tls, login }: Credentials,
 ): Promise<Access> {
   const client = new SaslClient(
-    tls ? connect({ host, port, ...tls }) : createConnection(port, host),
+    tls ? connect({ host, port, checkServerIdentity, ...tls }) : createConnection(port, host),
   )
   try {
     if (login !== undefined) await logIn(client, login)

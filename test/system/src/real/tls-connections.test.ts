@@ -1,6 +1,6 @@
 import { createPrivateKey } from 'node:crypto'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { networkInterfaces, tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { TLSSocket } from 'node:tls'
 import { afterAll, describe, expect, it, onTestFinished } from 'vitest'
@@ -133,6 +133,18 @@ describe('a TLS connection', () => {
     const { key, cert } = (await generateCertificates([], [])).broker
     const untrusted = { 'ssl.keystore.key': key, 'ssl.keystore.certificate.chain': cert }
     await expect(handshake(server, { ...untrusted, ...TRUST })).rejects.toThrow(/closed|ECONNRESET/)
+  })
+
+  it('checks an IPv6 address against the certificate', async ({ skip }) => {
+    const addresses = Object.values(networkInterfaces()).flat()
+    skip(!addresses.some((each) => each?.address === '::1'), 'needs ::1')
+
+    const { key, cert } = (await generateCertificates([], [])).broker
+    const server = { 'ssl.keystore.key': key, 'ssl.keystore.certificate.chain': cert }
+    const pinned = { 'ssl.truststore.certificates': cert }
+
+    expect(await handshake(server, pinned, '::1')).toMatchObject({ version: 'TLSv1.3' })
+    await expect(handshake(KEY, TRUST, '::1')).rejects.toThrow('altnames')
   })
 
   it('sends a host name with SNI, but not an IP address', async () => {
