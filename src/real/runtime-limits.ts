@@ -17,7 +17,7 @@ type Feature =
   | 'compose'
   | 'service-simulation'
   | 'provided-packages'
-  | 'runner-adapters'
+  | 'vitest-adapter'
   | 'lesson-files'
   | 'plugin-packages'
 
@@ -48,11 +48,11 @@ const LIMITS: Readonly<Record<Feature, Limit>> = {
     runtimes: ['bun', 'deno', 'pnp'],
     alternative: 'test in real time, without --simulate',
   },
-  // The tests of `bun:test` skip the hooks of `node:test`, so the cluster would never be reset.
-  'runner-adapters': {
-    subject: 'The adapter for node:test or vitest',
+  // `bun test` has no fixtures.
+  'vitest-adapter': {
+    subject: 'The adapter for vitest',
     runtimes: ['bun'],
-    alternative: 'call startCluster, k.reset and k.stop in the hooks of bun:test',
+    alternative: 'call useCluster from "kafkette/node-test"',
   },
   // Bun has no `module.registerHooks`.
   'provided-packages': {

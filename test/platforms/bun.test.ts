@@ -33,14 +33,27 @@ describe('bun test', () => {
     )
   })
 
-  it.each([
-    ['kafkette/node-test', 'useCluster'],
-    ['kafkette/vitest', 'clusterTest'],
-  ])('rejects %s', async (adapter, name) => {
+  it('resets the cluster between the tests of node:test', async () => {
     const terminal = new Terminal(bun)
-    terminal.write('orders.test.ts', `import { ${name} } from '${adapter}'\nawait ${name}()`)
+    terminal.write(
+      'orders.test.ts',
+      `import assert from 'node:assert/strict'
+      import { test } from 'node:test'
+      import { useCluster } from 'kafkette/node-test'
 
-    expect(await terminal.run(['test'], 1)).toContain('node:test or vitest is not supported on Bun')
+      const k = await useCluster({ topics: { orders: {} } })
+      test('writes', () => k.produce('orders', ['two books']))
+      test('reads', async () => assert.deepEqual(await k.read('orders'), []))`,
+    )
+
+    expect(await terminal.run(['test', '--timeout', '60000'])).toContain(' 2 pass')
+  })
+
+  it('rejects the adapter for vitest', async () => {
+    const terminal = new Terminal(bun)
+    terminal.write('orders.test.ts', "import { clusterTest } from 'kafkette/vitest'\nclusterTest()")
+
+    expect(await terminal.run(['test'], 1)).toContain('vitest is not supported on Bun')
   })
 })
 
