@@ -43,7 +43,8 @@ it('claims no SIGTERM, and keeps the member of a surviving instance', async () =
       },
       faults: (seed, scenario) => [
         ...productionFaults({ kinds: ['app-stop'] })(seed, scenario),
-        { fault: 'kill', target: 'app', before: 'OffsetCommit', timeout: '1m' },
+        // A kill at a request would also disconnect its sender, which may be the other instance.
+        { fault: 'kill', target: 'app' },
       ],
       settle: async (cluster) => {
         const { members } = await cluster.admin.groups.describe('billing')
