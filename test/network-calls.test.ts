@@ -5,11 +5,11 @@ import { expect, it } from 'vitest'
 import { listFiles } from './support/repository-files.ts'
 
 /** The bundled connectors are left out, because a test may mock their external systems. */
-const RUNS_IN_TESTS = /^(src|platform|fixture|connect(?!\/bundled|\/built-in))\//
+const RUNS_IN_TESTS = /^(src|platform|fixture|scenarios\/chaos|connect(?!\/bundled|\/built-in))\//
 
 const NETWORK_CALLS = [
   // A method named `fetch` is declared at the start of a line.
-  /(?:await|return|void|[=>(?:,])[ ]?fetch\(|globalThis\.fetch/,
+  /(?:await|return|void|[=>(?:,])[ ]?fetch\(|(?:=>|[=(])\s+fetch\(|globalThis\.fetch/,
   /new Socket\(/,
   /^import (?!type )[^']*'node:(?:https?|http2|tls)'/m,
   /^import (?:\w+|\* as \w+|\{[^}]*\b(?:connect|createConnection)\b[^}]*\}) from 'node:net'/m,
@@ -20,12 +20,15 @@ const EXCEPTIONS = {
   'fixture/brokers/broker-child.ts': 'opens a pipe',
   'fixture/dashboard/login-page.ts': 'runs in a browser',
   'fixture/test-failures/vitest-setup-file.ts': 'only loads node:http',
+  'scenarios/chaos/connect/systems/storage-systems.ts': "reads a connector's external system",
+  'scenarios/chaos/faults/schedule-2.ts': 'has its own function named fetch',
+  'scenarios/chaos/simulation/outside/protocols.ts': "runs only in a simulation's process",
+  'scenarios/chaos/simulation/outside/server-session.ts': "runs only in a simulation's process",
   'src/real/direct-socket.ts': 'implements the bypass',
   'src/real/http-direct.ts': 'implements the bypass',
   'src/real/node-connection.ts': 'leaves a remote host to the mock',
   'src/real/node-jwks.ts': 'leaves a remote identity provider to the mock',
   'src/real/socket-reader.ts': 'adopts an accepted connection',
-  'src/real/tcp-relay.ts': "runs only in a command's process",
   'src/real/tls-client.ts': 'creates a secure context',
   'src/real/tls-identity.ts': 'checks a certificate',
   'src/real/tls-server.ts': 'creates a server',

@@ -55,7 +55,7 @@ export class ShapingProxy {
   }
 
   #accept(client: Socket, port: number, brokerLink: Duplex): RelayedConnection {
-    const connection = new RelayedConnection(client, 'close')
+    const connection = new RelayedConnection(client, HOST, 'close')
     const abort = (): void => connection.abort()
     client.on('end', abort)
 
@@ -63,7 +63,7 @@ export class ShapingProxy {
       client.off('end', abort)
       const [requests, responses] = clientId === CLIENT_ID ? this.#clientLink : brokerLink
       connection.connect(
-        { host: HOST, port },
+        port,
         new ShapedPipe(client, connection.upstream, requests, this),
         new ShapedPipe(connection.upstream, client, responses, this),
       )

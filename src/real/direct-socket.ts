@@ -23,8 +23,8 @@ export function loopbackAddresses(host: string): readonly string[] {
 }
 
 /** Returns an unconnected socket for `host`. */
-export function createSocket(host: string): Socket {
-  return createBypass(host, {}) ?? new Socket()
+export function createSocket(host: string, options: SocketConstructorOpts = {}): Socket {
+  return createBypass(host, options) ?? new Socket(options)
 }
 
 /** Like `createSocket`. Returns null if the socket may be intercepted, which breaks `onread`. */

@@ -37,20 +37,20 @@ export function markOwnServer(server: Server): void {
   })
 }
 
+export function isLoopback(url: URL): boolean {
+  return loopbackAddresses(addressOf(url).host).length > 0
+}
+
 export function isOwnServer(url: URL): boolean {
   if (!hasNodeSockets()) return false
   if (url.origin === process.env[SHARED_REGISTRY_VARIABLE]) return true
 
-  const { host, port } = addressOf(url)
-  return loopbackAddresses(host).length > 0 && ownPorts().has(port)
+  return isLoopback(url) && ownPorts().has(addressOf(url).port)
 }
 
 /** Whether `url` is on a loopback address and a real server, not a mock, accepts connections there. */
 export async function isLocalServer(url: URL): Promise<boolean> {
-  const address = addressOf(url)
-  if (!hasNodeSockets() || loopbackAddresses(address.host).length === 0) return false
-
-  return acceptsConnections(address)
+  return hasNodeSockets() && isLoopback(url) && (await acceptsConnections(addressOf(url)))
 }
 
 /** Like `request` of node:http or node:https. A caller's agent or `createConnection` always applies. */

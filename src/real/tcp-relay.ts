@@ -1,6 +1,12 @@
 // The sockets of a TCP proxy. A proxy adds its policy by extending `RelayPipe`.
-import { createServer, Socket, type AddressInfo, type ListenOptions, type Server } from 'node:net'
-import type { Address } from '../ports/network.ts'
+import {
+  createServer,
+  type AddressInfo,
+  type ListenOptions,
+  type Server,
+  type Socket,
+} from 'node:net'
+import { createSocket, withDirectListen } from './direct-socket.ts'
 import { resetSocket } from './reset-socket.ts'
 import { rejectSharedPort } from './shared-port.ts'
 
@@ -29,7 +35,7 @@ export class TcpRelay<Connection extends RelayedConnection = RelayedConnection> 
   async listen(options: ListenOptions): Promise<number> {
     await rejectSharedPort(options)
 
-    const server = this.#server
+    const server = withDirectListen(this.#server)
     return new Promise((resolve, reject) => {
       server.on('error', reject)
       server.listen(options, () => resolve((server.address() as AddressInfo).port))
@@ -46,13 +52,16 @@ export class TcpRelay<Connection extends RelayedConnection = RelayedConnection> 
 /** A client's socket and the socket to its server. An error on either aborts both. */
 export class RelayedConnection {
   readonly client: Socket
-  readonly upstream: Socket = new Socket({ allowHalfOpen: true }).setNoDelay()
+  readonly upstream: Socket
+  readonly #host: string
   readonly #abortMode: 'reset' | 'close'
   readonly #closeListeners: (() => void)[] = []
   #isClosed = false
 
-  constructor(client: Socket, abortMode: 'reset' | 'close') {
+  constructor(client: Socket, serverHost: string, abortMode: 'reset' | 'close') {
     this.client = client
+    this.upstream = createSocket(serverHost, { allowHalfOpen: true }).setNoDelay()
+    this.#host = serverHost
     this.#abortMode = abortMode
 
     for (const socket of [client, this.upstream]) {
@@ -81,13 +90,13 @@ export class RelayedConnection {
 
   /** Connects to the server and starts to relay, unless the connection has closed. */
   connect(
-    { host, port }: Address,
+    port: number,
     requests: RelayPipe = new RelayPipe(this.client, this.upstream),
     responses: RelayPipe = new RelayPipe(this.upstream, this.client),
   ): void {
     if (this.#isClosed) return
 
-    this.upstream.connect({ host, port })
+    this.upstream.connect({ host: this.#host, port })
     requests.start()
     responses.start()
   }

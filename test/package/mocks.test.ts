@@ -89,6 +89,16 @@ describe("only a user's connector is affected by", () => {
   })
 })
 
+describe("a scenario's workload, dependency proxy and HTTP sink", () => {
+  for (const [index, mock] of ['nock 15', 'nock 14', 'msw 3', 'OpenTelemetry'].entries()) {
+    it(`bypass ${mock}`, coreIf(index === 0), async () => {
+      const project = await createProject(24)
+
+      expect(await project.run(withMock(mock, 'node scenario.mjs'))).toBe('own traffic: []\n')
+    })
+  }
+})
+
 describe('the hooks into test runners', () => {
   const FAILING_TEST = `
     import { startCluster } from 'kafkette'

@@ -1,28 +1,32 @@
 import { once } from 'node:events'
-import { connect, createServer, type AddressInfo } from 'node:net'
+import { createServer, type AddressInfo } from 'node:net'
 import { buffer } from 'node:stream/consumers'
 import { describe, expect, it, onTestFinished } from 'vitest'
+import { createSocket, withDirectListen } from '../../src/real/direct-socket.ts'
 import { RelayedConnection, TcpRelay } from '../../src/real/tcp-relay.ts'
 import { eventually } from '../support/eventually.ts'
+import { useBrokenNetwork } from '../support/ports/broken-network.ts'
 
 const host = '127.0.0.1'
 
 /** Connects a client to a relay that has not yet connected to its echo server. */
 async function start(abortMode: 'reset' | 'close' = 'close') {
   const server = createServer({ allowHalfOpen: true }, (socket) => void socket.pipe(socket))
-  await once(server.listen(0, host), 'listening')
-  const target = { host, port: (server.address() as AddressInfo).port }
+  await once(withDirectListen(server).listen(0, host), 'listening')
+  const target = (server.address() as AddressInfo).port
 
-  const relay = new TcpRelay((socket) => new RelayedConnection(socket, abortMode))
+  const relay = new TcpRelay((socket) => new RelayedConnection(socket, host, abortMode))
   onTestFinished(() => relay.close().then(() => void server.close()))
-  const client = connect({ host, port: await relay.listen({ host, port: 0 }) })
+  const client = createSocket(host).connect({ host, port: await relay.listen({ host, port: 0 }) })
   await once(client, 'connect')
   await eventually(() => expect([...relay.connections]).toHaveLength(1))
 
   return { relay, client, target, connection: [...relay.connections][0]! }
 }
 
-describe('a TCP relay', () => {
+describe.each(['real', 'replaced'])('a TCP relay with %s network clients', (clients) => {
+  if (clients === 'replaced') useBrokenNetwork()
+
   it.each(['', 'early'])('keeps %j and a half-close until it connects', async (sent) => {
     const { relay, client, target, connection } = await start()
     await once(client.end(sent), 'finish')

@@ -44,7 +44,7 @@ export class LinkConnection extends RelayedConnection {
   #halves: readonly HalfLink[] = []
 
   constructor(client: Socket, options: LinkProxyOptions) {
-    super(client, 'reset')
+    super(client, options.host, 'reset')
     const { table, role, node } = options
     this.node = node
     this.role = role
@@ -57,7 +57,7 @@ export class LinkConnection extends RelayedConnection {
       const requests = new HalfLink(client, this.upstream, { ...common, from: caller, to: node })
       const responses = new HalfLink(this.upstream, client, { ...common, from: node, to: caller })
       this.#halves = [requests, responses]
-      this.connect(options, requests, responses)
+      this.connect(options.port, requests, responses)
     })
   }
 

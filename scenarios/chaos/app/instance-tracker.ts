@@ -1,6 +1,6 @@
 // Learns from the requests which instance has which group members and transactional IDs.
-import { connect } from 'node:net'
 import type { Cluster, ObservedRequest, ObserverResult } from '../../../fixture/index.ts'
+import { acceptsConnections } from '../../../src/real/direct-socket.ts'
 import type { Instance } from './instance.ts'
 import type { RunClock } from '../run-clock.ts'
 import { findSocketOwner } from './socket-owner.ts'
@@ -122,12 +122,5 @@ export class InstanceTracker {
 }
 
 export function isListening(port: number): Promise<boolean> {
-  return new Promise((resolve) => {
-    const socket = connect(port, '127.0.0.1')
-    socket.once('error', () => resolve(false))
-    socket.once('connect', () => {
-      socket.destroy()
-      resolve(true)
-    })
-  })
+  return acceptsConnections({ host: '127.0.0.1', port })
 }

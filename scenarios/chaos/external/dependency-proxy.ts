@@ -1,8 +1,9 @@
 import { once } from 'node:events'
-import { connect, type Socket } from 'node:net'
+import type { Socket } from 'node:net'
 import { Writable } from 'node:stream'
 import { ConfigError, messageOf } from '../../../src/base/errors.ts'
 import type { Address } from '../../../src/ports/network.ts'
+import { createSocket } from '../../../src/real/direct-socket.ts'
 import { listenError } from '../../../src/real/http-server.ts'
 import { clearTimeout, monotonicMs, setTimeout } from '../../../src/real/system-timers.ts'
 import { within } from '../../../src/real/until.ts'
@@ -92,11 +93,11 @@ class DependencyConnection extends RelayedConnection {
   awaitsResponse = false
 
   constructor(client: Socket, target: Address, effects: ActiveEffects<Effect>) {
-    super(client, 'reset')
+    super(client, target.host, 'reset')
     this.effects = effects
 
     if (effects.hit('refuse') !== null) this.#refuse()
-    else this.connect(target, new RequestPipe(this), new ResponsePipe(this))
+    else this.connect(target.port, new RequestPipe(this), new ResponsePipe(this))
   }
 
   /**
@@ -186,7 +187,7 @@ class RequestPipe extends RelayPipe {
 }
 
 async function checkReachable({ host, port }: Address): Promise<void> {
-  const socket = connect({ host, port })
+  const socket = createSocket(host).connect({ host, port })
   const connecting = once(socket, 'connect').then(() => null, messageOf)
   const problem = await within({ timeoutMs: CONNECT_TIMEOUT_MS }, connecting)
   socket.destroy()

@@ -1,7 +1,9 @@
 import { once } from 'node:events'
+import type * as Http from 'node:http'
 import type { IncomingMessage, Server, ServerResponse } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { unescape } from 'node:querystring'
+import { markOwnServer } from '../../../src/real/http-direct.ts'
 import { ActiveEffects, type ActiveEffect } from './active-effects.ts'
 import { MIB, OutputLimits, toText, type SinkRow } from './hook-output.ts'
 
@@ -27,9 +29,14 @@ export class HttpRecorder implements RecordingEndpoint {
   #receivingBytes = 0
   #failure: Error | null = null
 
-  static async start(http = process.getBuiltinModule('node:http')): Promise<HttpRecorder> {
+  static async start(simulatedHttp?: typeof Http): Promise<HttpRecorder> {
     // Closing an idle connection could fail a request while no fault is active.
-    const server = http.createServer({ keepAliveTimeout: 0 })
+    const options = { keepAliveTimeout: 0 }
+    const server =
+      simulatedHttp?.createServer(options) ??
+      process.getBuiltinModule('node:http').createServer(options)
+    if (simulatedHttp === undefined) markOwnServer(server)
+
     await once(server.listen(0, '127.0.0.1'), 'listening')
     return new HttpRecorder(server)
   }

@@ -1,5 +1,6 @@
 import type * as Http from 'node:http'
 import { ConfigError, messageOf } from '../../../src/base/errors.ts'
+import { createRequest, isLoopback } from '../../../src/real/http-direct.ts'
 import { within } from '../../../src/real/until.ts'
 import { formatMs } from '../format-ms.ts'
 import type { HttpWorkload, WorkloadItem } from './external-types.ts'
@@ -34,11 +35,11 @@ export async function sendRequest(
   for (const [name, value] of Object.entries(workload.headers ?? {})) {
     headers[name.toLowerCase()] = fillIn(value, item)
   }
-  const { request } =
-    simulated?.http ??
-    process.getBuiltinModule(url.protocol === 'https:' ? 'node:https' : 'node:http')
+
   // Without the global agent, no proxy applies and no connection to a killed instance is reused.
-  const sent = request(url, { method, headers, agent: false })
+  const options = { method, headers, agent: false }
+  const sent = simulated?.http.request(url, options) ?? createRequest(url, options, isLoopback(url))
+
   const { promise: ended, resolve: end } = Promise.withResolvers<string>()
   let status: number | undefined
   sent.on('error', (error: NodeJS.ErrnoException) => end(error.code ?? messageOf(error)))

@@ -15,7 +15,7 @@ it.each(['127.0.0.1', 'localhost', '0.0.0.0'])(
     override(process, { platform: 'darwin' })
     using listen = vi.spyOn(Server.prototype, 'listen')
 
-    const relay = new TcpRelay((client) => new RelayedConnection(client, 'close'))
+    const relay = new TcpRelay((client) => new RelayedConnection(client, host, 'close'))
     const error = await new Promise((resolve) =>
       new NodeNetwork().listen({ host, port }, () => expect.unreachable(), resolve),
     )
