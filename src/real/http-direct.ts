@@ -15,6 +15,7 @@ import {
   openTlsSocket,
   withDirectListen,
 } from './direct-socket.ts'
+import { checkServerIdentity } from './tls-identity.ts'
 
 /** The URL of a schema registry that a parent process has started for this one. */
 export const SHARED_REGISTRY_VARIABLE = 'KAFKETTE_SHARED_REGISTRY'
@@ -54,7 +55,9 @@ export async function isLocalServer(url: URL): Promise<boolean> {
 }
 
 /** Like `request` of node:http or node:https. A caller's agent or `createConnection` always applies. */
-export function createRequest(url: URL, options: RequestOptions, isDirect: boolean): ClientRequest {
+export function createRequest(url: URL, given: RequestOptions, isDirect: boolean): ClientRequest {
+  const options = url.hostname.startsWith('[') ? { checkServerIdentity, ...given } : given
+
   const hasTransport = typeof options.agent === 'object' || options.createConnection !== undefined
   if (!isDirect || hasTransport || !hasNodeSockets()) {
     return moduleFor(url).request(url.href, options)

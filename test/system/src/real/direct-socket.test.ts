@@ -2,8 +2,10 @@ import { once } from 'node:events'
 import { createServer, type Server } from 'node:http'
 import { createServer as createHttpsServer } from 'node:https'
 import { Socket, type AddressInfo } from 'node:net'
+import { networkInterfaces } from 'node:os'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { installRoutes } from '../../../../fixture/compose/routes.ts'
+import { generateCertificates } from '../../../../fixture/security/certificates.ts'
 import {
   createReadingSocket,
   createSocket,
@@ -24,13 +26,17 @@ import { TEST_CERTIFICATE, TEST_KEY } from '../../../support/ports/test-certific
 const BODY = '{"keys":[]}'
 const ON_READ = { buffer: Buffer.alloc(1), callback: () => true }
 
-async function serve(owner: 'kafkette' | 'user', server: Server = createServer()) {
+async function serve(
+  owner: 'kafkette' | 'user',
+  server: Server = createServer(),
+  host = '127.0.0.1',
+) {
   if (owner === 'kafkette') markOwnServer(server)
   else withDirectListen(server)
 
   server.on('request', (_, response) => response.end(BODY))
   onTestFinished(() => server.close().closeAllConnections())
-  await once(server.listen(0, '127.0.0.1'), 'listening')
+  await once(server.listen(0, host), 'listening')
   return (server.address() as AddressInfo).port
 }
 
@@ -54,6 +60,23 @@ it('follows the routes of a Compose service', async () => {
   expect(await probeStatus(`http://127.0.0.1:${port}`, PATIENCE_MS)).toBe(200)
   expect(createReadingSocket('kafka', ON_READ)).not.toBeNull()
 })
+
+it.for(['kafkette', 'user'] as const)(
+  'checks the IPv6 address in the certificate of a %s server',
+  async (owner, { skip }) => {
+    const addresses = Object.values(networkInterfaces()).flat()
+    skip(!addresses.some((each) => each?.address === '::1'), 'needs ::1')
+
+    const getWith = async (key: string, cert: string) => {
+      const port = await serve(owner, createHttpsServer({ key, cert }), '::1')
+      return get(`https://[::1]:${port}`, { ca: cert, allowPartialTrustChain: true })
+    }
+    const { key, cert } = (await generateCertificates([], [])).broker
+
+    expect(await getWith(key, cert)).toBe(BODY)
+    await expect(getWith(TEST_KEY, TEST_CERTIFICATE)).rejects.toThrow('altnames')
+  },
+)
 
 describe('in a process whose network clients are replaced', () => {
   useBrokenNetwork()
