@@ -43,7 +43,7 @@ it('claims no SIGTERM, and keeps the member of a surviving instance', async () =
       },
       faults: (seed, scenario) => [
         ...productionFaults({ kinds: ['app-stop'] })(seed, scenario),
-        // A kill at a request would also disconnect its sender, which may be the other instance.
+        { fault: 'kill', target: 'app', before: 'OffsetCommit', optional: true },
         { fault: 'kill', target: 'app' },
       ],
       settle: async (cluster) => {
@@ -60,6 +60,7 @@ it('claims no SIGTERM, and keeps the member of a surviving instance', async () =
     error: null,
     coverage: [{ kind: 'app-stop', fired: 0, missed: 'Windows has no SIGTERM' }],
   })
+  expect(runs[0]!.untested).toContainEqual(expect.stringMatching(/OffsetCommit.*which instance/))
   expect(runs[0]!.untested).toContainEqual(expect.stringContaining('while it shuts down'))
   expect(lines).toContain('Instance 1 is killed, to show that it has finished')
   expect(lines.join()).not.toContain('SIGTERM')

@@ -1,10 +1,11 @@
 // The faults that Windows rules out. They stay in a schedule, so that a `Rerun` line selects the same
 // faults on every platform.
-import { commandOf, connectorAppOf, isInline } from '../scenario-fields.ts'
+import { commandOf, connectorAppOf, isInline, requestsOf } from '../scenario-fields.ts'
 import type { Scenario, ScheduledFault } from '../scenario.ts'
 
 export const NO_SIGTERM = 'Windows has no SIGTERM'
 const NO_SIGSTOP = 'Windows has no SIGSTOP'
+const NO_SENDER = 'Windows does not show which instance sent a request'
 
 /** Whether a kill is the only way to end the application's processes. */
 export function lacksGracefulStop(scenario: Scenario): boolean {
@@ -18,6 +19,10 @@ export function findPlatformObstacle(scenario: Scenario, fault: ScheduledFault):
   if (process.platform !== 'win32') return null
 
   switch (fault.fault) {
+    case 'kill': {
+      const targetsSender = fault.target === 'app' && requestsOf(fault).length > 0
+      return targetsSender && (commandOf(scenario)?.instances ?? 1) > 1 ? NO_SENDER : null
+    }
     case 'pause':
       if (fault.target === 'worker') return hasJavaWorkers(scenario) ? NO_SIGSTOP : null
       return fault.target === 'app' || !isInline(scenario) ? NO_SIGSTOP : null
@@ -32,7 +37,7 @@ export function findPlatformObstacle(scenario: Scenario, fault: ScheduledFault):
       return commandOf(scenario) === null ? null : NO_SIGTERM
     case 'scale-out':
     case 'scale-in':
-      return 'Windows does not show which instance sent a request'
+      return NO_SENDER
     default:
       return null
   }

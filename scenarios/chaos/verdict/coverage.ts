@@ -34,11 +34,11 @@ export function findUntested(
   return findIdle(demanded, rules) ?? findMissedClass(demanded) ?? findUnusedDependency(demanded)
 }
 
-/** The faults that affected no record, and the unsupported ones whose kind counts as tested, as sentences. */
+/** The faults that affected no record, and the unsupported ones that `coverageOf` does not show, as sentences. */
 export function listIdleFaults(faults: readonly FaultRecord[]): readonly string[] {
   const firedKinds = byKind(faults.filter(hasFired))
   const isHidden = ({ fault, outcome }: FaultRecord): boolean =>
-    outcome.state === 'unsupported' && firedKinds.has(fault.kind ?? '')
+    outcome.state === 'unsupported' && (fault.kind === undefined || firedKinds.has(fault.kind))
 
   return faults
     .filter((each) => isIdle(each) || isHidden(each))

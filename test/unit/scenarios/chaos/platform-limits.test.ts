@@ -68,6 +68,26 @@ it.each([
   },
 )
 
+it.each([
+  [2, { target: 'app', before: 'OffsetCommit' }, true],
+  [2, { target: 'app', after: 'Produce' }, true],
+  [1, { target: 'app', after: 'Produce' }, false],
+  [2, { target: 'app' }, false],
+  [2, { target: 1, before: 'Produce' }, false],
+] as const)('on Windows with %d instances, rules out the kill %j: %s', (instances, kill, isOut) => {
+  override(process, { platform: 'win32' })
+  const scenario = { ...SERVICE, app: { command: ['node', 'app.js'], instances } }
+
+  expect(findPlatformObstacle(scenario, { fault: 'kill', ...kill })).toBe(
+    isOut ? 'Windows does not show which instance sent a request' : null,
+  )
+})
+
+it('lists an unsupported fault that has no kind', () => {
+  const stop = unsupported({ fault: 'stop', target: 'app', optional: true })
+  expect(listIdleFaults([stop, FIRED])).toEqual([expect.stringMatching(/^fault 1 .*no signal$/)])
+})
+
 it('passes without an unsupported fault only if that is optional and another has fired', () => {
   const stop = { fault: 'stop', target: 'app', kind: 'app-stop' } as const
   const verdictOf = (...faults: FaultRecord[]): string =>
