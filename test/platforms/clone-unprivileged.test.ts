@@ -1,7 +1,7 @@
 // The README's commands in a clone, without root and with a TMPDIR behind a link, as on macOS.
 import { execFileSync } from 'node:child_process'
 import { mkdirSync, symlinkSync } from 'node:fs'
-import { delimiter, join } from 'node:path'
+import { join } from 'node:path'
 import { beforeAll, describe, it } from 'vitest'
 import {
   COMMAND_TIMEOUT_MS,
@@ -9,6 +9,7 @@ import {
   expectSuccess,
   registryVariables,
   SELECTED_FILES,
+  systemPath,
   TEST_TIMEOUT_MS,
 } from './support/clone.ts'
 import { runCommand } from './support/command.ts'
@@ -19,10 +20,7 @@ const isRoot = process.getuid!() === 0
 const { home, clone } = createClone()
 const env = {
   ...registryVariables(),
-  // The clone must use its own Node and tools.
-  PATH: process.env['PATH']!.split(delimiter)
-    .filter((path) => !path.includes('node_modules'))
-    .join(delimiter),
+  PATH: systemPath(),
   HOME: home,
   TMPDIR: join(home, 'tmp'),
 }

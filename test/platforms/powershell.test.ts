@@ -1,13 +1,22 @@
 // Runs the README's commands in the `pwsh` on the PATH, through the scripts that Node's installer
 // for Windows provides as `npm` and `npx`.
 import { copyFile, mkdir, mkdtemp, symlink } from 'node:fs/promises'
-import { join } from 'node:path'
+import { delimiter, join } from 'node:path'
 import { beforeAll, describe, expect, it } from 'vitest'
 import { installIntoWorkspace } from '../package/support/global-setup.ts'
 import { README } from '../package/support/guide.ts'
 import { expectFixtureExample, expectOtherExamples } from '../package/support/readme.ts'
 import { UserProject } from '../package/support/user-project.ts'
 import { workspace } from '../package/support/workspace.ts'
+import {
+  COMMAND_TIMEOUT_MS,
+  createClone,
+  expectSuccess,
+  registryVariables,
+  systemPath,
+  TEST_TIMEOUT_MS,
+} from './support/clone.ts'
+import { runCommand } from './support/command.ts'
 import { download } from './support/downloads.ts'
 
 const PWSH = 'POWERSHELL_TELEMETRY_OPTOUT=1 POWERSHELL_UPDATECHECK=Off pwsh -NoProfile'
@@ -56,6 +65,23 @@ describe.each([
 
     await expectFixtureExample(project, shell)
     await expectOtherExamples(project, shell)
+  })
+})
+
+describe('a clone', { timeout: TEST_TIMEOUT_MS }, () => {
+  const { home, clone } = createClone()
+
+  it("passes the README's first two commands", async () => {
+    const env = {
+      ...registryVariables(),
+      PATH: [await installScripts('11.19.1'), systemPath()].join(delimiter),
+      HOME: home,
+      COMMANDS: README.blocks[0]!.text,
+    }
+    const options = { cwd: clone, env, timeoutMs: COMMAND_TIMEOUT_MS }
+    const result = await runCommand('sh', ['-c', `${PWSH} -Command "$COMMANDS"`], options)
+
+    expectSuccess(result, /verdict: pass[^]*\d+ passed, 0 failed/)
   })
 })
 

@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { delimiter, join } from 'node:path'
 import { afterAll, expect } from 'vitest'
 import { ROOT } from '../../../tools/build/manifest.ts'
 import type { RunResult } from './command.ts'
@@ -26,6 +26,13 @@ export function createClone() {
   const flags = ['--quiet', '--no-hardlinks', '--config', 'core.autocrlf=true']
   execFileSync('git', ['clone', ...flags, ROOT, clone], { stdio: 'pipe' })
   return { home, clone }
+}
+
+/** The PATH without the directories that npm adds, because a clone must use its own Node and tools. */
+export function systemPath() {
+  return process.env['PATH']!.split(delimiter)
+    .filter((path) => !/(?:\.bin|node-gyp-bin)$/.test(path))
+    .join(delimiter)
 }
 
 /** The variables that let another user's npm reach our registry. */
