@@ -53,7 +53,8 @@ export function allowHint(name: string): string {
 export function findMissedFault(faults: readonly FaultRecord[]): string | null {
   const missed = faults.filter((each) => !hasFired(each))
   const required = missed.find(({ fault }) => fault.optional !== true)
-  const shown = required ?? (missed.length === faults.length ? missed[0] : undefined)
+  const example = missed.find(({ outcome }) => outcome.state === 'unsupported') ?? missed[0]
+  const shown = required ?? (missed.length === faults.length ? example : undefined)
   if (shown === undefined) return null
 
   const reason = `${nameOf(shown)} did not fire: ${findShortfall(shown)}`

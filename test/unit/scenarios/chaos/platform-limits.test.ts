@@ -4,7 +4,7 @@ import { productionFaults } from '../../../../scenarios/chaos/faults/production-
 import { randomFaults } from '../../../../scenarios/chaos/faults/random-faults.ts'
 import type { FaultRecord } from '../../../../scenarios/chaos/history/fault-record.ts'
 import type { Scenario, ScheduledFault } from '../../../../scenarios/chaos/scenario.ts'
-import { listIdleFaults } from '../../../../scenarios/chaos/verdict/coverage.ts'
+import { findMissedFault, listIdleFaults } from '../../../../scenarios/chaos/verdict/coverage.ts'
 import { combine } from '../../../../scenarios/chaos/verdict/judge.ts'
 import { override } from '../../../support/ports/windows-fs.ts'
 
@@ -86,6 +86,17 @@ it.each([
 it('lists an unsupported fault that has no kind', () => {
   const stop = unsupported({ fault: 'stop', target: 'app', optional: true })
   expect(listIdleFaults([stop, FIRED])).toEqual([expect.stringMatching(/^fault 1 .*no signal$/)])
+})
+
+it("names the platform's limit if no fault fired", () => {
+  const standing: FaultRecord = {
+    ...FIRED,
+    fault: { fault: 'kill-if-ahead', optional: true },
+    outcome: { state: 'missed', reason: 'no early commit' },
+  }
+  const stop = unsupported({ fault: 'stop', target: 'app', optional: true })
+
+  expect(findMissedFault([standing, stop])).toMatch(/^no fault fired; .*no signal$/)
 })
 
 it('passes without an unsupported fault only if that is optional and another has fired', () => {
