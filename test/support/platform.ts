@@ -1,6 +1,6 @@
 // The differences between operating systems that tests have to allow for.
 import { existsSync, mkdtempSync, readFileSync, rmSync, symlinkSync } from 'node:fs'
-import { EOL, tmpdir } from 'node:os'
+import { EOL, networkInterfaces, tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { TestRunner } from 'vitest'
 
@@ -10,6 +10,7 @@ const isLinux = () => process.platform === 'linux'
 const FEATURES = {
   '/proc': isLinux,
   '127.0.0.2': () => process.platform !== 'darwin',
+  '::1': hasIpv6Loopback,
   'POSIX signals': isPosix,
   'POSIX tools': isPosix,
   'symbolic links': () => isPosix() || canCreateSymlink(),
@@ -18,6 +19,12 @@ const FEATURES = {
 /** Skips the rest of the current test, with the reason. Concurrent tests cannot use it. */
 export function skipWithout(feature: keyof typeof FEATURES) {
   if (!FEATURES[feature]()) TestRunner.getCurrentTest()!.context.skip(`needs ${feature}`)
+}
+
+export function hasIpv6Loopback() {
+  return Object.values(networkInterfaces())
+    .flat()
+    .some((each) => each?.address === '::1')
 }
 
 /** Reads a file that has this platform's line separator, such as the output of FileStreamSink. */

@@ -2,16 +2,12 @@ import dns from 'node:dns'
 import { once } from 'node:events'
 import { createServer, request, type IncomingMessage } from 'node:http'
 import type { AddressInfo } from 'node:net'
-import { networkInterfaces } from 'node:os'
 import { expect, it, onTestFinished, vi } from 'vitest'
 import { parseRestConfig } from '../../../../connect/config/worker-config.ts'
 import { ForwardError, type Herder } from '../../../../connect/index.ts'
 import { HttpInterWorkerClient, RestServer } from '../../../../connect/rest/index.ts'
 import { scriptedHerder } from '../../../support/connect/scripted-herder.ts'
-
-const hasIpv6 = Object.values(networkInterfaces())
-  .flat()
-  .some((each) => each?.address === '::1')
+import { hasIpv6Loopback } from '../../../support/platform.ts'
 
 async function serve(listeners: string, responses: Partial<Herder>) {
   const server = new RestServer()
@@ -30,34 +26,37 @@ async function silentLeader() {
   return { url: `http://127.0.0.1:${(leader.address() as AddressInfo).port}/`, received }
 }
 
-it.runIf(hasIpv6)('closes the connections to both addresses of localhost on a kill', async () => {
-  const addresses = ['127.0.0.1', '::1']
-  // Not every hosts file has both addresses.
-  const lookup = vi.spyOn(dns, 'lookup').mockImplementation(((
-    host: string,
-    _options: unknown,
-    done: (error: null, found: unknown) => void,
-  ) => {
-    const found = (host === 'localhost' ? addresses : [host]).map((address) => ({
-      address,
-      family: address === '::1' ? 6 : 4,
-    }))
-    process.nextTick(done, null, found)
-  }) as never)
-  onTestFinished(() => lookup.mockRestore())
-  const { server, url } = await serve('http://localhost:0', {})
-  const headers = { expect: '100-continue', 'content-type': 'application/json' }
-  const failed: string[] = []
-  for (const host of addresses) {
-    const sent = request({ host, port: url.port, method: 'POST', path: '/connectors', headers })
-    await once(sent, 'continue')
-    sent.on('error', () => failed.push(host))
-  }
+it.runIf(hasIpv6Loopback())(
+  'closes the connections to both addresses of localhost on a kill',
+  async () => {
+    const addresses = ['127.0.0.1', '::1']
+    // Not every hosts file has both addresses.
+    const lookup = vi.spyOn(dns, 'lookup').mockImplementation(((
+      host: string,
+      _options: unknown,
+      done: (error: null, found: unknown) => void,
+    ) => {
+      const found = (host === 'localhost' ? addresses : [host]).map((address) => ({
+        address,
+        family: address === '::1' ? 6 : 4,
+      }))
+      process.nextTick(done, null, found)
+    }) as never)
+    onTestFinished(() => lookup.mockRestore())
+    const { server, url } = await serve('http://localhost:0', {})
+    const headers = { expect: '100-continue', 'content-type': 'application/json' }
+    const failed: string[] = []
+    for (const host of addresses) {
+      const sent = request({ host, port: url.port, method: 'POST', path: '/connectors', headers })
+      await once(sent, 'continue')
+      sent.on('error', () => failed.push(host))
+    }
 
-  await server.kill()
+    await server.kill()
 
-  await expect.poll(() => failed.toSorted()).toEqual(addresses)
-})
+    await expect.poll(() => failed.toSorted()).toEqual(addresses)
+  },
+)
 
 it('closes a forwarded request on a kill', async () => {
   const leader = await silentLeader()

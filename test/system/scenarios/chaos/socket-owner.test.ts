@@ -1,19 +1,15 @@
 import { once } from 'node:events'
 import { createServer, type AddressInfo, type Socket } from 'node:net'
-import { networkInterfaces } from 'node:os'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { AppProcess } from '../../../../scenarios/chaos/app/app-process.ts'
 import { findSocketOwner } from '../../../../scenarios/chaos/app/socket-owner.ts'
 import { override } from '../../../support/ports/windows-fs.ts'
-
-const HAS_IPV6 = Object.values(networkInterfaces())
-  .flat()
-  .some((each) => each?.address === '::1')
+import { hasIpv6Loopback } from '../../../support/platform.ts'
 
 describe.skipIf(process.platform === 'win32')('findSocketOwner', () => {
   it.each([
     { host: '127.0.0.1', wrapper: '' },
-    ...(HAS_IPV6 ? [{ host: '::1', wrapper: '' }] : []),
+    ...(hasIpv6Loopback() ? [{ host: '::1', wrapper: '' }] : []),
     ...(process.platform === 'linux' ? [{ host: '127.0.0.1', wrapper: 'setsid' }] : []),
   ])('finds the stopped group of a client: %j', async ({ host, wrapper }) => {
     const server = createServer().listen(0, host)

@@ -2,7 +2,6 @@ import { once } from 'node:events'
 import { createServer, type Server } from 'node:http'
 import { createServer as createHttpsServer } from 'node:https'
 import { Socket, type AddressInfo } from 'node:net'
-import { networkInterfaces } from 'node:os'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { installRoutes } from '../../../../fixture/compose/routes.ts'
 import { generateCertificates } from '../../../../fixture/security/certificates.ts'
@@ -22,6 +21,7 @@ import { BLOCKED, useBrokenNetwork } from '../../../support/ports/broken-network
 import { describeNetwork } from '../../../support/ports/network-contract.ts'
 import { untilInEventLoop as until } from '../../../support/ports/port-contracts.ts'
 import { TEST_CERTIFICATE, TEST_KEY } from '../../../support/ports/test-certificate.ts'
+import { skipWithout } from '../../../support/platform.ts'
 
 const BODY = '{"keys":[]}'
 const ON_READ = { buffer: Buffer.alloc(1), callback: () => true }
@@ -61,11 +61,10 @@ it('follows the routes of a Compose service', async () => {
   expect(createReadingSocket('kafka', ON_READ)).not.toBeNull()
 })
 
-it.for(['kafkette', 'user'] as const)(
+it.each(['kafkette', 'user'] as const)(
   'checks the IPv6 address in the certificate of a %s server',
-  async (owner, { skip }) => {
-    const addresses = Object.values(networkInterfaces()).flat()
-    skip(!addresses.some((each) => each?.address === '::1'), 'needs ::1')
+  async (owner) => {
+    skipWithout('::1')
 
     const getWith = async (key: string, cert: string) => {
       const port = await serve(owner, createHttpsServer({ key, cert }), '::1')

@@ -1,6 +1,6 @@
 import { createPrivateKey } from 'node:crypto'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
-import { networkInterfaces, tmpdir } from 'node:os'
+import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { TLSSocket } from 'node:tls'
 import { afterAll, describe, expect, it, onTestFinished } from 'vitest'
@@ -11,6 +11,7 @@ import type { NodeConnection } from '../../../../src/real/node-connection.ts'
 import { NodeNetwork } from '../../../../src/real/node-network.ts'
 import { clientTls, serverTls } from '../../../../src/real/tls-settings.ts'
 import * as stores from '../../../support/ports/test-certificate.ts'
+import { skipWithout } from '../../../support/platform.ts'
 
 const { TEST_CERTIFICATE, TEST_KEY } = stores
 const KEY = { 'ssl.keystore.key': TEST_KEY, 'ssl.keystore.certificate.chain': TEST_CERTIFICATE }
@@ -135,9 +136,8 @@ describe('a TLS connection', () => {
     await expect(handshake(server, { ...untrusted, ...TRUST })).rejects.toThrow(/closed|ECONNRESET/)
   })
 
-  it('checks an IPv6 address against the certificate', async ({ skip }) => {
-    const addresses = Object.values(networkInterfaces()).flat()
-    skip(!addresses.some((each) => each?.address === '::1'), 'needs ::1')
+  it('checks an IPv6 address against the certificate', async () => {
+    skipWithout('::1')
 
     const { key, cert } = (await generateCertificates([], [])).broker
     const server = { 'ssl.keystore.key': key, 'ssl.keystore.certificate.chain': cert }
