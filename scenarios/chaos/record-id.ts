@@ -1,17 +1,11 @@
 import type { ReadRecord } from '../../fixture/index.ts'
+import type { RecordContent } from '../../platform/history/entries.ts'
 import { tolerateLoss } from '../../src/base/data-loss.ts'
 import { rawJson } from '../../src/base/exact-json.ts'
 import { fitsDouble } from '../../src/base/record-json.ts'
 import type { ProducerHeader } from '../../src/client/index.ts'
 import type { RecordPosition } from './report.ts'
 import type { RecordMatch } from './scenario.ts'
-
-/** The parts of a record that can hold its ID. `ReadRecord` has these fields. */
-export interface RecordContent {
-  readonly keyBytes: Buffer | null
-  readonly bytes: Buffer | null
-  readonly headers: Readonly<Record<string, string | null>>
-}
 
 /** An input or an output. Outside Kafka, `topic` names its source or sink, and `partition` is -1. */
 export interface Item extends RecordContent, RecordPosition {}

@@ -1,6 +1,7 @@
 // What the requests show about the application's client libraries.
 import type { ClientSoftware } from '../report.ts'
-import type { Evidence, ProduceEntry, UnsupportedEntry } from './evidence.ts'
+import type { Evidence } from './evidence.ts'
+import type { ProduceEntry, UnsupportedEntry } from '../../../platform/history/entries.ts'
 import { identifyLibrary } from '../../../fixture/observer/evidence/client-libraries.ts'
 
 export function listClients(events: readonly Evidence[]): readonly ClientSoftware[] {

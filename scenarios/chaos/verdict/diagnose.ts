@@ -1,14 +1,14 @@
 // Infers the likely bug from the requests that involved a record.
 import { ErrorCode, isRetriable } from '../../../src/wire/error-codes.ts'
+import type { EffectEntry } from '../history/evidence.ts'
 import {
   isSamePartition,
   type CommitEntry,
-  type EffectEntry,
   type EndTxnEntry,
   type FetchEntry,
   type ProduceEntry,
   type ResetEntry,
-} from '../history/evidence.ts'
+} from '../../../platform/history/entries.ts'
 import type { Cause } from '../report.ts'
 
 /** The requests that involved one record, each list in order of time. */

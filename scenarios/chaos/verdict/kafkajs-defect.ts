@@ -1,6 +1,7 @@
 // Recognizes defects of kafkajs by their requests.
 import { isFromKafkajs, libraryOf } from '../history/clients.ts'
-import { isSamePartition, type Evidence } from '../history/evidence.ts'
+import type { Evidence } from '../history/evidence.ts'
+import { isSamePartition } from '../../../platform/history/entries.ts'
 import { eventsOf } from '../history/history.ts'
 import { isAcknowledged, isFatal, type RecordHistory } from './diagnose.ts'
 

@@ -1,11 +1,11 @@
 // Finds the partitions in which a stalled application lags, and what its requests show about each.
 import { topicPartitionKey } from '../../../src/base/topic-partition.ts'
+import type { Evidence } from '../history/evidence.ts'
 import {
   isSamePartition,
-  type Evidence,
   type FetchEntry,
   type LastRequestEntry,
-} from '../history/evidence.ts'
+} from '../../../platform/history/entries.ts'
 import { eventsOf } from '../history/history.ts'
 import { groupsOf, hasCommitted, type GroupReading } from '../history/reading.ts'
 import type { LaggingPartition, LastRequest, RecordPosition, StallPattern } from '../report.ts'

@@ -1,5 +1,6 @@
 // Collects what happened around a lost record, from which `diagnoseLoss` infers the cause.
-import { fetchesOf, isSamePartition, type Evidence, type Shutdown } from '../history/evidence.ts'
+import { fetchesOf, type Evidence, type Shutdown } from '../history/evidence.ts'
+import { isSamePartition } from '../../../platform/history/entries.ts'
 import type { RecordPosition } from '../report.ts'
 import { routeKey } from './compare-contents.ts'
 import type { Delivered, Delivery, Missing } from './delivery.ts'

@@ -1,13 +1,12 @@
 // Selects the evidence that involves one record, and describes it.
+import { fetchesOf, type Evidence } from '../history/evidence.ts'
 import {
-  fetchesOf,
   isSamePartition,
-  type Evidence,
   type Outcome,
   type ProduceEntry,
   type RequestEntry,
   type ResetEntry,
-} from '../history/evidence.ts'
+} from '../../../platform/history/entries.ts'
 import { quote } from '../record-id.ts'
 import type { RecordPosition } from '../report.ts'
 import type { Delivered } from './delivery.ts'

@@ -1,7 +1,8 @@
 // Says where the outputs of one expectation are, and how its records are identified.
 import { IDS_PER_RUN } from '../limits.ts'
 import type { Fields } from './record-fields.ts'
-import { describeMatch, idOf, quote, textOf, type Item, type RecordContent } from '../record-id.ts'
+import { describeMatch, idOf, quote, textOf, type Item } from '../record-id.ts'
+import type { RecordContent } from '../../../platform/history/entries.ts'
 import type { Comparison, DeliveryExpectation, SinkExpectation } from '../scenario.ts'
 
 const ID_AS_NUMBER = /(?<!\d)[1-9]\d{7,9}(?!\d)/g

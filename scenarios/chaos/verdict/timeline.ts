@@ -1,5 +1,6 @@
 // Selects the faults and cluster events that belong beside a record's requests.
-import { isSamePartition, type ActionEntry, type Evidence } from '../history/evidence.ts'
+import type { ActionEntry, Evidence } from '../history/evidence.ts'
+import { isSamePartition } from '../../../platform/history/entries.ts'
 import type { FaultReport, TimelineEntry, Violation } from '../report.ts'
 
 const MAX_LINES = 24

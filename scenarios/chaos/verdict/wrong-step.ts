@@ -1,6 +1,7 @@
 // Finds the step of the schedule at which an aggregate went wrong, and what happened in it.
 import { topicPartitionKey } from '../../../src/base/topic-partition.ts'
-import { fetchesOf, isSamePartition, type Evidence, type FetchEntry } from '../history/evidence.ts'
+import { fetchesOf, type Evidence } from '../history/evidence.ts'
+import { isSamePartition, type FetchEntry } from '../../../platform/history/entries.ts'
 import { eventsOf, type History } from '../history/history.ts'
 import { groupsOf, hasCommitted } from '../history/reading.ts'
 import { idOf, type Item } from '../record-id.ts'

@@ -1,7 +1,12 @@
 // Follows the application through its input. It uses the requests, which is cheaper than reading the
 // topics and works while brokers are down, but is not exact enough for a verdict.
 import { topicPartitionKey } from '../../../src/base/topic-partition.ts'
-import type { CommitEntry, EndTxnEntry, Outcome, ProduceEntry } from '../history/evidence.ts'
+import type {
+  CommitEntry,
+  EndTxnEntry,
+  Outcome,
+  ProduceEntry,
+} from '../../../platform/history/entries.ts'
 import type { Outputs } from './outputs.ts'
 import { textOf, type Item } from '../record-id.ts'
 import type { RecordPosition } from '../report.ts'

@@ -16,13 +16,13 @@ import { isMessageSet } from '../../../src/wire/batch-header.ts'
 import { upConvert } from '../../../src/wire/message-conversion.ts'
 import { offsetRangeOf } from '../../../fixture/observer/evidence/response-results.ts'
 import { readBatchHeader, readRecords } from '../../../src/wire/record-batch.ts'
+import type { Evidence } from '../history/evidence.ts'
 import type {
   CommitEntry,
-  Evidence,
   FetchEntry,
   ProduceEntry,
   RequestEntry,
-} from '../history/evidence.ts'
+} from '../../../platform/history/entries.ts'
 import { headerTexts } from '../record-id.ts'
 
 export const EVIDENCE_APIS = [

@@ -1,6 +1,6 @@
 // Records how the application uses each topic, and which of its groups consume it.
 import type { ObservedRequest } from '../../../fixture/index.ts'
-import type { SubscriptionEntry, TopicEntry } from '../history/evidence.ts'
+import type { SubscriptionEntry, TopicEntry } from '../../../platform/history/entries.ts'
 
 /** The requests that matter here, apart from those that carry records. */
 export const TOPIC_APIS = [

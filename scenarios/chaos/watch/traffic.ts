@@ -10,7 +10,8 @@ import { KafketteError } from '../../../src/base/errors.ts'
 import { topicPartitionKey } from '../../../src/base/topic-partition.ts'
 import { describeUnsupported, listClients } from '../history/clients.ts'
 import { CLIENT_APIS, ClientEvidence } from './client-evidence.ts'
-import type { Evidence, RequestEntry } from '../history/evidence.ts'
+import type { Evidence } from '../history/evidence.ts'
+import type { RequestEntry } from '../../../platform/history/entries.ts'
 import {
   EVIDENCE_APIS,
   eventEntry,

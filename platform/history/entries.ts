@@ -1,0 +1,158 @@
+// The entries of a journal: what an application's requests did, in order.
+
+/** The parts of a record that can hold its ID. `ReadRecord` has these fields. */
+export interface RecordContent {
+  readonly keyBytes: Buffer | null
+  readonly bytes: Buffer | null
+  readonly headers: Readonly<Record<string, string | null>>
+}
+
+interface PartitionEntry {
+  readonly atMs: number
+  readonly topic: string
+  readonly partition: number
+}
+
+/** How far a request got. */
+export interface Outcome {
+  /** Null until the broker has responded; `NONE` for success. */
+  error: string | null
+  /** When the broker responded. */
+  respondedMs?: number
+  /** Whether the application was sent that response. */
+  isDelivered: boolean
+  /** In a simulation, the line that sent the request, such as `billing.ts:41`. */
+  site?: string
+}
+
+/** A Fetch response with the input records from offset `from` to offset `to`, inclusive. */
+export interface FetchEntry extends PartitionEntry {
+  readonly kind: 'fetch'
+  readonly clientId?: string | null
+  readonly from: number
+  readonly to: number
+  readonly isReadCommitted: boolean
+  /** A share group's isolation level is a group config, which the request does not show. */
+  readonly isShare?: boolean
+}
+
+export interface ProduceEntry extends PartitionEntry, Outcome {
+  readonly kind: 'produce'
+  readonly clientId?: string | null
+  readonly broker: number
+  readonly acks: number
+  readonly producerId: number
+  readonly isTransactional: boolean
+  readonly records: readonly RecordContent[]
+  baseOffset: number
+}
+
+export interface CommitEntry extends PartitionEntry, Outcome {
+  readonly kind: 'commit'
+  readonly group: string
+  /** The offset that follows the committed records. */
+  readonly offset: number
+  /** For a share group's acknowledgement, the first of those records. */
+  readonly from?: number
+  readonly isTransactional: boolean
+  /** In a transaction: its producer, and whether the request lacks the group's generation. */
+  readonly producerId?: number
+  readonly isUnfenced?: boolean
+}
+
+export interface EndTxnEntry extends Outcome {
+  readonly kind: 'end-txn'
+  readonly atMs: number
+  readonly producerId: number
+  readonly isCommit: boolean
+}
+
+/** A leader election or a truncation. */
+export interface LogEntry extends PartitionEntry {
+  readonly kind: 'log'
+  /** For an election, the new leader, or -1. */
+  readonly leader?: number
+  /** For a truncation, the broker and the number of records that it removed. */
+  readonly truncated?: { readonly broker: number; readonly records: number }
+  readonly text: string
+}
+
+/** The first request that uses a topic in this way. */
+export interface TopicEntry {
+  readonly kind: 'topic'
+  readonly atMs: number
+  readonly topic: string
+  readonly use: 'create' | 'produce' | 'fetch' | 'list-offsets'
+}
+
+/** An OffsetFetch request, with which a group begins to consume a topic. */
+export interface SubscriptionEntry {
+  readonly kind: 'subscription'
+  readonly atMs: number
+  readonly group: string
+  readonly topic: string
+}
+
+/** A client's first request of this API. ApiVersions names the software from version 3 (KIP-511). */
+export interface ClientEntry {
+  readonly kind: 'client'
+  readonly atMs: number
+  readonly clientId: string | null
+  readonly api: 'ApiVersions' | 'Metadata'
+  readonly requestVersion: number
+  readonly software: { readonly name: string; readonly version: string } | null
+}
+
+/** The first request of an API version for which a broker closed the connection. */
+export interface UnsupportedEntry {
+  readonly kind: 'unsupported'
+  readonly atMs: number
+  readonly api: string
+  readonly version: number
+  readonly reason: string
+}
+
+/** A consumer without a valid offset begins to fetch at `offset`, the end of the partition. */
+export interface ResetEntry extends PartitionEntry {
+  readonly kind: 'reset'
+  readonly offset: number
+}
+
+/**
+ * A client's latest request of one API for one partition. The entry is added at the first request, and
+ * changes in place until a timeout or a crash loop, so that a request loop takes no memory.
+ */
+export interface LastRequestEntry {
+  readonly kind: 'last-request'
+  readonly atMs: number
+  readonly api: string
+  readonly clientId: string | null
+  readonly group: string | null
+  /** Null, with partition -1, if the request has no partitions. */
+  readonly topic: string | null
+  readonly partition: number
+  /** The offset of a Fetch request. */
+  offset: number | null
+  lastMs: number
+  /** The error of the last response, or `NONE`, and how many responses in a row had it at this offset. */
+  result: string | null
+  count: number
+  isPending: boolean
+}
+
+export type RequestEntry = FetchEntry | ProduceEntry | CommitEntry | EndTxnEntry
+export type JournalEntry =
+  | RequestEntry
+  | TopicEntry
+  | SubscriptionEntry
+  | ClientEntry
+  | UnsupportedEntry
+  | ResetEntry
+  | LastRequestEntry
+  | LogEntry
+
+type InPartition = Pick<LastRequestEntry, 'topic' | 'partition'>
+
+export function isSamePartition(a: InPartition, b: InPartition): boolean {
+  return a.topic === b.topic && a.partition === b.partition
+}
