@@ -1,17 +1,9 @@
 import { JavaPattern } from '../src/base/patterns/java-pattern.ts'
 import { catchPatternError, PatternError } from '../src/base/patterns/pattern-error.ts'
+import { isInternalTopic } from '../src/base/topic-name.ts'
 import { ToolError } from './tool-errors.ts'
 
-const INTERNAL_TOPICS: ReadonlySet<string> = new Set([
-  '__consumer_offsets',
-  '__transaction_state',
-  '__share_group_state',
-])
 const MAX_NAME_LENGTH = 249
-
-export function isInternalTopic(name: string): boolean {
-  return INTERNAL_TOPICS.has(name)
-}
 
 /**
  * Kafka's TopicFilter.IncludeList: a pattern that must match the entire name, in which a comma

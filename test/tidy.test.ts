@@ -265,9 +265,9 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   'platform/monitor/http': [...CORE, 'src/real', 'platform/monitor'],
   'fixture/observer': ['src/base', 'src/ports', 'broker/index.ts'],
   'fixture/observer/messages': [...CORE, 'fixture/observer'],
-  'fixture/observer/evidence': CORE,
+  'fixture/observer/evidence': [...CORE, 'fixture/observer/model'],
   'fixture/observer/ledger': [...CORE, 'broker/index.ts', 'fixture/observer'],
-  'fixture/observer/model': [],
+  'fixture/observer/model': ['fixture/observer/evidence'],
   'fixture/dashboard/records': [
     ...CORE,
     'src/client',
@@ -325,7 +325,7 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
     ...CONNECT_ENTRIES,
   ],
   // The browser shares only these files with the server.
-  'teaching/dashboard': ['fixture/observer/model'],
+  'teaching/dashboard': ['fixture/observer/model', 'fixture/observer/evidence'],
   'fixture/launch': ['src'],
   'scenarios/chaos': [
     'src',

@@ -1,7 +1,8 @@
+import { isInternalTopic } from '../../src/base/topic-name.ts'
 import type { TopicPartition } from '../../src/base/topic-partition.ts'
 import { requireInt } from '../java-values.ts'
 import { ToolError } from '../tool-errors.ts'
-import { isInternalTopic, topicFilter } from '../topic-filter.ts'
+import { topicFilter } from '../topic-filter.ts'
 
 const RULE = /^([^:,]*)(?::(?:([0-9]*)|(?:([0-9]*)-([0-9]*))))?$/
 

@@ -1,7 +1,8 @@
+import { isInternalTopic } from '../../src/base/topic-name.ts'
 import type { Admin } from '../../src/client/index.ts'
 import type { ParsedOptions } from '../options/option-parser.ts'
 import { withCallName, ToolError } from '../tool-errors.ts'
-import { isInternalTopic, topicFilter } from '../topic-filter.ts'
+import { topicFilter } from '../topic-filter.ts'
 
 /** The topics selected by `--topic` and `--exclude-internal`, sorted by name. */
 export async function findTopics(admin: Admin, options: ParsedOptions): Promise<readonly string[]> {

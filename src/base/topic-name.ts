@@ -1,6 +1,21 @@
 const MAX_LENGTH = 249
 const LEGAL_CHARACTERS = /^[a-zA-Z0-9._-]+$/
 
+export const OFFSETS_TOPIC = '__consumer_offsets'
+export const TRANSACTION_STATE_TOPIC = '__transaction_state'
+export const SHARE_GROUP_STATE_TOPIC = '__share_group_state'
+
+const INTERNAL_TOPICS: ReadonlySet<string> = new Set([
+  OFFSETS_TOPIC,
+  TRANSACTION_STATE_TOPIC,
+  SHARE_GROUP_STATE_TOPIC,
+])
+
+/** Topics that belong to the brokers; clients may read them but not write. */
+export function isInternalTopic(name: string): boolean {
+  return INTERNAL_TOPICS.has(name)
+}
+
 export function isLegalTopicName(name: string): boolean {
   return reasonOf(name) === null
 }

@@ -1,5 +1,5 @@
 import { ReceivedRecords, withClients } from '../../../fixture/observer/client-records.ts'
-import { isInternal } from '../../../fixture/observer/cluster-observer.ts'
+import { isInternal } from '../../../fixture/observer/evidence/service-topics.ts'
 import type { Frame, PartitionState } from '../../../fixture/observer/model/frame.ts'
 import type { ClientState } from '../../../fixture/observer/model/traffic.ts'
 import type { IsolationLevel } from '../../../src/client/index.ts'

@@ -1,4 +1,4 @@
-import { shorten } from '../../../fixture/observer/event-feed.ts'
+import { shorten } from '../../../fixture/observer/evidence/shorten.ts'
 import type { FaultState } from '../../../fixture/observer/model/frame.ts'
 import type { LessonProgress, LessonState } from '../../../fixture/observer/model/lesson-state.ts'
 import { ConfigError, hasErrorCode, messageOf } from '../../../src/base/errors.ts'

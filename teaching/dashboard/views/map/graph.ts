@@ -1,8 +1,5 @@
-import type {
-  Application,
-  ClientError,
-  Flow,
-} from '../../../../fixture/observer/model/application.ts'
+import type { ClientError } from '../../../../fixture/observer/evidence/traffic-counts.ts'
+import type { Application, Flow } from '../../../../fixture/observer/model/application.ts'
 import type { Frame, GroupState, PartitionState } from '../../../../fixture/observer/model/frame.ts'
 import { connectorService, ServiceIndex, topicOf, type Service } from './services.ts'
 

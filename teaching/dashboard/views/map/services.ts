@@ -1,8 +1,8 @@
 // Decides which clients and groups form one service. See design decision 0043.
+import type { GroupLink } from '../../../../fixture/observer/evidence/traffic-counts.ts'
 import type {
   Application,
   Flow,
-  GroupLink,
   MappedConnector,
 } from '../../../../fixture/observer/model/application.ts'
 import type { GroupState } from '../../../../fixture/observer/model/frame.ts'

@@ -1,9 +1,11 @@
 import { describe, expect, it } from 'vitest'
 import type {
-  Application,
   ClientError,
-  Flow,
   GroupLink,
+} from '../../../../../fixture/observer/evidence/traffic-counts.ts'
+import type {
+  Application,
+  Flow,
   MappedConnector,
 } from '../../../../../fixture/observer/model/application.ts'
 import type { GroupState } from '../../../../../fixture/observer/model/frame.ts'
