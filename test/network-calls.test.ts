@@ -5,7 +5,8 @@ import { expect, it } from 'vitest'
 import { listFiles } from './support/repository-files.ts'
 
 /** The bundled connectors are left out, because a test may mock their external systems. */
-const RUNS_IN_TESTS = /^(src|platform|fixture|scenarios\/chaos|connect(?!\/bundled|\/built-in))\//
+const RUNS_IN_TESTS =
+  /^(src|platform|fixture|dashboard(?!\/app)|scenarios\/chaos|connect(?!\/bundled|\/built-in))\//
 
 const NETWORK_CALLS = [
   // A method named `fetch` is declared at the start of a line.
@@ -17,8 +18,8 @@ const NETWORK_CALLS = [
 ]
 
 const EXCEPTIONS = {
+  'dashboard/server/login-page.ts': 'runs in a browser',
   'fixture/brokers/broker-child.ts': 'opens a pipe',
-  'fixture/dashboard/login-page.ts': 'runs in a browser',
   'fixture/test-failures/vitest-setup-file.ts': 'only loads node:http',
   'scenarios/chaos/connect/systems/storage-systems.ts': "reads a connector's external system",
   'scenarios/chaos/faults/schedule-2.ts': 'has its own function named fetch',

@@ -17,6 +17,7 @@ const TOP_LEVEL = [
   ['broker', 'platform'],
   ['connect'],
   ['fixture'],
+  ['dashboard'],
   ['scenarios'],
   ['teaching', 'bench'],
   ['cli'],
@@ -25,13 +26,7 @@ const TOP_LEVEL = [
 ]
 
 /** Components inside another component's folder. A rule that names the parent does not cover them. */
-const NESTED = [
-  'connect/bundled',
-  'connect/mirror',
-  'fixture/compose',
-  'fixture/launch',
-  'fixture/observer',
-]
+const NESTED = ['connect/bundled', 'connect/mirror', 'fixture/compose', 'fixture/launch']
 
 /** The same rule for the components. */
 const LAYERS = [
@@ -39,15 +34,18 @@ const LAYERS = [
   ['broker', 'connect', 'platform/registry', 'platform/monitor'],
   ['connect/mirror', 'platform/streams'],
   ['connect/bundled'],
-  ['fixture/observer'],
+  ['platform/history'],
+  ['dashboard/model'],
+  ['dashboard/frames'],
   ['scenarios/simulator', 'scenarios/sandbox', 'fixture/launch/process'],
   ['fixture/launch/apache-kafka'],
   ['fixture/launch'],
   ['fixture'],
-  ['teaching/dashboard'],
+  ['dashboard/server', 'dashboard/app'],
+  ['dashboard/trace'],
   ['scenarios/chaos', 'scenarios/campaigns', 'fixture/compose'],
   ['scenarios/catalogue', 'teaching/lessons', 'bench'],
-  ['teaching/playground'],
+  ['teaching/playground', 'teaching/app'],
   ['cli'],
   ['tools'],
   ['test', 'examples'],
@@ -84,8 +82,7 @@ const FIXTURE_LAYERS = [
   ['diagnosis'],
   ['cluster', 'test-failures'],
   ['control', 'mirror'],
-  ['dashboard', 'metrics'],
-  ['trace'],
+  ['metrics'],
   ['start-cluster.ts', 'deprecated-types.ts'],
   ['runners', 'index.ts', 'internal.ts'],
 ].map((row) => row.map((name) => `fixture/${name}`))
@@ -120,7 +117,31 @@ const FIXTURE_ENTRIES = new Set([
   'fixture/base/caller-language.ts',
   'fixture/base/caller-names.ts',
 ])
-const SIMULATOR = [...CORE, 'src/client', 'src/sim', 'fixture/observer', 'scenarios/simulator']
+/** Loads the dashboard and the trace recorder on demand. No other file imports upward. */
+const COMPOSITION_ROOT = 'fixture/start-cluster.ts'
+/** The browser shares only these files with the server. */
+const MODEL = [
+  'dashboard/model',
+  'platform/history/traffic.ts',
+  'platform/history/traffic-counts.ts',
+]
+const FRAMES = ['platform/history', 'dashboard/model', 'dashboard/frames']
+const DASHBOARD = [...FRAMES, 'dashboard/server']
+const DASHBOARD_SERVER = [
+  'src/base',
+  'src/ports',
+  'src/real',
+  'src/client',
+  'broker/index.ts',
+  'platform/monitor/index.ts',
+  'platform/registry',
+  'connect/bundled/index.ts',
+  'connect/check/index.ts',
+  'connect/config/config-infos.ts',
+  'fixture',
+  ...DASHBOARD,
+]
+const SIMULATOR = [...CORE, 'src/client', 'src/sim', ...FRAMES, 'scenarios/simulator']
 
 /** Further limits on a folder's or file's external imports. The longest matching key applies. */
 const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
@@ -263,22 +284,25 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   'connect/bundled/testing.ts': ['connect/bundled', 'connect/testing/index.ts'],
   'platform/monitor': [...CORE, 'src/client'],
   'platform/monitor/http': [...CORE, 'src/real', 'platform/monitor'],
-  'fixture/observer': ['src/base', 'src/ports', 'broker/index.ts'],
-  'fixture/observer/messages': [...CORE, 'fixture/observer'],
-  'fixture/observer/evidence': [...CORE, 'fixture/observer/model'],
-  'fixture/observer/ledger': [...CORE, 'broker/index.ts', 'fixture/observer'],
-  'fixture/observer/model': ['fixture/observer/evidence'],
-  'fixture/dashboard/records': [
+  'platform/history': CORE,
+  'dashboard/model': MODEL,
+  'dashboard/frames': ['src/base', 'src/ports', 'broker/index.ts', ...FRAMES],
+  'dashboard/frames/ledger': [...CORE, 'broker/index.ts', ...FRAMES],
+  'dashboard/server': DASHBOARD_SERVER,
+  'dashboard/server/records': [
     ...CORE,
     'src/client',
     'src/real',
     'broker/index.ts',
     'fixture',
-    'fixture/observer/model',
+    ...DASHBOARD,
     'platform/registry/client',
     'platform/registry/formats',
   ],
-  'fixture/trace/log-files.ts': [...CORE, 'fixture/trace', 'fixture/observer/model'],
+  'dashboard/trace': [...DASHBOARD_SERVER, 'src/sim'],
+  'dashboard/trace/log-files.ts': [...CORE, 'dashboard/trace', ...MODEL],
+  'dashboard/app': MODEL,
+  'teaching/app': [...MODEL, 'dashboard/app'],
   'scenarios/simulator': [...SIMULATOR, 'broker/index.ts', 'connect/index.ts'],
   'scenarios/simulator/plan': ['src/base', 'scenarios/simulator/invariants.ts'],
   'scenarios/simulator/history': [],
@@ -316,7 +340,7 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
     'broker/index.ts',
     'broker/config/config.ts',
     'platform/monitor/index.ts',
-    'fixture/observer',
+    'platform/history',
     'platform/registry',
     'connect/mirror',
     'connect/bundled',
@@ -324,12 +348,10 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
     'fixture/launch/apache-kafka',
     ...CONNECT_ENTRIES,
   ],
-  // The browser shares only these files with the server.
-  'teaching/dashboard': ['fixture/observer/model', 'fixture/observer/evidence'],
   'fixture/launch': ['src'],
   'scenarios/chaos': [
     'src',
-    'fixture/observer',
+    ...DASHBOARD,
     'scenarios/simulator/plan',
     'scenarios/simulator/shrink/subsets.ts',
     'fixture',
@@ -365,14 +387,19 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
     'broker/index.ts',
     'fixture',
     'fixture/launch',
-    'fixture/observer',
+    ...DASHBOARD,
     'scenarios/simulator',
     'scenarios/sandbox',
     'scenarios/chaos',
   ],
   // The sandbox knows nothing about Kafka.
   'scenarios/sandbox': ['src/base', 'src/ports', 'src/real/remove-files.ts', 'src/sim'],
-  'scenarios/campaigns': ['src', 'scenarios/sandbox', 'scenarios/simulator', 'fixture'],
+  'scenarios/campaigns': [
+    'src',
+    'scenarios/sandbox',
+    'scenarios/simulator',
+    'dashboard/server/replay',
+  ],
   'fixture/compose': [
     'src',
     'fixture',
@@ -384,7 +411,7 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   'scenarios/catalogue': [
     'src',
     'platform/streams',
-    'fixture/observer',
+    ...DASHBOARD,
     'scenarios/simulator',
     'fixture',
     'fixture/launch',
@@ -394,7 +421,7 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   'scenarios/catalogue/real': [
     'src',
     'broker/index.ts',
-    'fixture/observer',
+    ...DASHBOARD,
     'scenarios/simulator',
     'fixture',
     'fixture/launch',
@@ -404,7 +431,7 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
     'platform/streams',
     'platform/registry/client',
     'platform/registry/formats',
-    'fixture/observer',
+    ...DASHBOARD,
     'fixture',
   ],
   // Only dump-log decodes bytes itself; the other tools use the client.
@@ -424,7 +451,8 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
     'fixture/compose',
     'scenarios/catalogue',
     'teaching/lessons',
-    'fixture/observer/model',
+    'dashboard/model',
+    'dashboard/server/replay',
     'teaching/playground/page',
     'scenarios/simulator/invariants.ts',
     'connect/check/index.ts',
@@ -453,6 +481,8 @@ const EDGES = [
   'platform/streams',
   'connect/bundled',
   'fixture',
+  'dashboard/server',
+  'dashboard/trace',
   'cli',
   'connect/rest',
   'connect/built-in',
@@ -491,6 +521,9 @@ const imports = [...sources].flatMap(([file, text]) =>
 const fileImports = imports.flatMap(([file, target]) =>
   filesOf(file, target).map((each) => [file, each] as const),
 )
+const layeredImports = fileImports.filter(
+  ([file, target]) => !(file === COMPOSITION_ROOT && isIn(target, 'dashboard')),
+)
 
 describe('tidy', () => {
   it('puts every file in a layer', () => {
@@ -502,7 +535,7 @@ describe('tidy', () => {
   })
 
   it('imports only from lower top-level folders', () => {
-    const wrong = fileImports.filter(([file, target]) =>
+    const wrong = layeredImports.filter(([file, target]) =>
       pointsUpward(file.split('/')[0]!, target.split('/')[0]!, TOP_LEVEL),
     )
     expect(wrong).toEqual([])
@@ -511,13 +544,18 @@ describe('tidy', () => {
   it.each(Object.entries({ component: LAYERS, ...INNER_LAYERS }))(
     'imports only from lower %s layers',
     (_, layers) => {
-      const wrong = fileImports.filter(([file, target]) => pointsUpward(file, target, layers))
+      const wrong = layeredImports.filter(([file, target]) => pointsUpward(file, target, layers))
       expect(wrong).toEqual([])
     },
   )
 
+  it('imports the dashboard into the composition root only lazily or as types', () => {
+    const eager = /^(?:import|export) (?!type )[^'(]*'\.\.\/dashboard\/.*/gm
+    expect(sources.get(COMPOSITION_ROOT)!.match(eager)).toBeNull()
+  })
+
   it("follows each folder's import rule", () => {
-    const wrong = fileImports.filter(([file, target]) => {
+    const wrong = layeredImports.filter(([file, target]) => {
       const [folder] = Object.keys(MAY_IMPORT)
         .filter((name) => isIn(file, name))
         .sort((a, b) => b.length - a.length)
@@ -532,7 +570,7 @@ describe('tidy', () => {
       ([file, target]) =>
         isIn(target, 'fixture') &&
         !FIXTURE_ENTRIES.has(target) &&
-        !['fixture', 'tools', 'test'].some((folder) => isIn(file, folder)),
+        !['fixture', 'dashboard', 'tools', 'test'].some((folder) => isIn(file, folder)),
     )
     expect(wrong).toEqual([])
   })
@@ -563,7 +601,8 @@ describe('tidy', () => {
   it('imports no Node module at all in the folders that also run in a browser', () => {
     const wrong = imports.filter(
       ([file, target]) =>
-        (isIn(file, 'scenarios/simulator') || isIn(file, 'fixture/observer')) && isBuiltin(target),
+        ['scenarios/simulator', ...FRAMES].some((folder) => isIn(file, folder)) &&
+        isBuiltin(target),
     )
     expect(wrong).toEqual([])
   })

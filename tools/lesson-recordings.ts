@@ -1,16 +1,16 @@
 // Runs the lessons that need Node, and writes the recordings that the playground plays instead.
 import { writeFileSync } from 'node:fs'
-import { ClusterSource } from '../fixture/dashboard/cluster-source.ts'
+import { ClusterSource } from '../dashboard/server/cluster-source.ts'
 import type { Lesson } from '../teaching/lessons/api/lesson.ts'
 import { listSettings, type Configs } from '../teaching/lessons/api/settings.ts'
 import { NODE_LESSONS } from '../teaching/lessons/node/node-lessons.ts'
 import type { LessonRunner } from '../teaching/lessons/runner/lesson-runner.ts'
 import { LiveLessons } from '../teaching/lessons/runner/live-lessons.ts'
 import { startLessonCluster } from '../teaching/lessons/runner/start-demo.ts'
-import type { Exhibit } from '../fixture/observer/model/exhibit.ts'
-import { applyPatch, EMPTY_FRAME } from '../fixture/observer/model/frame-patch.ts'
-import type { LessonProgress } from '../fixture/observer/model/lesson-state.ts'
-import type { Recording } from '../fixture/observer/model/recording.ts'
+import type { Exhibit } from '../dashboard/model/exhibit.ts'
+import { applyPatch, EMPTY_FRAME } from '../dashboard/model/frame-patch.ts'
+import type { LessonProgress } from '../dashboard/model/lesson-state.ts'
+import type { Recording } from '../dashboard/model/recording.ts'
 import { deltaOf } from '../teaching/playground/lessons/json-delta.ts'
 import type {
   LessonRecording,

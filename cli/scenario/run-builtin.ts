@@ -1,12 +1,12 @@
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import type { RunViewer } from '../../dashboard/server/replay/run-viewer.ts'
 import {
   formatTestCases,
   toControlCase,
   type TestCase,
 } from '../../scenarios/chaos/report-junit.ts'
 import { formatControl } from '../../scenarios/chaos/report-text.ts'
-import type { RunViewer } from '../../fixture/internal.ts'
 import { SCENARIOS } from '../../scenarios/catalogue/catalogue.ts'
 import { jittered } from '../../scenarios/catalogue/lib/jitter.ts'
 import { listJson, listText } from '../../scenarios/catalogue/lib/list.ts'

@@ -1,4 +1,5 @@
 import * as v from 'valibot'
+import type { RunViewer } from '../../dashboard/server/replay/run-viewer.ts'
 import {
   array,
   assertValid,
@@ -8,7 +9,6 @@ import {
   nonEmptyString,
   object,
 } from '../simulator/plan/schema.ts'
-import { lazy, type RunViewer } from '../../fixture/internal.ts'
 import { parseDurationMs, type Duration } from '../../src/base/duration.ts'
 import { present } from '../../src/base/assert.ts'
 import { ConfigError, KafketteError } from '../../src/base/errors.ts'
@@ -135,7 +135,7 @@ export async function assertScenario<State = unknown>(
 
 /** @internal */
 export async function createViewer(path: string): Promise<RunViewer> {
-  const { RunViewer } = await lazy.runViewer()
+  const { RunViewer } = await import('../../dashboard/server/replay/run-viewer.ts')
   return new RunViewer({ file: { path, option: 'options.html' } })
 }
 

@@ -8,7 +8,7 @@ import {
   type Herder,
   type Properties,
 } from '../../connect/index.ts'
-import type { WorkerState } from '../../fixture/observer/model/frame.ts'
+import type { WorkerState } from '../../dashboard/model/frame.ts'
 import {
   reportOf,
   runningTasks,

@@ -1,12 +1,12 @@
-import { diffFrames, EMPTY_FRAME } from '../../fixture/observer/model/frame-patch.ts'
+import { diffFrames, EMPTY_FRAME } from '../../dashboard/model/frame-patch.ts'
 import type {
   Action,
   Catalogue,
   PlaygroundApi,
   Setup,
   Update,
-} from '../../fixture/observer/model/playground.ts'
-import type { MessageDetail } from '../../fixture/observer/model/traffic.ts'
+} from '../../dashboard/model/playground.ts'
+import type { MessageDetail } from '../../platform/history/traffic.ts'
 import { ConfigError } from '../../src/base/errors.ts'
 import { activityFactory, listActivities, type PlaygroundOptions } from './activities.ts'
 import { assertLinkable, decodeLink, encodeLink, MAX_TIME_US, type RunSpec } from './link.ts'

@@ -1,4 +1,4 @@
-import { RunFeed } from '../../fixture/observer/run-feed.ts'
+import { RunFeed } from '../../dashboard/frames/run-feed.ts'
 import { SimBackend } from '../../scenarios/simulator/cluster/sim-backend.ts'
 import { History } from '../../scenarios/simulator/history/history.ts'
 import type { ClusterPlan, Plan } from '../../scenarios/simulator/plan/plan.ts'

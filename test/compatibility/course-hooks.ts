@@ -1,6 +1,6 @@
 // Runs the hooks that store a student's progress. Their types are repeated here, because importing
 // Preact's would add the DOM's globals to every file of this TypeScript project.
-import type { LessonState, LessonSummary } from '../../fixture/observer/model/lesson-state.ts'
+import type { LessonState, LessonSummary } from '../../dashboard/model/lesson-state.ts'
 
 interface Course {
   readonly lessons: readonly LessonSummary[]
@@ -16,8 +16,8 @@ interface CourseHooks {
 
 const MODULES = [
   'node_modules/preact/dist/preact.mjs',
-  'teaching/dashboard/lessons/completed.ts',
-  'teaching/dashboard/lessons/use-course.ts',
+  'teaching/app/lessons/completed.ts',
+  'teaching/app/lessons/use-course.ts',
 ]
 
 /** `load` imports a file of a checkout. */

@@ -15,6 +15,9 @@ const ADDED_FOLDERS = /^(platform|teaching|scenarios(?=\/(chaos|simulator)))\/|c
 
 /** Imports a source file of the release by its current path. */
 export function load(file: string): Promise<unknown> {
-  const path = existsSync(join(release, file)) ? file : file.replace(ADDED_FOLDERS, '')
+  const older = file.replace('teaching/app/', 'teaching/dashboard/')
+  const path =
+    [file, older].find((each) => existsSync(join(release, each))) ??
+    older.replace(ADDED_FOLDERS, '')
   return import(pathToFileURL(join(release, path)).href)
 }

@@ -66,7 +66,8 @@ describe('a default cluster', CORE, () => {
   })
 
   it('loads no connector, Streams, chaos runner, lesson or command', () => {
-    const component = /^(connect\/(bundled|check)|platform\/streams|scenarios|teaching|bench|cli)\//
+    const component =
+      /^(connect\/(bundled|check)|platform\/streams|dashboard|scenarios|teaching|bench|cli)\//
     expect(loaded.modules.filter(({ path }) => component.test(path))).toEqual([])
   })
 

@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs'
 import { gunzipSync } from 'node:zlib'
-import { applyPatch, EMPTY_FRAME } from '../../fixture/observer/model/frame-patch.ts'
-import { PAGE_DATA_ID, type PageData } from '../../fixture/observer/model/page-data.ts'
-import type { Recording } from '../../fixture/observer/model/recording.ts'
+import { applyPatch, EMPTY_FRAME } from '../../dashboard/model/frame-patch.ts'
+import { PAGE_DATA_ID, type PageData } from '../../dashboard/model/page-data.ts'
+import type { Recording } from '../../dashboard/model/recording.ts'
 
 export function unpack(recording: Recording) {
   let frame = EMPTY_FRAME

@@ -2,7 +2,7 @@
 import { Kafka, logLevel } from 'kafkajs'
 import { describe, expect, it } from 'vitest'
 import { startCluster, type Cluster } from '../../fixture/index.ts'
-import { carriedRecords } from '../../fixture/observer/messages/carried-records.ts'
+import { carriedRecords } from '../../platform/history/messages/carried-records.ts'
 import { fetchEntries, requestEntries } from '../../scenarios/chaos/watch/request-evidence.ts'
 import { ErrorCode } from '../../src/wire/error-codes.ts'
 import { offsetCommitApi } from '../../src/wire/messages/08-offset-commit.ts'

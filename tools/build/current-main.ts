@@ -10,6 +10,7 @@ const SOURCES = [
   'platform',
   'connect',
   'fixture',
+  'dashboard',
   'scenarios',
   'teaching',
   'bench',

@@ -9,8 +9,15 @@ import { bundleWorker } from './page-worker.ts'
 import type { SourceMapWriter } from './source-maps.ts'
 
 const CHART_STYLE = 'node_modules/uplot/dist/uPlot.min.css'
-/** The shared sheets come first. */
-const STYLES = ['teaching/dashboard/styles/*.css', 'teaching/dashboard/**/*.css']
+/** In the order of the cascade: the shared sheets come first. */
+const STYLES = [
+  'dashboard/app/styles/*.css',
+  'dashboard/app/components/*.css',
+  'teaching/app/lessons/*.css',
+  'dashboard/app/{messages,panels}/*.css',
+  'teaching/app/**/*.css',
+  'dashboard/app/**/*.css',
+]
 
 /** Writes the scripts, styles and notices that the pages inline. Returns the bundled modules. */
 export async function writeDashboard(maps?: SourceMapWriter): Promise<readonly string[]> {
@@ -45,10 +52,10 @@ export async function writeDashboard(maps?: SourceMapWriter): Promise<readonly s
 
 async function bundleApplication(maps: SourceMapWriter | undefined): Promise<OutputChunk> {
   const { output } = await build({
-    input: 'teaching/dashboard/main.tsx',
+    input: 'teaching/app/main.tsx',
     cwd: ROOT,
     platform: 'browser',
-    tsconfig: 'teaching/dashboard/tsconfig.json',
+    tsconfig: 'teaching/app/tsconfig.json',
     write: false,
     output: { ...maps?.outputOptions, format: 'esm', minify: true, comments: false },
   })

@@ -27,7 +27,7 @@ const CACHED_SOURCES = [
   'connect/bundled/storage/formats/*.ts',
   'platform/registry/{client/mock-registry,formats/*/*-schema}.ts',
   // With traces on, every cluster loads this at its start.
-  'fixture/trace/trace-recorder.ts',
+  'dashboard/trace/trace-recorder.ts',
 ]
 
 /** Bundles the sources into `dist` with every pass. Returns the bundler's chunks. */

@@ -103,8 +103,7 @@ async function runOne(
   command: (observer?: RunObserver) => Promise<boolean>,
 ): Promise<number> {
   if (html === undefined) return (await command()) ? 0 : FAILED
-  const { lazy } = await import('../../../fixture/internal.ts')
-  const { RunViewer } = await lazy.runViewer()
+  const { RunViewer } = await import('../../../dashboard/server/replay/run-viewer.ts')
   const { SimRecording } = await import('../../simulator/replay/sim-recording.ts')
   const viewer = new RunViewer({ file: { path: html, option: '--html' } })
   const hasPassed = await command(new SimRecording(viewer))

@@ -1,21 +1,14 @@
 import type { NodeStatus, TopicStatus } from '../../../broker/index.ts'
-import {
-  lazy,
-  NodeReader,
-  processStateOf,
-  type LiveMessages,
-  type TimedSource,
-} from '../../../fixture/internal.ts'
-import type { NodeSample } from '../../../fixture/observer/node-sample.ts'
-import type { Frame } from '../../../fixture/observer/model/frame.ts'
-import { hasExited } from '../../../fixture/observer/model/process-state.ts'
-import type {
-  ClientState,
-  CutState,
-  MessageDetail,
-} from '../../../fixture/observer/model/traffic.ts'
-import type { Recorder } from '../../../fixture/observer/recorder.ts'
-import type { RunFeed } from '../../../fixture/observer/run-feed.ts'
+import { processStateOf } from '../../../dashboard/server/fault-list.ts'
+import type { LiveMessages } from '../../../dashboard/server/live-messages.ts'
+import type { TimedSource } from '../../../dashboard/server/replay/run-viewer.ts'
+import { NodeReader } from '../../../fixture/internal.ts'
+import type { NodeSample } from '../../../dashboard/frames/node-sample.ts'
+import type { Frame } from '../../../dashboard/model/frame.ts'
+import { hasExited } from '../../../dashboard/model/process-state.ts'
+import type { ClientState, CutState, MessageDetail } from '../../../platform/history/traffic.ts'
+import type { Recorder } from '../../../dashboard/frames/recorder.ts'
+import type { RunFeed } from '../../../dashboard/frames/run-feed.ts'
 import { PlanObserver } from '../../simulator/replay/plan-observer.ts'
 import { CLIENT_ID, type ClusterSnapshot, type WatchedPartition } from './cluster-watch.ts'
 import type { ProcessBackend } from './process-backend.ts'
@@ -71,7 +64,7 @@ export class BackendSource implements TimedSource {
   async frame(): Promise<Frame> {
     if (this.#backend.mode === 'kafka') return this.#frameFromMetadata()
     const { nodes } = this.#backend
-    const { LiveMessages: Messages } = await lazy.liveMessages()
+    const { LiveMessages: Messages } = await import('../../../dashboard/server/live-messages.ts')
     const messages = (this.#messages ??= new Messages(() => nodes, HARNESS_CLIENTS))
     await messages.collect()
     const statuses = await Promise.all(nodes.map((node) => this.#statuses.read(node)))

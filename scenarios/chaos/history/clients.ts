@@ -2,7 +2,7 @@
 import type { ClientSoftware } from '../report.ts'
 import type { Evidence } from './evidence.ts'
 import type { ProduceEntry, UnsupportedEntry } from '../../../platform/history/entries.ts'
-import { identifyLibrary } from '../../../fixture/observer/evidence/client-libraries.ts'
+import { identifyLibrary } from '../../../platform/history/client-libraries.ts'
 
 export function listClients(events: readonly Evidence[]): readonly ClientSoftware[] {
   return distinctClients(

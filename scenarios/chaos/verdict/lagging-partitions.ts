@@ -9,7 +9,7 @@ import {
 import { eventsOf } from '../history/history.ts'
 import { groupsOf, hasCommitted, type GroupReading } from '../history/reading.ts'
 import type { LaggingPartition, LastRequest, RecordPosition, StallPattern } from '../report.ts'
-import { findLagPattern, LOOP } from '../../../fixture/observer/evidence/lag-pattern.ts'
+import { findLagPattern, LOOP } from '../../../platform/history/lag-pattern.ts'
 
 const LOOKUPS = new Set(['OffsetFetch', 'ListOffsets', 'OffsetForLeaderEpoch'])
 const WRITES = new Set(['Produce', 'AddPartitionsToTxn'])

@@ -20,7 +20,7 @@ import { quote } from '../record-id.ts'
 import type { Rules } from './rules.ts'
 import { ErrorCode, isRetriable } from '../../../src/wire/error-codes.ts'
 import { KAFKAJS_HANG, showsKafkajsHang } from './kafkajs-defect.ts'
-import { LAG_PATTERNS } from '../../../fixture/observer/evidence/lag-pattern.ts'
+import { LAG_PATTERNS } from '../../../platform/history/lag-pattern.ts'
 
 const MAX_PARTITIONS = 12
 

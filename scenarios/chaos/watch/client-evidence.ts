@@ -5,8 +5,8 @@ import { errorName } from '../../../src/wire/error-codes.ts'
 import type { Evidence } from '../history/evidence.ts'
 import type { LastRequestEntry } from '../../../platform/history/entries.ts'
 import { topicName } from './request-evidence.ts'
-import { resultsOf } from '../../../fixture/observer/evidence/response-results.ts'
-import { lookupsOf, StartPositions } from '../../../fixture/observer/evidence/start-positions.ts'
+import { resultsOf } from '../../../platform/history/response-results.ts'
+import { lookupsOf, StartPositions } from '../../../platform/history/start-positions.ts'
 
 /** The requests that a stalled client may be repeating, apart from those that carry records. */
 export const CLIENT_APIS = [

@@ -14,7 +14,7 @@ import type { ShareFetchResponse } from '../../../src/wire/messages/78-share-fet
 import type { ShareAcknowledgeRequest } from '../../../src/wire/messages/79-share-acknowledge.ts'
 import { isMessageSet } from '../../../src/wire/batch-header.ts'
 import { upConvert } from '../../../src/wire/message-conversion.ts'
-import { offsetRangeOf } from '../../../fixture/observer/evidence/response-results.ts'
+import { offsetRangeOf } from '../../../platform/history/response-results.ts'
 import { readBatchHeader, readRecords } from '../../../src/wire/record-batch.ts'
 import type { Evidence } from '../history/evidence.ts'
 import type {

@@ -1,5 +1,5 @@
-import type { Message } from '../../../fixture/observer/messages/message.ts'
-import type { Endpoint, MessageState } from '../../../fixture/observer/model/traffic.ts'
+import type { Message } from '../../../platform/history/messages/message.ts'
+import type { Endpoint, MessageState } from '../../../platform/history/traffic.ts'
 import { WireError } from '../../../src/base/errors.ts'
 import type { Scheduler } from '../../../src/sim/scheduler.ts'
 import type { PipeTap, SimPipe } from '../../../src/sim/sim-pipe.ts'

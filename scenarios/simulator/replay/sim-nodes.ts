@@ -4,9 +4,9 @@ import {
   type NodeStatus,
   type NodeView,
 } from '../../../broker/index.ts'
-import type { NodeSample } from '../../../fixture/observer/node-sample.ts'
-import type { Frame, ProcessState, WorkerState } from '../../../fixture/observer/model/frame.ts'
-import type { CutState } from '../../../fixture/observer/model/traffic.ts'
+import type { NodeSample } from '../../../dashboard/frames/node-sample.ts'
+import type { Frame, ProcessState, WorkerState } from '../../../dashboard/model/frame.ts'
+import type { CutState } from '../../../platform/history/traffic.ts'
 import { topicPartitionKey } from '../../../src/base/topic-partition.ts'
 import type { KafketteEvent, NodeEvent } from '../../../src/ports/events.ts'
 import type { SimBackend } from '../cluster/sim-backend.ts'

@@ -1,6 +1,6 @@
 import { invariantLabel } from '../invariants.ts'
-import type { Outcome } from '../../../fixture/observer/model/recording.ts'
-import type { Recorder } from '../../../fixture/observer/recorder.ts'
+import type { Outcome } from '../../../dashboard/model/recording.ts'
+import type { Recorder } from '../../../dashboard/frames/recorder.ts'
 import type { RunObserver } from '../run/run-plan.ts'
 import type { RunResult } from '../run/run-result.ts'
 import type { SimRun } from '../run/sim-run.ts'

@@ -1,11 +1,11 @@
-import { textOf } from '../../../fixture/observer/client-records.ts'
-import type { NodeView } from '../../../fixture/observer/ledger/log-reader.ts'
+import { textOf } from '../../../dashboard/frames/client-records.ts'
+import type { NodeView } from '../../../dashboard/frames/ledger/log-reader.ts'
 import {
   RecordCounter,
   type CountedRecord,
   type Processor,
-} from '../../../fixture/observer/ledger/record-counter.ts'
-import type { Frame } from '../../../fixture/observer/model/frame.ts'
+} from '../../../dashboard/frames/ledger/record-counter.ts'
+import type { Frame } from '../../../dashboard/model/frame.ts'
 import { ConfigError } from '../../../src/base/errors.ts'
 import { topicPartitionKey } from '../../../src/base/topic-partition.ts'
 import type { ConsumerRecord, ProducerRecord, RecordMetadata } from '../../../src/client/index.ts'

@@ -1,6 +1,6 @@
 // These subclasses report their records. They add no timer, request or await, so that a simulation
 // has the same trace as with the plain clients.
-import { ReceivedRecords, WaitingRecords } from '../../../fixture/observer/client-records.ts'
+import { ReceivedRecords, WaitingRecords } from '../../../dashboard/frames/client-records.ts'
 import type { TopicPartition } from '../../../src/base/topic-partition.ts'
 import { requiredAcks } from '../../../src/client/client-config.ts'
 import {

@@ -1,5 +1,5 @@
-import type { Identify } from '../../../fixture/observer/ledger/log-reader.ts'
-import type { RecordLedger } from '../../../fixture/observer/ledger/record-ledger.ts'
+import type { Identify } from '../../../dashboard/frames/ledger/log-reader.ts'
+import type { RecordLedger } from '../../../dashboard/frames/ledger/record-ledger.ts'
 import { getOrInsert } from '../../../src/base/get-or-insert.ts'
 import type { ConsumerRecord, ProducerRecord, RecordMetadata } from '../../../src/client/index.ts'
 

@@ -1,4 +1,4 @@
-import type { CountedWindow, WindowRun } from '../../../fixture/observer/model/windows-state.ts'
+import type { CountedWindow, WindowRun } from '../../../dashboard/model/windows-state.ts'
 import {
   KafkaStreams,
   StreamsBuilder,

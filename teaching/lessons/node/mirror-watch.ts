@@ -4,7 +4,7 @@ import type {
   MirrorSide,
   MirrorState,
   RecordPlace,
-} from '../../../fixture/observer/model/mirror-state.ts'
+} from '../../../dashboard/model/mirror-state.ts'
 import { OffsetSpec } from '../../../src/client/index.ts'
 
 const SHOWN_ROWS = 20

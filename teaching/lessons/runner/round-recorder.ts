@@ -1,7 +1,7 @@
 import { setTimeout as pause } from 'node:timers/promises'
-import type { ClusterSource } from '../../../fixture/internal.ts'
-import type { Outcome, Recording } from '../../../fixture/observer/model/recording.ts'
-import { Recorder } from '../../../fixture/observer/recorder.ts'
+import type { ClusterSource } from '../../../dashboard/server/cluster-source.ts'
+import type { Outcome, Recording } from '../../../dashboard/model/recording.ts'
+import { Recorder } from '../../../dashboard/frames/recorder.ts'
 import type { FixtureHost } from './fixture-host.ts'
 
 const POLL_MS = 20

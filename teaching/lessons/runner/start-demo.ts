@@ -1,4 +1,3 @@
-import { lazy } from '../../../fixture/internal.ts'
 import { startCluster, type Cluster } from '../../../fixture/index.ts'
 import type { HttpOptions } from '../../../src/base/http-options.ts'
 import { LESSON_PROPERTIES } from '../api/host.ts'
@@ -52,7 +51,7 @@ export async function startDemo(options: DemoOptions): Promise<Demo> {
     await k.stop()
   }
   try {
-    const { serveClusterDashboard } = await lazy.clusterDashboard()
+    const { serveClusterDashboard } = await import('../../../dashboard/server/cluster-dashboard.ts')
     const { url } = await serveClusterDashboard(k, {
       http,
       playgroundHtml,

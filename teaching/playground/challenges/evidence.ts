@@ -1,8 +1,8 @@
-import { LogReader } from '../../../fixture/observer/ledger/log-reader.ts'
+import { LogReader } from '../../../dashboard/frames/ledger/log-reader.ts'
 import type {
   PlacedRecord,
   RecordListener,
-} from '../../../fixture/observer/ledger/record-counter.ts'
+} from '../../../dashboard/frames/ledger/record-counter.ts'
 import type { HistoryRule } from '../../../scenarios/simulator/checks/history-rule.ts'
 import { HistoryIndex } from '../../../scenarios/simulator/checks/history-index.ts'
 import { outcomeOf } from '../../../scenarios/simulator/checks/history-rule.ts'

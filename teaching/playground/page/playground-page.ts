@@ -1,5 +1,4 @@
 import { statSync, writeFileSync } from 'node:fs'
-import { lazy } from '../../../fixture/internal.ts'
 import { ConfigError, messageOf } from '../../../src/base/errors.ts'
 import type { LessonFile } from './lesson-files.ts'
 import { packLessons } from './pack-lessons.ts'
@@ -16,7 +15,7 @@ export async function createPage(
   files: readonly LessonFile[],
   startLesson: string | undefined,
 ): Promise<PlaygroundPage> {
-  const { renderPlayground } = await lazy.page()
+  const { renderPlayground } = await import('../../../dashboard/server/page.ts')
   const omitted = files.filter(({ pageProblem }) => pageProblem !== null)
   const packed = files.filter((each) => !omitted.includes(each))
   const { script, paths, warnings } = packLessons(packed.map(({ file }) => file))

@@ -6,7 +6,7 @@ import {
   PRODUCER_SETTINGS,
   SANDBOX_LIMITS,
   TOPIC_SETTINGS,
-} from '../../../fixture/observer/model/sandbox.ts'
+} from '../../../dashboard/model/sandbox.ts'
 import {
   expected,
   integer,

@@ -1,5 +1,5 @@
-import type { ClientRole } from '../../../fixture/observer/model/sandbox.ts'
-import type { ClientState } from '../../../fixture/observer/model/traffic.ts'
+import type { ClientRole } from '../../../dashboard/model/sandbox.ts'
+import type { ClientState } from '../../../platform/history/traffic.ts'
 import type { SimBackend } from '../../../scenarios/simulator/cluster/sim-backend.ts'
 import { CLIENT_PORT } from '../../../scenarios/simulator/plan/cluster-nodes.ts'
 import type { Actor } from '../../../scenarios/simulator/run/backend.ts'

@@ -1,12 +1,12 @@
-import { ReceivedRecords } from '../../../fixture/observer/client-records.ts'
-import type { CountedRecord } from '../../../fixture/observer/ledger/record-counter.ts'
+import { ReceivedRecords } from '../../../dashboard/frames/client-records.ts'
+import type { CountedRecord } from '../../../dashboard/frames/ledger/record-counter.ts'
 import {
   CONSUMER_SETTINGS,
   type ClientRole,
   type ConsumerSettings,
   type GroupProtocol,
-} from '../../../fixture/observer/model/sandbox.ts'
-import type { ClientState } from '../../../fixture/observer/model/traffic.ts'
+} from '../../../dashboard/model/sandbox.ts'
+import type { ClientState } from '../../../platform/history/traffic.ts'
 import { present } from '../../../src/base/assert.ts'
 import { ConfigError } from '../../../src/base/errors.ts'
 import type { TopicPartition } from '../../../src/base/topic-partition.ts'

@@ -1,11 +1,11 @@
-import { textOf } from '../../../fixture/observer/client-records.ts'
+import { textOf } from '../../../dashboard/frames/client-records.ts'
 import {
   RecordCounter,
   type CountedRecord,
   type CounterOptions,
   type RecordSource,
-} from '../../../fixture/observer/ledger/record-counter.ts'
-import type { Frame } from '../../../fixture/observer/model/frame.ts'
+} from '../../../dashboard/frames/ledger/record-counter.ts'
+import type { Frame } from '../../../dashboard/model/frame.ts'
 import type { SimBackend } from '../../../scenarios/simulator/cluster/sim-backend.ts'
 import { unpadCell } from '../../../scenarios/simulator/replay/unpadded-cells.ts'
 import type { ConsumerRecord } from '../../../src/client/consumer/consumer-record.ts'

@@ -1,10 +1,10 @@
-import { textOf, WaitingRecords } from '../../../fixture/observer/client-records.ts'
+import { textOf, WaitingRecords } from '../../../dashboard/frames/client-records.ts'
 import {
   PRODUCER_SETTINGS,
   type ClientRole,
   type ProducerSettings,
-} from '../../../fixture/observer/model/sandbox.ts'
-import type { ClientState } from '../../../fixture/observer/model/traffic.ts'
+} from '../../../dashboard/model/sandbox.ts'
+import type { ClientState } from '../../../platform/history/traffic.ts'
 import { ConfigError } from '../../../src/base/errors.ts'
 import { requiredAcks, type Properties } from '../../../src/client/client-config.ts'
 import { Producer } from '../../../src/client/producer/producer.ts'

@@ -1,10 +1,10 @@
-import { withClients } from '../../../fixture/observer/client-records.ts'
+import { withClients } from '../../../dashboard/frames/client-records.ts'
 import type {
   CounterOptions,
   PlacedRecord,
-} from '../../../fixture/observer/ledger/record-counter.ts'
-import type { Frame } from '../../../fixture/observer/model/frame.ts'
-import type { Action } from '../../../fixture/observer/model/playground.ts'
+} from '../../../dashboard/frames/ledger/record-counter.ts'
+import type { Frame } from '../../../dashboard/model/frame.ts'
+import type { Action } from '../../../dashboard/model/playground.ts'
 import {
   SANDBOX_LIMITS,
   type ClientRole,
@@ -13,7 +13,7 @@ import {
   type SandboxAction,
   type SandboxMachine,
   type SandboxState,
-} from '../../../fixture/observer/model/sandbox.ts'
+} from '../../../dashboard/model/sandbox.ts'
 import type { SimBackend } from '../../../scenarios/simulator/cluster/sim-backend.ts'
 import { ConfigError } from '../../../src/base/errors.ts'
 import type { Stage } from '../activity.ts'

@@ -2,12 +2,12 @@ import {
   ReceivedRecords,
   textOf,
   WaitingRecords,
-} from '../../../fixture/observer/client-records.ts'
+} from '../../../dashboard/frames/client-records.ts'
 import type {
   CountedRecord,
   RecordCounter,
-} from '../../../fixture/observer/ledger/record-counter.ts'
-import type { ClientState } from '../../../fixture/observer/model/traffic.ts'
+} from '../../../dashboard/frames/ledger/record-counter.ts'
+import type { ClientState } from '../../../platform/history/traffic.ts'
 import type { SimBackend } from '../../../scenarios/simulator/cluster/sim-backend.ts'
 import type { HistoryEntry } from '../../../scenarios/simulator/history/history.ts'
 import type { SendOperation } from '../../../scenarios/simulator/history/operation.ts'

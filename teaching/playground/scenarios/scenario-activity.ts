@@ -1,12 +1,8 @@
 import { createKafkajsFactory } from '../../../scenarios/campaigns/kafkajs/kafkajs-actor.ts'
-import { describeCheck } from '../../../fixture/observer/describe-check.ts'
-import type {
-  Action,
-  ActivityState,
-  Catalogue,
-} from '../../../fixture/observer/model/playground.ts'
-import type { Outcome } from '../../../fixture/observer/model/recording.ts'
-import { RunFeed } from '../../../fixture/observer/run-feed.ts'
+import { describeCheck } from '../../../dashboard/frames/describe-check.ts'
+import type { Action, ActivityState, Catalogue } from '../../../dashboard/model/playground.ts'
+import type { Outcome } from '../../../dashboard/model/recording.ts'
+import { RunFeed } from '../../../dashboard/frames/run-feed.ts'
 import { displayName, failureLabel } from '../../../scenarios/catalogue/lib/display-names.ts'
 import type { ObservedEvent } from '../../../scenarios/catalogue/lib/evidence.ts'
 import { verdictOf } from '../../../scenarios/catalogue/lib/plan-verdict.ts'

@@ -1,11 +1,11 @@
 // The lessons on the demo's cluster, which a student also changes, breaks and abandons.
 import { describe, it, vi } from 'vitest'
-import type { ClusterSource } from '../../../fixture/dashboard/cluster-source.ts'
+import type { ClusterSource } from '../../../dashboard/server/cluster-source.ts'
 import { LESSONS } from '../../../teaching/lessons/catalogue.ts'
 import { defineLesson } from '../../../teaching/lessons/index.ts'
 import { NODE_LESSONS } from '../../../teaching/lessons/node/node-lessons.ts'
 import type { LessonRunner } from '../../../teaching/lessons/runner/lesson-runner.ts'
-import { applyPatch, EMPTY_FRAME } from '../../../fixture/observer/model/frame-patch.ts'
+import { applyPatch, EMPTY_FRAME } from '../../../dashboard/model/frame-patch.ts'
 import { variantsOf } from '../../../tools/lesson-recordings.ts'
 import {
   checkRecording,

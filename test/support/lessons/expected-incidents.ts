@@ -1,4 +1,4 @@
-import type { IncidentState } from '../../../fixture/observer/model/incident.ts'
+import type { IncidentState } from '../../../dashboard/model/incident.ts'
 import { DEFAULTS } from './expected-answers.ts'
 
 const RISKS = ['lost risk-1@3 risk-2@4']

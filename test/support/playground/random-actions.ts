@@ -5,7 +5,7 @@ import {
   PRODUCER_SETTINGS,
   type SandboxAction,
   type SandboxState,
-} from '../../../fixture/observer/model/sandbox.ts'
+} from '../../../dashboard/model/sandbox.ts'
 import type { SimRandom } from '../../../src/sim/sim-random.ts'
 
 /** Returns an action that is valid, but may not be possible. Only `isHarsh` risks committed records. */

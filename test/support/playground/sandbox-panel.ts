@@ -1,5 +1,5 @@
 import type { Locator, Page } from 'playwright-core'
-import type { MachineAction, SandboxAction } from '../../../fixture/observer/model/sandbox.ts'
+import type { MachineAction, SandboxAction } from '../../../dashboard/model/sandbox.ts'
 
 const VERBS: Readonly<Record<MachineAction | 'remove', string>> = {
   kill: 'Kill',

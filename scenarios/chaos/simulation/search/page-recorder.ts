@@ -1,5 +1,5 @@
-import type { Recording } from '../../../../fixture/observer/model/recording.ts'
-import { Recorder } from '../../../../fixture/observer/recorder.ts'
+import type { Recording } from '../../../../dashboard/model/recording.ts'
+import { Recorder } from '../../../../dashboard/frames/recorder.ts'
 import type { Redactor } from '../../../../src/base/redaction.ts'
 import type { SimCluster } from '../../../simulator/cluster/sim-cluster.ts'
 import { recordSimulation } from '../../../simulator/replay/sim-recording.ts'

@@ -1,11 +1,7 @@
 import { expect, it } from 'vitest'
-import {
-  LESSON_ORDER,
-  nextLesson,
-  numberLessons,
-} from '../../../../fixture/observer/model/course.ts'
-import { GLOSSARY } from '../../../../fixture/observer/model/glossary.ts'
-import { findUntaughtTerms, taughtConcepts } from '../../../../fixture/observer/model/taught.ts'
+import { LESSON_ORDER, nextLesson, numberLessons } from '../../../../dashboard/model/course.ts'
+import { GLOSSARY } from '../../../../dashboard/model/glossary.ts'
+import { findUntaughtTerms, taughtConcepts } from '../../../../dashboard/model/taught.ts'
 import { LESSONS } from '../../../../teaching/lessons/catalogue.ts'
 import { RECORDINGS } from '../../../../teaching/playground/lessons/recordings.ts'
 import { DEFAULTS, EXPECTED_ANSWERS } from '../../../support/lessons/expected-answers.ts'

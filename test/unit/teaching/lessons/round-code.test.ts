@@ -1,7 +1,7 @@
 // test/package/lesson-code runs this code with the real clients.
 import { describe, expect, it } from 'vitest'
-import { CODE_LANGUAGES } from '../../../../fixture/observer/model/round-code.ts'
-import { highlight } from '../../../../teaching/dashboard/lessons/highlight.ts'
+import { CODE_LANGUAGES } from '../../../../dashboard/model/round-code.ts'
+import { highlight } from '../../../../teaching/app/lessons/highlight.ts'
 import { LESSONS } from '../../../../teaching/lessons/catalogue.ts'
 import { builtInCode } from '../../../../teaching/lessons/code/rounds.ts'
 import { RECORDINGS } from '../../../../teaching/playground/lessons/recordings.ts'

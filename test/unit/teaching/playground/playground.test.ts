@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest'
-import { applyPatch, EMPTY_FRAME } from '../../../../fixture/observer/model/frame-patch.ts'
+import { applyPatch, EMPTY_FRAME } from '../../../../dashboard/model/frame-patch.ts'
 import type {
   Action,
   ActivityState,
   Setup,
   Update,
-} from '../../../../fixture/observer/model/playground.ts'
+} from '../../../../dashboard/model/playground.ts'
 import {
   decodeLink,
   encodeLink,

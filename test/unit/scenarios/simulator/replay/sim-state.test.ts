@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import type { Frame } from '../../../../../fixture/observer/model/frame.ts'
-import { RunFeed } from '../../../../../fixture/observer/run-feed.ts'
+import type { Frame } from '../../../../../dashboard/model/frame.ts'
+import { RunFeed } from '../../../../../dashboard/frames/run-feed.ts'
 import { zombieLeader } from '../../../../../scenarios/catalogue/replication/zombie-leader.ts'
 import type { Fault } from '../../../../../scenarios/simulator/plan/fault.ts'
 import type { Plan } from '../../../../../scenarios/simulator/plan/plan.ts'

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import type { MessageState } from '../../../../../fixture/observer/model/traffic.ts'
-import { RunFeed } from '../../../../../fixture/observer/run-feed.ts'
+import type { MessageState } from '../../../../../platform/history/traffic.ts'
+import { RunFeed } from '../../../../../dashboard/frames/run-feed.ts'
 import { startStage } from '../../../../../teaching/playground/stage.ts'
 import { zombieLeader } from '../../../../../scenarios/catalogue/replication/zombie-leader.ts'
 import { SimObserver } from '../../../../../scenarios/simulator/replay/sim-observer.ts'

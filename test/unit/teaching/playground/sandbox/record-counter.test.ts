@@ -1,14 +1,14 @@
 // The counter agrees with a consumer's full read and the history checks.
 // SANDBOX_SEEDS=1-100 changes the seeds.
 import { describe, expect, it } from 'vitest'
-import type { SandboxAction } from '../../../../../fixture/observer/model/sandbox.ts'
+import type { SandboxAction } from '../../../../../dashboard/model/sandbox.ts'
 import {
   ClientRecords,
   violationOf,
   type Evidence,
   type LeaderRecord,
 } from '../../../../../teaching/playground/challenges/evidence.ts'
-import type { PlacedRecord } from '../../../../../fixture/observer/ledger/record-counter.ts'
+import type { PlacedRecord } from '../../../../../dashboard/frames/ledger/record-counter.ts'
 import { SandboxCounter } from '../../../../../teaching/playground/sandbox/sandbox-counter.ts'
 import { idOf } from '../../../../../teaching/playground/sandbox/record-id.ts'
 import {

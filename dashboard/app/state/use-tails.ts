@@ -1,0 +1,22 @@
+import { useEffect } from 'preact/hooks'
+import type { PartitionState } from '../../model/frame.ts'
+import { useDashboard } from './context.ts'
+import { request } from './requests.ts'
+
+/** A broker reports a limited number of tails, so a view requests those that it lacks. */
+export function useTails(shown: readonly PartitionState[]): void {
+  const hasServer = useDashboard().page.features !== null
+  const missing = hasServer ? shown.filter(lacksTail).map(({ id }) => id) : []
+
+  useEffect(() => {
+    if (missing.length === 0) return
+
+    const body = { partitions: shown.map(({ id }) => id) }
+    // The header already reports a server that does not respond.
+    request({ method: 'POST', path: 'api/tails', body }).catch(() => undefined)
+  }, [missing.join()])
+}
+
+function lacksTail({ replicas }: PartitionState): boolean {
+  return replicas.some(({ log }) => log !== null && log.end > log.start && log.tail === undefined)
+}

@@ -1,0 +1,112 @@
+// The records that a page without a server has: those of a trace, or the logs of the current frame.
+import type { JSX } from 'preact'
+import { useState } from 'preact/hooks'
+import type { Frame } from '../../../model/frame.ts'
+import { compileSearch, findMatch, MAX_SEARCH_LENGTH } from '../../../model/record-search.ts'
+import type { Payload } from '../../../model/records.ts'
+import { recordAt, type Trace } from '../../../model/trace.ts'
+import { EmptyState } from '../../components/empty-state.tsx'
+import { TextField } from '../../components/fields.tsx'
+import { usePage } from '../../components/pager.tsx'
+import { useDashboard } from '../../state/context.ts'
+import { leaderLogOf } from '../partition-totals.ts'
+import { RecordList } from './record-list.tsx'
+import type { Row } from './row.ts'
+
+const ROWS_PER_PAGE = 100
+
+export function StoredRecords({ topic }: { readonly topic?: string }): JSX.Element {
+  const { frame, trace } = useDashboard()
+  const [search, setSearch] = useState('')
+  const [opened, setOpened] = useState<readonly string[]>([])
+
+  const all = trace === undefined ? sampledRows(frame, topic) : tracedRows(trace, frame.atMs, topic)
+  const { items, pager } = usePage(
+    search === '' ? all : searchRows(all, search),
+    ROWS_PER_PAGE,
+    'records',
+  )
+
+  return (
+    <>
+      <div class="record-filters fields">
+        <div class="search">
+          <TextField
+            label="Search text"
+            type="search"
+            placeholder="Search records"
+            limits={{ maxLength: MAX_SEARCH_LENGTH }}
+            onChange={setSearch}
+          />
+        </div>
+        <span class="muted">
+          {trace === undefined
+            ? 'The latest replicated records, without headers.'
+            : 'Records up to this step, newest first.'}{' '}
+          Long values are truncated.
+        </span>
+      </div>
+      {items.length > 0 ? (
+        <RecordList
+          rows={items}
+          showsTopic={topic === undefined}
+          opened={opened}
+          onOpen={setOpened}
+        />
+      ) : (
+        <EmptyState
+          title={
+            trace === undefined
+              ? 'This page has no matching record'
+              : 'The trace has no matching record up to this step'
+          }
+        />
+      )}
+      {pager}
+    </>
+  )
+}
+
+function tracedRows({ records }: Trace, atMs: number, topic?: string): readonly Row[] {
+  return records
+    .filter((record) => record.atMs <= atMs && record.topic === (topic ?? record.topic))
+    .map((record) => recordAt(record, atMs))
+    .reverse()
+}
+
+function sampledRows({ partitions }: Frame, topic?: string): readonly Row[] {
+  return partitions.flatMap((state) => {
+    const log = state.topic === topic ? leaderLogOf(state) : null
+    return (log?.tail?.cells ?? [])
+      .filter(({ offset }) => offset < (log?.highWatermark ?? 0))
+      .map(({ key, value, ...cell }) => ({
+        ...cell,
+        partition: state.partition,
+        key: payloadOf(key),
+        value: payloadOf(value),
+        headers: [],
+      }))
+  })
+}
+
+function payloadOf(text: string | null): Payload | null {
+  return text === null
+    ? null
+    : { text, isBinary: false, isTruncated: false, sizeBytes: text.length }
+}
+
+function searchRows(rows: readonly Row[], search: string): readonly Row[] {
+  const pattern = compileSearch(search)
+  const textOf = (payload: Payload | null): string =>
+    (payload?.isBinary === true ? '0x' : '') + (payload?.text ?? '')
+
+  return rows.flatMap((row) => {
+    const headers = row.headers.map(({ name, value }) => `${name}: ${textOf(value)}`)
+    const match =
+      findMatch(pattern, 'key', textOf(row.key)) ??
+      findMatch(pattern, 'value', row.value?.preview?.text ?? '') ??
+      findMatch(pattern, 'value', textOf(row.value)) ??
+      findMatch(pattern, 'header', headers.join('\n'))
+    return match === null ? [] : { ...row, match }
+  })
+}

@@ -1,0 +1,79 @@
+import type { NodeView } from '../../../broker/index.ts'
+import { peekFile } from '../../../src/ports/peek-file.ts'
+import type { DecodedRecord } from '../../../src/wire/batch-records.ts'
+import {
+  forEachBatch,
+  isBatchCrcValid,
+  readRecords,
+  type BatchHeader,
+} from '../../../src/wire/record-batch.ts'
+import { textOf } from '../client-records.ts'
+import { attempt } from '../../../platform/history/messages/decode.ts'
+import type { RecordCell } from '../../../platform/history/traffic.ts'
+
+export type { NodeView }
+export type Replica = ReturnType<NodeView['partitions']>[number]
+type LogName = Pick<Replica, 'topic' | 'topicId' | 'partition'>
+
+/** Returns the ledger's ID of a record in a log, or null if the record is not counted. */
+export type Identify = (
+  partition: LogName,
+  record: DecodedRecord,
+  batch: BatchHeader,
+) => number | null
+
+export interface LoggedRecord extends RecordCell {
+  readonly id: number
+  readonly isTransactional: boolean
+}
+
+/** Reads the counted records from a replica's files. Unlike a fetch, this triggers no disk fault. */
+export class LogReader {
+  readonly log: Replica['log']
+  readonly #partition: LogName
+  readonly #identify: Identify
+  #segmentBase = -1
+  #position = 0
+  #nextOffset = 0
+
+  constructor({ topic, topicId, partition, log }: Replica, identify: Identify) {
+    this.log = log
+    this.#partition = { topic, topicId, partition }
+    this.#identify = identify
+  }
+
+  /** Returns the records after those of the previous call. The log must only have grown since. */
+  read(): readonly LoggedRecord[] {
+    const records: LoggedRecord[] = []
+    if (this.#nextOffset >= this.log.logEndOffset) return records
+
+    const { disk, segments } = this.log.inspect()
+    for (const { baseOffset, log: file, sizeBytes } of segments) {
+      if (baseOffset < this.#segmentBase) continue
+      if (baseOffset > this.#segmentBase) this.#position = 0
+      this.#segmentBase = baseOffset
+
+      // A corrupt header ends the segment.
+      attempt(() => {
+        const bytes = peekFile(disk, file.path, this.#position, sizeBytes - this.#position)
+        forEachBatch(bytes, (batch, position) => this.#decode(bytes, position, batch, records))
+      })
+    }
+    return records
+  }
+
+  #decode(bytes: Buffer, position: number, batch: BatchHeader, records: LoggedRecord[]): void {
+    this.#position += batch.sizeBytes
+    this.#nextOffset = batch.lastOffset + 1
+    if (batch.isControl || !isBatchCrcValid(bytes, position)) return
+
+    const { isTransactional } = batch
+    for (const record of readRecords(bytes, position)) {
+      const { offset } = record
+      if (offset < this.log.logStartOffset) continue
+
+      const id = this.#identify(this.#partition, record, batch)
+      if (id !== null) records.push({ id, offset, ...textOf(record), isTransactional })
+    }
+  }
+}

@@ -1,0 +1,14 @@
+import type { MemberView, NodeStatus } from '../../broker/index.ts'
+import type { LogTail, NodeState } from '../model/frame.ts'
+
+export interface NodeSample extends Pick<NodeState, 'id' | 'name' | 'process' | 'address'> {
+  /** Null if the node could not report. The frame then shows its last report. */
+  readonly status: NodeStatus | null
+}
+
+/** What differs between a plan's frames and those of other clusters. */
+export interface FrameStyle {
+  tail(tail: LogTail): LogTail
+  /** The `id` of the member's item in `Frame.clients`. */
+  client(member: MemberView): string
+}

@@ -1,0 +1,42 @@
+import {
+  BATCH_MAGIC,
+  batchAttributes,
+  batchMagic,
+  batchSizeBytes,
+  CONTROL_BIT,
+  MAGIC_AT,
+} from '../../src/wire/batch-header.ts'
+
+const LAST_OFFSET_DELTA_AT = 23
+const RECORD_COUNT_AT = 57
+
+/**
+ * Counts the records of a Fetch response from its batch headers, without allocating. Like a
+ * consumer, it skips transaction markers, offsets before `fetchOffset` and a partial last batch.
+ */
+export function countRecords(records: Buffer, fetchOffset: number): number {
+  let count = 0
+  let nextOffset = fetchOffset
+  let position = 0
+
+  while (position + MAGIC_AT < records.length) {
+    const sizeBytes = batchSizeBytes(records, position)
+    const isBatch = batchMagic(records, position) >= BATCH_MAGIC
+    const minBytes = isBatch ? RECORD_COUNT_AT + 4 : MAGIC_AT
+    if (sizeBytes < minBytes || position + sizeBytes > records.length) break
+
+    // Where a batch has its base offset, a message of an older format has its last offset.
+    const offset = records.readInt32BE(position) * 2 ** 32 + records.readUInt32BE(position + 4)
+    const delta = isBatch ? records.readInt32BE(position + LAST_OFFSET_DELTA_AT) : 0
+    const newOffsets = Math.max(0, offset + delta + 1 - nextOffset)
+
+    if (!isBatch) count += newOffsets
+    else if ((batchAttributes(records, position) & CONTROL_BIT) === 0) {
+      count += Math.min(newOffsets, records.readInt32BE(position + RECORD_COUNT_AT))
+    }
+
+    nextOffset += newOffsets
+    position += sizeBytes
+  }
+  return count
+}

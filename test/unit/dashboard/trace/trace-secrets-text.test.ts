@@ -1,0 +1,13 @@
+import { expect, it } from 'vitest'
+import { TraceSecrets } from '../../../../dashboard/trace/trace-secrets.ts'
+import { tracedCluster } from './trace-inputs.ts'
+
+const secrets = new TraceSecrets(tracedCluster(), [{ password: 'correct-hörse' }])
+
+it('keeps a shortened text that ends with only the first letter of a secret', () => {
+  expect(secrets.redact('unknown topic…')).toBe('unknown topic…')
+})
+
+it('hides a non-ASCII setting in UTF-8 bytes', () => {
+  expect(String(secrets.redactBytes(Buffer.from('für correct-hörse')))).toBe('für [hidden]')
+})
