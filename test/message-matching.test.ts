@@ -37,7 +37,6 @@ const THIRD_PARTY: Exceptions = {
   'fixture/connect/connect-workers.ts': [3, "Connect's REST API has one status for all conflicts"],
   'fixture/connect/java/java-worker.ts': [1, "a Java worker's log"],
   'fixture/control/msgpack-body.ts': [1, "V8's stack overflow"],
-  'fixture/launch/servers/database-servers.ts': [2, "the servers' logs"],
   'teaching/lessons/node/schemas.ts': [1, "Confluent's format of an incompatibility"],
   'teaching/playground/page/lesson-files.ts': [1, "V8's import error"],
   'src/base/patterns/re2.ts': [1, "re2js's syntax error"],

@@ -117,8 +117,10 @@ const FIXTURE_ENTRIES = new Set([
   'fixture/base/caller-language.ts',
   'fixture/base/caller-names.ts',
 ])
-/** Loads the dashboard and the trace recorder on demand. No other file imports upward. */
+/** Loads the dashboard and the trace recorder on demand. No other published file imports upward. */
 const COMPOSITION_ROOT = 'fixture/start-cluster.ts'
+/** These are not published, so they may start the tests' servers. */
+const LAUNCHER_USERS = ['tools', 'bench/connectors.ts', 'bench/connectors', 'bench/mirror']
 /** The browser shares only these files with the server. */
 const MODEL = [
   'dashboard/model',
@@ -459,6 +461,7 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
     ...CONNECT_ENTRIES,
   ],
   'cli/dump-log': ['src/base', 'src/wire', 'cli'],
+  'test/launch': ['src', 'fixture/launch'],
   examples: [
     'fixture/index.ts',
     'connect/index.ts',
@@ -521,9 +524,7 @@ const imports = [...sources].flatMap(([file, text]) =>
 const fileImports = imports.flatMap(([file, target]) =>
   filesOf(file, target).map((each) => [file, each] as const),
 )
-const layeredImports = fileImports.filter(
-  ([file, target]) => !(file === COMPOSITION_ROOT && isIn(target, 'dashboard')),
-)
+const layeredImports = fileImports.filter(([file, target]) => !isExempt(file, target))
 
 describe('tidy', () => {
   it('puts every file in a layer', () => {
@@ -691,6 +692,11 @@ function importsOf(text: string): readonly string[] {
 function filesOf(importer: string, specifier: string): readonly string[] {
   if (specifier.startsWith('.')) return [posix.join(dirname(importer), specifier)]
   return Object.values(manifest.imports[specifier] ?? {}).map((file) => posix.normalize(file))
+}
+
+function isExempt(file: string, target: string): boolean {
+  if (file === COMPOSITION_ROOT) return isIn(target, 'dashboard')
+  return isIn(target, 'test/launch') && LAUNCHER_USERS.some((user) => isIn(file, user))
 }
 
 function pointsUpward(file: string, target: string, layers: typeof LAYERS): boolean {

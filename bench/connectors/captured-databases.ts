@@ -4,12 +4,8 @@ import {
   startMongo,
   startMysql,
   startPostgres,
-} from '../../fixture/launch/servers/database-servers.ts'
-import {
-  PASSWORD,
-  USER,
-  type ExternalServer,
-} from '../../fixture/launch/servers/external-server.ts'
+} from '../../test/launch/servers/database-servers.ts'
+import { PASSWORD, USER, type ExternalServer } from '../../test/launch/servers/external-server.ts'
 import type { DatabaseAddress } from '../../connect/bundled/databases/database-address.ts'
 import { createMongoClient } from '../../connect/bundled/databases/mongodb.ts'
 import { connectMysql } from '../../connect/bundled/databases/mysql.ts'

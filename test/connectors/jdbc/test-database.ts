@@ -1,8 +1,4 @@
-import {
-  PASSWORD,
-  USER,
-  type ExternalServer,
-} from '../../../fixture/launch/servers/external-server.ts'
+import { PASSWORD, USER, type ExternalServer } from '../../launch/servers/external-server.ts'
 import { Schema, Struct, type Value } from '../../../connect/plugin-api.ts'
 import { connectMysql } from '../../../connect/bundled/databases/mysql.ts'
 import { connectPostgres } from '../../../connect/bundled/databases/postgres.ts'

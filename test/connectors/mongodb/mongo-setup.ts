@@ -9,8 +9,8 @@ import {
   type ConnectorSettings,
   type ReadRecord,
 } from '../../../fixture/index.ts'
-import { mongoUri } from '../../../fixture/launch/servers/database-servers.ts'
-import type { ExternalServer } from '../../../fixture/launch/servers/external-server.ts'
+import { mongoUri } from '../../launch/servers/database-servers.ts'
+import type { ExternalServer } from '../../launch/servers/external-server.ts'
 import {
   createConnector,
   waitUntil,

@@ -9,7 +9,7 @@ import { applyToEvent } from '../../../connect/bundled/databases/mongodb-preview
 import { createMongoSinkPreview } from '../../../connect/bundled/mongodb/sink/sink-preview.ts'
 import { MongoSinkTask } from '../../../connect/bundled/mongodb/sink/sink-task.ts'
 import type { Properties, SinkRecord, SinkTaskContext } from '../../../connect/plugin-api.ts'
-import { mongoUri } from '../../../fixture/launch/servers/database-servers.ts'
+import { mongoUri } from '../../launch/servers/database-servers.ts'
 import { bson, PACKAGE, type Setup } from './mongo-setup.ts'
 
 const model = (name: string) => ({

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { it } from 'vitest'
 import { debeziumJdbcSinkPlugin } from '../../../../connect/bundled/debezium/debezium-plugins.ts'
 import { jdbcSinkPlugin } from '../../../../connect/bundled/jdbc/jdbc-plugins.ts'
-import { PASSWORD, USER } from '../../../../fixture/launch/servers/external-server.ts'
+import { PASSWORD, USER } from '../../../launch/servers/external-server.ts'
 import { Recording, type Responses } from '../../../../tools/recording.ts'
 import {
   ID,
