@@ -35,6 +35,7 @@ const LAYERS = [
   ['connect/mirror', 'platform/streams'],
   ['connect/bundled'],
   ['platform/history'],
+  ['platform/causes'],
   ['dashboard/model'],
   ['dashboard/frames'],
   ['scenarios/simulator', 'scenarios/sandbox', 'fixture/launch/process'],
@@ -127,7 +128,7 @@ const MODEL = [
   'platform/history/traffic.ts',
   'platform/history/traffic-counts.ts',
 ]
-const FRAMES = ['platform/history', 'dashboard/model', 'dashboard/frames']
+const FRAMES = ['platform/history', 'platform/causes', 'dashboard/model', 'dashboard/frames']
 const DASHBOARD = [...FRAMES, 'dashboard/server']
 const DASHBOARD_SERVER = [
   'src/base',
@@ -287,6 +288,7 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   'platform/monitor': [...CORE, 'src/client'],
   'platform/monitor/http': [...CORE, 'src/real', 'platform/monitor'],
   'platform/history': CORE,
+  'platform/causes': ['src/base', 'src/wire/error-codes.ts', 'platform/history'],
   'dashboard/model': MODEL,
   'dashboard/frames': ['src/base', 'src/ports', 'broker/index.ts', ...FRAMES],
   'dashboard/frames/ledger': [...CORE, 'broker/index.ts', ...FRAMES],
@@ -343,6 +345,7 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
     'broker/config/config.ts',
     'platform/monitor/index.ts',
     'platform/history',
+    'platform/causes',
     'platform/registry',
     'connect/mirror',
     'connect/bundled',

@@ -8,10 +8,9 @@ import {
 } from '../../../platform/history/entries.ts'
 import { eventsOf } from '../history/history.ts'
 import { groupsOf, hasCommitted, type GroupReading } from '../history/reading.ts'
-import type { LaggingPartition, LastRequest, RecordPosition, StallPattern } from '../report.ts'
-import { findLagPattern, LOOP } from '../../../platform/history/lag-pattern.ts'
+import type { LaggingPartition, RecordPosition } from '../report.ts'
+import { failsInLoop, findLagPattern } from '../../../platform/causes/lagging-consumer.ts'
 
-const LOOKUPS = new Set(['OffsetFetch', 'ListOffsets', 'OffsetForLeaderEpoch'])
 const WRITES = new Set(['Produce', 'AddPartitionsToTxn'])
 
 export interface StallEvidence {
@@ -89,60 +88,7 @@ function examine(
     (each) => isSamePartition(each, end) && isOwn(each),
   )
   const lastFetch = fetches.at(-1)
-  const fetchedOffset = lastFetch === undefined ? null : lastFetch.to + 1
 
-  const { loop, fetching, last, isAbandoned } = findRequests(stall, end, group, isOwn)
-
-  const findPattern = (): StallPattern => {
-    if (isCommitted) return 'committed-without-output'
-    if (stall.crashes.length > 1 || stall.isCrashLoop)
-      return crashesAtOneOffset(stall, fetches) ? 'crashing-at-offset' : 'crashing'
-
-    const fetched = fetchedOffset ?? 0
-    return findLagPattern({
-      groupState: group?.state,
-      isUnassigned:
-        owner === undefined && ['consumer', 'share'].includes(group?.protocolType ?? ''),
-      hasRequestLoop: loop !== undefined,
-      isAbandoned,
-      isFetching: fetching !== undefined,
-      deliveries: (fetching?.offset ?? Infinity) < fetched ? (fetching?.count ?? 0) : 0,
-      lacksOutput: missing.some(
-        ({ offset }) => offset >= (committedOffset ?? 0) && offset < fetched,
-      ),
-      hasFetchedAll: fetched >= end.offset,
-    })
-  }
-
-  return {
-    topic: end.topic,
-    partition: end.partition,
-    group: group?.groupId ?? null,
-    owner: owner === undefined ? null : { memberId: owner.memberId, clientId: owner.clientId },
-    committedOffset,
-    fetchedOffset,
-    endOffset: end.offset,
-    lastRequest: last === undefined ? null : reportRequest(last),
-    pattern: findPattern(),
-  }
-}
-
-/** The requests that concern one partition of a group. */
-interface Requests {
-  readonly loop: LastRequestEntry | undefined
-  /** A recent fetch. */
-  readonly fetching: LastRequestEntry | undefined
-  readonly last: LastRequestEntry | undefined
-  /** Whether `last` has failed, and was not retried. */
-  readonly isAbandoned: boolean
-}
-
-function findRequests(
-  stall: StallEvidence,
-  end: RecordPosition,
-  group: GroupReading | undefined,
-  isOwn: (request: LastRequestEntry) => boolean,
-): Requests {
   const requests = eventsOf(stall, 'last-request')
     .filter((each) => each.group === null || group === undefined || each.group === group.groupId)
     .sort((a, b) => a.lastMs - b.lastMs)
@@ -152,22 +98,31 @@ function findRequests(
       (isSamePartition(each, end) && isOwn(each) && !WRITES.has(each.api)),
   )
   const shared = requests.filter(({ topic, api }) => topic === null || WRITES.has(api))
-  const isRecent = ({ lastMs }: LastRequestEntry): boolean => lastMs >= stall.recentMs
-  const loop = [...shared, ...own].findLast(
-    (each) => isRecent(each) && each.result !== 'NONE' && each.count >= LOOP,
-  )
-  const fetching = own.findLast(
-    (each) => isRecent(each) && ['Fetch', 'ShareFetch'].includes(each.api),
-  )
+  const ongoing = [...shared, ...own].filter(({ lastMs }) => lastMs >= stall.recentMs)
+  const lastRequest = ongoing.findLast(failsInLoop) ?? own.at(-1)
 
-  const last = loop ?? own.at(-1)
-  const isAbandoned = last !== undefined && !isRecent(last) && isFailedLookup(last)
-  return { loop, fetching, last, isAbandoned }
-}
-
-/** A consumer cannot fetch until it has found its position. */
-function isFailedLookup({ api, result, isPending }: LastRequestEntry): boolean {
-  return LOOKUPS.has(api) && !isPending && (result ?? 'NONE') !== 'NONE'
+  const pattern = findLagPattern({
+    groupState: group?.state,
+    isUnassigned: owner === undefined && ['consumer', 'share'].includes(group?.protocolType ?? ''),
+    endOffset: end.offset,
+    committedOffset,
+    fetches,
+    missing: missing.map(({ offset }) => offset),
+    lastRequest,
+    ongoing,
+    crashes: stall.crashes.length > 1 || stall.isCrashLoop ? stall.crashes : undefined,
+  })
+  return {
+    topic: end.topic,
+    partition: end.partition,
+    group: group?.groupId ?? null,
+    owner: owner === undefined ? null : { memberId: owner.memberId, clientId: owner.clientId },
+    committedOffset,
+    fetchedOffset: lastFetch === undefined ? null : lastFetch.to + 1,
+    endOffset: end.offset,
+    lastRequest: lastRequest === undefined ? null : reportRequest(lastRequest),
+    pattern,
+  }
 }
 
 /** A missing output may be the work of another group, or of a later stage. */
@@ -192,28 +147,7 @@ function committedOffsetOf(
   return commit?.offset ?? read
 }
 
-/** Whether the last process that crashed began with a record that its predecessor had also fetched. */
-function crashesAtOneOffset({ crashes }: StallEvidence, fetches: readonly FetchEntry[]): boolean {
-  const fetchesBefore = (crash: number): readonly FetchEntry[] =>
-    fetches.filter(
-      ({ atMs }) =>
-        atMs > (crashes.at(crash - 1)?.atMs ?? -1) && atMs <= (crashes.at(crash)?.atMs ?? -1),
-    )
-
-  const [first] = fetchesBefore(-1)
-  return (
-    first !== undefined &&
-    fetchesBefore(-2).some(({ from, to }) => from <= first.from && first.from <= to)
-  )
-}
-
-function reportRequest({
-  api,
-  lastMs,
-  offset,
-  result,
-  count,
-  isPending,
-}: LastRequestEntry): LastRequest {
+function reportRequest(request: LastRequestEntry): LaggingPartition['lastRequest'] {
+  const { api, lastMs, offset, result, count, isPending } = request
   return { api, atMs: lastMs, offset, error: result === 'NONE' ? null : result, count, isPending }
 }

@@ -9,7 +9,6 @@ import type {
   LaggingPartition,
   LastRequest,
   RecordPosition,
-  StallPattern,
   StallReport,
   Violation,
 } from '../report.ts'
@@ -20,16 +19,9 @@ import { quote } from '../record-id.ts'
 import type { Rules } from './rules.ts'
 import { ErrorCode, isRetriable } from '../../../src/wire/error-codes.ts'
 import { KAFKAJS_HANG, showsKafkajsHang } from './kafkajs-defect.ts'
-import { LAG_PATTERNS } from '../../../platform/history/lag-pattern.ts'
+import { LAG_PATTERNS } from '../../../platform/causes/lagging-consumer.ts'
 
 const MAX_PARTITIONS = 12
-
-const PATTERNS: Readonly<Record<StallPattern, string>> = {
-  ...LAG_PATTERNS,
-  'crashing-at-offset': 'the application crashes at one offset',
-  crashing: 'the application keeps crashing',
-  'committed-without-output': 'committed without output',
-}
 
 /** A client recovers from these errors by itself, by refreshing its metadata. */
 const STALE_METADATA = new Set(['NOT_LEADER_OR_FOLLOWER', 'FENCED_LEADER_EPOCH', 'NOT_COORDINATOR'])
@@ -172,7 +164,7 @@ function describePartition(lagging: LaggingPartition): readonly string[] {
     lagging
 
   return [
-    `  ${topic}-${partition}${group === null ? '' : ` in group ${quote(group)}`}: ${PATTERNS[lagging.pattern]}`,
+    `  ${topic}-${partition}${group === null ? '' : ` in group ${quote(group)}`}: ${LAG_PATTERNS[lagging.pattern]}`,
     ...(owner === null ? [] : [`    owner: ${owner.memberId}`]),
     `    offsets: committed ${committedOffset ?? 'none'}, fetched ${fetchedOffset ?? 'none'}, end ${endOffset}`,
     `    last request: ${lastRequest === null ? 'none' : describeRequest(lastRequest)}`,
