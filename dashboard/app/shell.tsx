@@ -26,6 +26,8 @@ export interface ShellProps extends Omit<Dashboard, 'reportError' | 'reportSucce
   readonly inspector?: ComponentChildren
   /** What the viewer can do in the picture. A replay has no actions. */
   readonly actions?: PictureActions
+  /** Default: the dashboard's own. */
+  readonly views?: readonly View[]
   /** Leaves the header without controls, for a screen that has only one button. */
   readonly isBare?: boolean
 }
@@ -44,7 +46,7 @@ export function Shell(props: ShellProps): JSX.Element {
   const hasDrawer = isTaught(taught, 'fault')
 
   const location = useLocation()
-  const views = VIEWS.filter(({ name, exists }) => exists(state, name))
+  const views = (props.views ?? VIEWS).filter(({ name, exists }) => exists(state, name))
   const wanted = location.view || (page.features?.hasMap === true ? 'map' : openingView(trace))
   const current = views.find(({ name }) => name === wanted) ?? views[0] ?? FLOW
   const linked = views.filter(

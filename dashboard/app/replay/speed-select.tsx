@@ -1,6 +1,6 @@
 import type { JSX } from 'preact'
 import { useMemo } from 'preact/hooks'
-import { formatSpeed, type Speed } from './speed.ts'
+import { formatSpeed, type Speed } from './format-speed.ts'
 
 interface SpeedSelectProps<Choice> {
   readonly speeds: readonly Choice[]

@@ -1,7 +1,5 @@
 import type { Frame } from '../../model/frame.ts'
-
-/** Simulated time per real time. `auto` is slow motion while there is something to watch. */
-export type Speed = number | 'auto'
+import type { Speed } from './format-speed.ts'
 
 /** A message of a scenario, whose latency is under 1 ms, is visible at the slowest speeds. */
 export const SPEEDS: readonly Speed[] = [
@@ -30,11 +28,6 @@ export function speedFactor(speed: Speed, { messages }: Frame): number {
 /** The next slower (-1) or faster (1) speed, if there is one. */
 export function nextSpeed(speed: Speed, direction: -1 | 1): Speed {
   return SPEEDS[SPEEDS.indexOf(speed) + direction] ?? speed
-}
-
-export function formatSpeed(speed: Speed): string {
-  if (speed === 'auto') return 'Auto'
-  return speed < 1 ? `1/${Math.round(1 / speed)}×` : `${speed}×`
 }
 
 /** Formats simulated time as `m:ss.mmm`. */

@@ -7,12 +7,10 @@ import { ConnectView } from './connect/connect-view.tsx'
 import { FlowView } from './flow/flow-view.tsx'
 import { GroupsView } from './groups/groups-view.tsx'
 import { MapView } from './map/map-view.tsx'
-import { MirrorView } from './mirror/mirror-view.tsx'
 import { RequestsView } from './requests-view.tsx'
 import { SchemasView } from './schemas/schemas-view.tsx'
 import { TopicsView } from './topics/topics-view.tsx'
 import { TransactionsView } from './transactions-view.tsx'
-import { WindowsView } from './windows/windows-view.tsx'
 
 type PageState = Pick<Dashboard, 'page' | 'frame' | 'trace'>
 
@@ -76,8 +74,6 @@ export const VIEWS: readonly View[] = [
     exists: hasCluster,
     concept: 'transaction',
   },
-  { name: 'windows', title: 'Windows', Component: WindowsView, exists: hasExhibit },
-  { name: 'mirror', title: 'Mirroring', Component: MirrorView, exists: hasExhibit },
   {
     name: 'requests',
     title: 'Requests',
@@ -96,6 +92,6 @@ function hasServer({ page }: PageState): boolean {
   return page.features !== null
 }
 
-function hasExhibit({ frame }: PageState, name: ViewName): boolean {
+export function hasExhibit({ frame }: PageState, name: ViewName): boolean {
   return frame.exhibits.some(({ view }) => view === name)
 }

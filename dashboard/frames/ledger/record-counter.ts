@@ -1,7 +1,7 @@
 import { getOrInsert } from '../../../src/base/get-or-insert.ts'
 import { topicPartitionKey, type TopicPartition } from '../../../src/base/topic-partition.ts'
-import type { GroupCounts } from '../../model/sandbox.ts'
 import type { RecordCell } from '../../../platform/history/traffic.ts'
+import type { GroupCounts } from '../../model/record-counts.ts'
 import { DenseNumbers } from './dense-numbers.ts'
 import { IncidentLog, type Finding } from './incident-log.ts'
 import { LeaderLogs } from './leader-logs.ts'

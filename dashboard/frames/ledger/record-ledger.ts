@@ -1,4 +1,4 @@
-import { SANDBOX_LIMITS, type RecordCounts } from '../../model/sandbox.ts'
+import { MAX_COUNTED_RECORDS, type RecordCounts } from '../../model/record-counts.ts'
 import { DenseNumbers } from './dense-numbers.ts'
 
 const UNACKNOWLEDGED = 0
@@ -22,7 +22,7 @@ export class RecordLedger {
   readonly #limit: number
   #lastId = 0
 
-  constructor(limit: number = SANDBOX_LIMITS.records) {
+  constructor(limit: number = MAX_COUNTED_RECORDS) {
     this.#limit = limit
   }
 

@@ -9,6 +9,7 @@ import { ReplayApp } from '../../../dashboard/app/replay/replay-app.tsx'
 import { Shell, type ShellProps } from '../../../dashboard/app/shell.tsx'
 import { useLocation } from '../../../dashboard/app/state/location.ts'
 import { request, useAction, usePolling } from '../../../dashboard/app/state/requests.ts'
+import { LESSON_VIEWS } from '../views/lesson-views.ts'
 import { CatalogueButton } from './catalogue.tsx'
 import { LessonButton } from './lesson-button.tsx'
 import { LessonPanel, type LessonCommands } from './lesson-panel.tsx'
@@ -69,6 +70,7 @@ export function DemoApp(live: ShellProps): JSX.Element {
 
   return (
     <Shell
+      views={LESSON_VIEWS}
       {...live}
       actions={progress === null ? live.actions : withoutSending(live.actions)}
       taught={taught}

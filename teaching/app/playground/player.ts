@@ -1,3 +1,4 @@
+import type { Speed } from '../../../dashboard/app/replay/format-speed.ts'
 import type { FeedItem } from '../../../dashboard/model/feed-item.ts'
 import { applyPatch, EMPTY_FRAME } from '../../../dashboard/model/frame-patch.ts'
 import type { Frame } from '../../../dashboard/model/frame.ts'
@@ -12,7 +13,7 @@ import type { MessageDetail } from '../../../platform/history/traffic.ts'
 import { messageOf } from '../../../dashboard/app/format.ts'
 import { LagHistory } from '../../../dashboard/app/state/lag-history.ts'
 import type { RunRequest } from './run-request.ts'
-import { speedFactor, type Speed } from '../../../dashboard/app/replay/speed.ts'
+import { speedFactor } from '../../../dashboard/app/replay/speed.ts'
 
 /** After a longer gap between animation frames, simulated time falls behind instead of jumping. */
 const MAX_GAP_MS = 250

@@ -6,6 +6,7 @@ import { Badge } from '../../../dashboard/app/components/badge.tsx'
 import { useCourse } from '../lessons/use-course.ts'
 import { MessageInspector } from '../../../dashboard/app/messages/message-inspector.tsx'
 import { Shell } from '../../../dashboard/app/shell.tsx'
+import { LESSON_VIEWS } from '../views/lesson-views.ts'
 import { Guide } from './guide.tsx'
 import { isRecording } from './player.ts'
 import { PlaygroundCatalogue } from './playground-catalogue.tsx'
@@ -43,6 +44,7 @@ export function PlaygroundApp({ page }: { readonly page: PageData }): JSX.Elemen
 
   return (
     <Shell
+      views={LESSON_VIEWS}
       page={page}
       frame={frame}
       feed={feed}

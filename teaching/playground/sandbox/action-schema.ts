@@ -1,8 +1,8 @@
 import * as v from 'valibot'
+import { MACHINE_ACTIONS } from '../../../dashboard/model/machine-actions.ts'
 import {
   CONSUMER_SETTINGS,
   GROUP_PROTOCOLS,
-  MACHINE_ACTIONS,
   PRODUCER_SETTINGS,
   SANDBOX_LIMITS,
   TOPIC_SETTINGS,

@@ -1,5 +1,5 @@
 import type { ProcessState } from '../../../dashboard/model/frame.ts'
-import { CUT_PEERS, type MachineAction } from '../../../dashboard/model/sandbox.ts'
+import { CUT_PEERS, type MachineAction } from '../../../dashboard/model/machine-actions.ts'
 import type { SimBackend } from '../../../scenarios/simulator/cluster/sim-backend.ts'
 import type { Fault, FaultKind } from '../../../scenarios/simulator/plan/fault.ts'
 import { splitTargets } from '../../../scenarios/simulator/plan/target.ts'

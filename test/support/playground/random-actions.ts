@@ -1,6 +1,6 @@
+import { CUT_PEERS } from '../../../dashboard/model/machine-actions.ts'
 import {
   CONSUMER_SETTINGS,
-  CUT_PEERS,
   GROUP_PROTOCOLS,
   PRODUCER_SETTINGS,
   type SandboxAction,
