@@ -9,7 +9,7 @@ import { LiveLessons } from '../teaching/lessons/runner/live-lessons.ts'
 import { startLessonCluster } from '../teaching/lessons/runner/start-demo.ts'
 import type { Exhibit } from '../dashboard/model/exhibit.ts'
 import { applyPatch, EMPTY_FRAME } from '../dashboard/model/frame-patch.ts'
-import type { LessonProgress } from '../dashboard/model/lesson-state.ts'
+import type { LessonProgress } from '../teaching/model/lesson-state.ts'
 import type { Recording } from '../dashboard/model/recording.ts'
 import { deltaOf } from '../teaching/playground/lessons/json-delta.ts'
 import type {

@@ -1,4 +1,4 @@
-import type { LessonSummary } from '../../dashboard/model/lesson-state.ts'
+import type { LessonSummary } from '../model/lesson-state.ts'
 import { ConfigError } from '../../src/base/errors.ts'
 import { didYouMean } from '../../src/base/nearest-name.ts'
 import type { Lesson } from './api/lesson.ts'

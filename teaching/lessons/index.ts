@@ -24,6 +24,6 @@ export type {
   LessonFault,
   LessonNode,
 } from './api/host.ts'
-export type { Observation } from '../../dashboard/model/lesson-state.ts'
-export type { CodeSample, RoundCode } from '../../dashboard/model/round-code.ts'
+export type { Observation } from '../model/lesson-state.ts'
+export type { CodeSample, RoundCode } from '../model/round-code.ts'
 export { count, list } from './api/phrases.ts'

@@ -1,5 +1,5 @@
 import type { Lesson } from '../lessons/index.ts'
-import type { Catalogue, Setup } from '../../dashboard/model/playground.ts'
+import type { Catalogue, Setup } from '../model/playground.ts'
 import type { Activity } from './activity.ts'
 
 export interface PlaygroundOptions {

@@ -1,4 +1,4 @@
-import type { Action, ActivityState } from '../../dashboard/model/playground.ts'
+import type { Action, ActivityState } from '../model/playground.ts'
 import type { SimBackend } from '../../scenarios/simulator/cluster/sim-backend.ts'
 import type { SimObserver } from '../../scenarios/simulator/replay/sim-observer.ts'
 import type { Wait } from '../../scenarios/simulator/run/sim-run.ts'

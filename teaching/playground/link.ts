@@ -1,6 +1,6 @@
 // A link is the JSON of a `RunSpec` in base64url.
 import * as v from 'valibot'
-import type { Action, Setup } from '../../dashboard/model/playground.ts'
+import type { Action, Setup } from '../model/playground.ts'
 import {
   array,
   assertValid,

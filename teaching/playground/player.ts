@@ -1,4 +1,4 @@
-import type { Action } from '../../dashboard/model/playground.ts'
+import type { Action } from '../model/playground.ts'
 import { ConfigError } from '../../src/base/errors.ts'
 import type { Activity } from './activity.ts'
 import { assertLinkable, MAX_TIME_US, type RunSpec } from './link.ts'

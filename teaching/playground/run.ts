@@ -1,4 +1,4 @@
-import type { Action } from '../../dashboard/model/playground.ts'
+import type { Action } from '../model/playground.ts'
 import type { MessageState } from '../../platform/history/traffic.ts'
 import type { Wait } from '../../scenarios/simulator/run/sim-run.ts'
 import { ConfigError, KafketteError, messageOf } from '../../src/base/errors.ts'

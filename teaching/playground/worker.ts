@@ -1,6 +1,6 @@
 // The entry point of the playground's Web Worker.
 import './page/globals.browser.ts'
-import type { WorkerCall, WorkerReply } from '../../dashboard/model/playground.ts'
+import type { WorkerCall, WorkerReply } from '../model/playground.ts'
 import { messageOf } from '../../src/base/errors.ts'
 import { loadPackedLessons } from './page/packed-lessons.ts'
 import { Playground } from './playground.ts'

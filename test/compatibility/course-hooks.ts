@@ -1,6 +1,6 @@
 // Runs the hooks that store a student's progress. Their types are repeated here, because importing
 // Preact's would add the DOM's globals to every file of this TypeScript project.
-import type { LessonState, LessonSummary } from '../../dashboard/model/lesson-state.ts'
+import type { LessonState, LessonSummary } from '../../teaching/model/lesson-state.ts'
 
 interface Course {
   readonly lessons: readonly LessonSummary[]

@@ -13,7 +13,7 @@ import { dirname, join } from 'node:path'
 import { gunzipSync, gzipSync } from 'node:zlib'
 import type * as Chaos from '../../scenarios/chaos/index.ts'
 import type * as Streams from '../../platform/streams/index.ts'
-import type { PlaygroundApi, Update } from '../../dashboard/model/playground.ts'
+import type { PlaygroundApi, Update } from '../../teaching/model/playground.ts'
 
 const RELEASES = ['0.1.0', '08c8650b', 'da99d549', 'e8544078'] as const
 

@@ -15,8 +15,8 @@ const STYLES = [
   'dashboard/app/components/*.css',
   'teaching/app/lessons/*.css',
   'dashboard/app/{messages,panels}/*.css',
-  'teaching/app/**/*.css',
-  'dashboard/app/**/*.css',
+  'teaching/app/playground/**/*.css',
+  '{dashboard,teaching}/app/**/*.css',
 ]
 
 /** Writes the scripts, styles and notices that the pages inline. Returns the bundled modules. */

@@ -1,6 +1,6 @@
 import type { Page } from 'playwright-core'
 import { WORKER_SCRIPT_ID } from '../../dashboard/model/page-data.ts'
-import type { ScenarioState } from '../../dashboard/model/playground.ts'
+import type { ScenarioState } from '../../teaching/model/playground.ts'
 
 /** Runs in the page. It has its own worker, so that nothing is drawn. */
 const PLAY = `async (name, seed) => {

@@ -1,7 +1,7 @@
 import type { JSX } from 'preact'
 import { useEffect, useState } from 'preact/hooks'
 import { isTaught } from '../../../dashboard/model/concepts.ts'
-import type { LessonState } from '../../../dashboard/model/lesson-state.ts'
+import type { LessonState } from '../../model/lesson-state.ts'
 import { PLAYGROUND_PATH } from '../../../dashboard/model/page-data.ts'
 import type { Recording } from '../../../dashboard/model/recording.ts'
 import { SANDBOX_LINK } from '../playground/address-bar.ts'

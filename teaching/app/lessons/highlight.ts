@@ -1,4 +1,4 @@
-import type { CodeLanguage } from '../../../dashboard/model/round-code.ts'
+import type { CodeLanguage } from '../../model/round-code.ts'
 
 export interface Token {
   readonly text: string

@@ -1,6 +1,6 @@
 import type { JSX } from 'preact'
-import type { Term } from '../../../dashboard/model/glossary.ts'
-import type { RoundPrompt, RoundResult } from '../../../dashboard/model/lesson-state.ts'
+import type { Term } from '../../model/glossary.ts'
+import type { RoundPrompt, RoundResult } from '../../model/lesson-state.ts'
 import { Form } from '../../../dashboard/app/components/fields.tsx'
 import { TermList } from './term-list.tsx'
 

@@ -1,7 +1,7 @@
 import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
-import type { LessonProgress, SettingState } from '../../../dashboard/model/lesson-state.ts'
-import { findUntaughtTerms, stepOf } from '../../../dashboard/model/taught.ts'
+import type { LessonProgress, SettingState } from '../../model/lesson-state.ts'
+import { findUntaughtTerms, stepOf } from '../../model/taught.ts'
 import { Dialog } from '../../../dashboard/app/components/dialog.tsx'
 
 export type Settings = Readonly<Record<string, string>>

@@ -1,5 +1,5 @@
 import type { JSX } from 'preact'
-import type { Term } from '../../../dashboard/model/glossary.ts'
+import type { Term } from '../../model/glossary.ts'
 
 export function TermList({ terms }: { readonly terms: readonly Term[] }): JSX.Element | null {
   if (terms.length === 0) return null

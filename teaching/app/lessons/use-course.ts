@@ -1,8 +1,8 @@
 import { useMemo, useState } from 'preact/hooks'
 import type { Concept } from '../../../dashboard/model/concepts.ts'
-import { numberLessons, type CourseLesson } from '../../../dashboard/model/course.ts'
-import type { LessonState, LessonSummary } from '../../../dashboard/model/lesson-state.ts'
-import { stepOf, taughtConcepts } from '../../../dashboard/model/taught.ts'
+import { numberLessons, type CourseLesson } from '../../model/course.ts'
+import type { LessonState, LessonSummary } from '../../model/lesson-state.ts'
+import { stepOf, taughtConcepts } from '../../model/taught.ts'
 import { withStorage } from '../../../dashboard/app/state/storage.ts'
 import { useCompleted } from './completed.ts'
 

@@ -1,5 +1,5 @@
 import type { JSX } from 'preact'
-import { nextLesson } from '../../../dashboard/model/course.ts'
+import { nextLesson } from '../../model/course.ts'
 import { useDashboard } from '../../../dashboard/app/state/context.ts'
 import { LessonButton } from './lesson-button.tsx'
 import type { Course } from './use-course.ts'

@@ -3,17 +3,12 @@ import type { FeedItem } from '../../../dashboard/model/feed-item.ts'
 import { applyPatch, EMPTY_FRAME } from '../../../dashboard/model/frame-patch.ts'
 import type { Frame } from '../../../dashboard/model/frame.ts'
 import type { IncidentState } from '../../../dashboard/model/incident.ts'
-import type {
-  Action,
-  ActivityState,
-  PlaygroundApi,
-  Update,
-} from '../../../dashboard/model/playground.ts'
+import type { Action, ActivityState, PlaygroundApi, Update } from '../../model/playground.ts'
 import type { MessageDetail } from '../../../platform/history/traffic.ts'
 import { messageOf } from '../../../dashboard/app/format.ts'
 import { LagHistory } from '../../../dashboard/app/state/lag-history.ts'
 import type { RunRequest } from './run-request.ts'
-import { speedFactor } from '../../../dashboard/app/replay/speed.ts'
+import { speedFactor } from './speed.ts'
 
 /** After a longer gap between animation frames, simulated time falls behind instead of jumping. */
 const MAX_GAP_MS = 250

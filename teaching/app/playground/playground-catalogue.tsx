@@ -1,6 +1,6 @@
 import type { JSX } from 'preact'
 import { useMemo } from 'preact/hooks'
-import type { Catalogue, Setup } from '../../../dashboard/model/playground.ts'
+import type { Catalogue, Setup } from '../../model/playground.ts'
 import { CatalogueButton, type CatalogueItem } from '../lessons/catalogue.tsx'
 import { useCompleted } from '../lessons/completed.ts'
 import type { Course } from '../lessons/use-course.ts'

@@ -5,7 +5,7 @@ import { messageOf } from '../../../dashboard/app/format.ts'
 import { Dialog } from '../../../dashboard/app/components/dialog.tsx'
 import type { Run } from './player.ts'
 import { MAX_SEED } from './run-request.ts'
-import { formatPlayhead } from '../../../dashboard/app/replay/speed.ts'
+import { formatPlayhead } from './speed.ts'
 import type { Controls } from './use-playground.ts'
 
 const SHORTCUTS = [

@@ -1,5 +1,5 @@
 // The parameters of the URL fragment that select a run, such as `lesson=acks&seed=3`.
-import type { Setup } from '../../../dashboard/model/playground.ts'
+import type { Setup } from '../../model/playground.ts'
 
 export type RunRequest =
   | { readonly setup: Setup; readonly seed: number }

@@ -3,7 +3,7 @@ import { useEffect, useLayoutEffect, useState } from 'preact/hooks'
 import { IconButton } from '../../../dashboard/app/components/icon-button.tsx'
 import { awaitsResult, type PlayerState, type Run } from './player.ts'
 import { SpeedSelect } from '../../../dashboard/app/replay/speed-select.tsx'
-import { formatPlayhead, nextSpeed, SPEEDS } from '../../../dashboard/app/replay/speed.ts'
+import { formatPlayhead, nextSpeed, SPEEDS } from './speed.ts'
 import type { Controls } from './use-playground.ts'
 
 /** A shorter seek would only make its progress bar flash. */

@@ -1,5 +1,5 @@
 import { useEffect, useLayoutEffect, useState } from 'preact/hooks'
-import type { Catalogue } from '../../../dashboard/model/playground.ts'
+import type { Catalogue } from '../../model/playground.ts'
 import { messageOf } from '../../../dashboard/app/format.ts'
 import { AddressBar } from './address-bar.ts'
 import { Player, type PlayerState } from './player.ts'

@@ -1,4 +1,4 @@
-import type { PlaygroundApi, WorkerCall, WorkerReply } from '../../../dashboard/model/playground.ts'
+import type { PlaygroundApi, WorkerCall, WorkerReply } from '../../model/playground.ts'
 import { messageOf } from '../../../dashboard/app/format.ts'
 
 interface PendingCall {

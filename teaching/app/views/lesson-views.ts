@@ -1,6 +1,6 @@
 import { hasExhibit, VIEWS, type View } from '../../../dashboard/app/views/view-list.ts'
-import { MirrorView } from '../../../dashboard/app/views/mirror/mirror-view.tsx'
-import { WindowsView } from '../../../dashboard/app/views/windows/windows-view.tsx'
+import { MirrorView } from './mirror/mirror-view.tsx'
+import { WindowsView } from './windows/windows-view.tsx'
 
 const EXHIBIT_VIEWS: readonly View[] = [
   { name: 'windows', title: 'Windows', Component: WindowsView, exists: hasExhibit },

@@ -1,5 +1,5 @@
-import type { LessonView, Observation, RoundText } from '../../../dashboard/model/lesson-state.ts'
-import { CODE_LANGUAGES, type RoundCode } from '../../../dashboard/model/round-code.ts'
+import type { LessonView, Observation, RoundText } from '../../model/lesson-state.ts'
+import { CODE_LANGUAGES, type RoundCode } from '../../model/round-code.ts'
 import { checkAlternatives, checkObject, checkText, invalid } from './checks.ts'
 import type { LessonEnvironment } from './environment.ts'
 import {

@@ -1,4 +1,4 @@
-import type { SettingState } from '../../../dashboard/model/lesson-state.ts'
+import type { SettingState } from '../../model/lesson-state.ts'
 import { ConfigError } from '../../../src/base/errors.ts'
 import { didYouMean } from '../../../src/base/nearest-name.ts'
 import { checkAlternatives, checkObject, checkText, invalid, shown } from './checks.ts'

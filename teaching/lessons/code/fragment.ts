@@ -1,4 +1,4 @@
-import type { CodeLanguage } from '../../../dashboard/model/round-code.ts'
+import type { CodeLanguage } from '../../model/round-code.ts'
 import type { Configs } from '../api/settings.ts'
 
 /** The number of characters that fit into the lesson panel. */

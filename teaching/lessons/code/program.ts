@@ -1,4 +1,4 @@
-import type { CodeLanguage, CodeSample } from '../../../dashboard/model/round-code.ts'
+import type { CodeLanguage, CodeSample } from '../../model/round-code.ts'
 import { code, type Fragment } from './fragment.ts'
 
 export type CodeSamples = Readonly<Record<CodeLanguage, CodeSample>>

@@ -1,4 +1,4 @@
-import type { SettingState } from '../../../dashboard/model/lesson-state.ts'
+import type { SettingState } from '../../model/lesson-state.ts'
 import { numbered } from '../api/phrases.ts'
 import type { Configs } from '../api/settings.ts'
 import * as admin from './admin.ts'

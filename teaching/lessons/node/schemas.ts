@@ -1,4 +1,4 @@
-import type { Observation } from '../../../dashboard/model/lesson-state.ts'
+import type { Observation } from '../../model/lesson-state.ts'
 import { RegistryError } from '../../../platform/registry/client/registry-types.ts'
 import { PREFIX_BYTES, readSchemaId } from '../../../platform/registry/client/wire-format.ts'
 import type {

@@ -1,6 +1,6 @@
 import { shorten } from '../../../platform/history/shorten.ts'
 import type { FaultState } from '../../../dashboard/model/frame.ts'
-import type { LessonProgress, LessonState } from '../../../dashboard/model/lesson-state.ts'
+import type { LessonProgress, LessonState } from '../../model/lesson-state.ts'
 import { ConfigError, hasErrorCode, messageOf } from '../../../src/base/errors.ts'
 import { LessonEnvironment } from '../api/environment.ts'
 import type { LessonHost } from '../api/host.ts'

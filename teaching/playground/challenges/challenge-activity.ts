@@ -1,5 +1,5 @@
-import type { Action, ActivityState, CatalogueEntry } from '../../../dashboard/model/playground.ts'
-import type { ChallengeState } from '../../../dashboard/model/sandbox.ts'
+import type { Action, ActivityState, CatalogueEntry } from '../../model/playground.ts'
+import type { ChallengeState } from '../../model/sandbox.ts'
 import { present } from '../../../src/base/assert.ts'
 import { ConfigError } from '../../../src/base/errors.ts'
 import { didYouMean } from '../../../src/base/nearest-name.ts'

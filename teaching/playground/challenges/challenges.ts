@@ -3,7 +3,7 @@ import type {
   ProducerSettings,
   SandboxAction,
   TopicSettings,
-} from '../../../dashboard/model/sandbox.ts'
+} from '../../model/sandbox.ts'
 import { groupDelivery } from '../../../scenarios/simulator/checks/delivery.ts'
 import { durability } from '../../../scenarios/simulator/checks/durability.ts'
 import { findDuplicated, findMissing } from './comparisons.ts'

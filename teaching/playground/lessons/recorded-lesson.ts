@@ -1,5 +1,5 @@
 import type { Exhibit } from '../../../dashboard/model/exhibit.ts'
-import type { Observation } from '../../../dashboard/model/lesson-state.ts'
+import type { Observation } from '../../model/lesson-state.ts'
 import type { LessonEnvironment } from '../../lessons/api/environment.ts'
 import type { Lesson, Round } from '../../lessons/api/lesson.ts'
 import { chooseSettings, type Configs, type Settings } from '../../lessons/api/settings.ts'

@@ -1,5 +1,5 @@
 import type { FaultState } from '../../../dashboard/model/frame.ts'
-import { LESSON_FAULTS, type SandboxAction } from '../../../dashboard/model/sandbox.ts'
+import { LESSON_FAULTS, type SandboxAction } from '../../model/sandbox.ts'
 import type { SimBackend } from '../../../scenarios/simulator/cluster/sim-backend.ts'
 import { explainFault } from '../../../scenarios/simulator/replay/fault-text.ts'
 import type { FiredFault } from '../../../scenarios/simulator/run/run-result.ts'

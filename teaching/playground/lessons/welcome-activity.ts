@@ -1,5 +1,5 @@
-import type { LessonState } from '../../../dashboard/model/lesson-state.ts'
-import type { ActivityState } from '../../../dashboard/model/playground.ts'
+import type { LessonState } from '../../model/lesson-state.ts'
+import type { ActivityState } from '../../model/playground.ts'
 import { ConfigError } from '../../../src/base/errors.ts'
 import { LessonEnvironment } from '../../lessons/api/environment.ts'
 import type { Lesson } from '../../lessons/api/lesson.ts'

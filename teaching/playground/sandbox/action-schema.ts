@@ -6,7 +6,7 @@ import {
   PRODUCER_SETTINGS,
   SANDBOX_LIMITS,
   TOPIC_SETTINGS,
-} from '../../../dashboard/model/sandbox.ts'
+} from '../../model/sandbox.ts'
 import {
   expected,
   integer,

@@ -1,6 +1,6 @@
 import type { CounterOptions } from '../../../dashboard/frames/ledger/record-counter.ts'
-import type { Action, ActivityState } from '../../../dashboard/model/playground.ts'
-import type { ConsumerSettings, ProducerSettings } from '../../../dashboard/model/sandbox.ts'
+import type { Action, ActivityState } from '../../model/playground.ts'
+import type { ConsumerSettings, ProducerSettings } from '../../model/sandbox.ts'
 import type { NewTopic } from '../../../scenarios/simulator/cluster/cluster-admin.ts'
 import { activeController } from '../../../scenarios/simulator/cluster/cluster-metadata.ts'
 import type { Activity, Stage } from '../activity.ts'

@@ -1,4 +1,4 @@
-import type { ClientRole } from '../../../dashboard/model/sandbox.ts'
+import type { ClientRole } from '../../model/sandbox.ts'
 import type { ClientState } from '../../../platform/history/traffic.ts'
 import type { SimBackend } from '../../../scenarios/simulator/cluster/sim-backend.ts'
 import { CLIENT_PORT } from '../../../scenarios/simulator/plan/cluster-nodes.ts'

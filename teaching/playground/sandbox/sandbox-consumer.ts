@@ -5,7 +5,7 @@ import {
   type ClientRole,
   type ConsumerSettings,
   type GroupProtocol,
-} from '../../../dashboard/model/sandbox.ts'
+} from '../../model/sandbox.ts'
 import type { ClientState } from '../../../platform/history/traffic.ts'
 import { present } from '../../../src/base/assert.ts'
 import { ConfigError } from '../../../src/base/errors.ts'

@@ -1,9 +1,5 @@
 import { textOf, WaitingRecords } from '../../../dashboard/frames/client-records.ts'
-import {
-  PRODUCER_SETTINGS,
-  type ClientRole,
-  type ProducerSettings,
-} from '../../../dashboard/model/sandbox.ts'
+import { PRODUCER_SETTINGS, type ClientRole, type ProducerSettings } from '../../model/sandbox.ts'
 import type { ClientState } from '../../../platform/history/traffic.ts'
 import { ConfigError } from '../../../src/base/errors.ts'
 import { requiredAcks, type Properties } from '../../../src/client/client-config.ts'

@@ -4,7 +4,7 @@ import {
   TOPIC_SETTINGS,
   type SandboxTopic,
   type TopicSettings,
-} from '../../../dashboard/model/sandbox.ts'
+} from '../../model/sandbox.ts'
 import type { AdminDone } from '../../../scenarios/simulator/cluster/cluster-admin.ts'
 import { newestView } from '../../../scenarios/simulator/cluster/cluster-metadata.ts'
 import type { SimBackend } from '../../../scenarios/simulator/cluster/sim-backend.ts'

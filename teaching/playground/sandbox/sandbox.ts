@@ -4,7 +4,7 @@ import type {
   PlacedRecord,
 } from '../../../dashboard/frames/ledger/record-counter.ts'
 import type { Frame } from '../../../dashboard/model/frame.ts'
-import type { Action } from '../../../dashboard/model/playground.ts'
+import type { Action } from '../../model/playground.ts'
 import {
   SANDBOX_LIMITS,
   type ClientRole,
@@ -13,7 +13,7 @@ import {
   type SandboxAction,
   type SandboxMachine,
   type SandboxState,
-} from '../../../dashboard/model/sandbox.ts'
+} from '../../model/sandbox.ts'
 import type { SimBackend } from '../../../scenarios/simulator/cluster/sim-backend.ts'
 import { ConfigError } from '../../../src/base/errors.ts'
 import type { Stage } from '../activity.ts'

@@ -1,6 +1,6 @@
 import { createKafkajsFactory } from '../../../scenarios/campaigns/kafkajs/kafkajs-actor.ts'
 import { describeCheck } from '../../../dashboard/frames/describe-check.ts'
-import type { Action, ActivityState, Catalogue } from '../../../dashboard/model/playground.ts'
+import type { Action, ActivityState, Catalogue } from '../../model/playground.ts'
 import type { Outcome } from '../../../dashboard/model/recording.ts'
 import { RunFeed } from '../../../dashboard/frames/run-feed.ts'
 import { displayName, failureLabel } from '../../../scenarios/catalogue/lib/display-names.ts'

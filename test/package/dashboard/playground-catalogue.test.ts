@@ -2,9 +2,9 @@
 // ONLY=acks,keys selects some lessons, and SCREENSHOTS=DIR saves pictures of every round.
 import type { Page } from 'playwright-core'
 import { expect, it, vi } from 'vitest'
-import type { CourseStep } from '../../../dashboard/model/glossary.ts'
-import type { LessonSummary } from '../../../dashboard/model/lesson-state.ts'
-import { findUntaughtTerms, newTerms } from '../../../dashboard/model/taught.ts'
+import type { CourseStep } from '../../../teaching/model/glossary.ts'
+import type { LessonSummary } from '../../../teaching/model/lesson-state.ts'
+import { findUntaughtTerms, newTerms } from '../../../teaching/model/taught.ts'
 import { Playground } from '../../../teaching/playground/playground.ts'
 import { CORE } from '../../support/tiers/core-tests.ts'
 import { checkPage } from '../support/browser.ts'

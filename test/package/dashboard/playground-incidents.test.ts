@@ -1,6 +1,6 @@
 // The playground points at a loss, and says why a partition has stopped, in Chromium.
 import { expect, it } from 'vitest'
-import type { Setup } from '../../../dashboard/model/playground.ts'
+import type { Setup } from '../../../teaching/model/playground.ts'
 import { encodeLink, type TimedAction } from '../../../teaching/playground/link.ts'
 import { checkPage } from '../support/browser.ts'
 import { findPictureProblems } from '../support/picture.ts'

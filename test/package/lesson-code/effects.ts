@@ -1,5 +1,5 @@
 import { expect } from 'vitest'
-import type { CodeLanguage } from '../../../dashboard/model/round-code.ts'
+import type { CodeLanguage } from '../../../teaching/model/round-code.ts'
 import { partitionOfKey } from '../../../src/wire/murmur2.ts'
 import type { ApiName } from '../../../src/wire/request.ts'
 import { numbered } from '../../../teaching/lessons/api/phrases.ts'

@@ -1,7 +1,7 @@
 // Runs the full program of every round with the real clients. Needs a `python` with confluent-kafka.
 import { afterAll, beforeAll, expect, it, vi, type TestContext } from 'vitest'
 import { linkClusters, startCluster, type Cluster } from '../../../fixture/index.ts'
-import { CODE_LANGUAGES, type CodeLanguage } from '../../../dashboard/model/round-code.ts'
+import { CODE_LANGUAGES, type CodeLanguage } from '../../../teaching/model/round-code.ts'
 import { numbered } from '../../../teaching/lessons/api/phrases.ts'
 import { CODE_VARIANTS, type CodeVariant } from '../../support/lessons/round-code.ts'
 import { EFFECTS, type Effect } from './effects.ts'

@@ -1,4 +1,4 @@
-import { findUntaughtTerms } from '../../../dashboard/model/taught.ts'
+import { findUntaughtTerms } from '../../../teaching/model/taught.ts'
 import type { Observation, Round } from '../../../teaching/lessons/index.ts'
 
 /** Lists each use of a term on a screen before the one that defines it. */

@@ -1,4 +1,4 @@
-import type { SandboxAction } from '../../../dashboard/model/sandbox.ts'
+import type { SandboxAction } from '../../../teaching/model/sandbox.ts'
 
 /** Each action follows the previous one after at least this much simulated time. */
 export type TimedActions = readonly (readonly [afterMs: number, action: SandboxAction])[]

@@ -5,7 +5,7 @@ import {
   PRODUCER_SETTINGS,
   type SandboxAction,
   type SandboxState,
-} from '../../../dashboard/model/sandbox.ts'
+} from '../../../teaching/model/sandbox.ts'
 import type { SimRandom } from '../../../src/sim/sim-random.ts'
 
 /** Returns an action that is valid, but may not be possible. Only `isHarsh` risks committed records. */

@@ -1,4 +1,4 @@
-import type { SandboxAction, SandboxState } from '../../../dashboard/model/sandbox.ts'
+import type { SandboxAction, SandboxState } from '../../../teaching/model/sandbox.ts'
 import type { Activity } from '../../../teaching/playground/activity.ts'
 import type { SimWorld } from '../../../src/sim/sim-world.ts'
 import type { TimedActions } from './challenge-solutions.ts'

@@ -1,6 +1,6 @@
 import type { Locator, Page } from 'playwright-core'
 import type { MachineAction } from '../../../dashboard/model/machine-actions.ts'
-import type { SandboxAction } from '../../../dashboard/model/sandbox.ts'
+import type { SandboxAction } from '../../../teaching/model/sandbox.ts'
 
 const VERBS: Readonly<Record<MachineAction | 'remove', string>> = {
   kill: 'Kill',

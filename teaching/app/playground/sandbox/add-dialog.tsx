@@ -1,9 +1,5 @@
 import type { JSX } from 'preact'
-import {
-  SANDBOX_LIMITS,
-  type GroupProtocol,
-  type SandboxAction,
-} from '../../../../dashboard/model/sandbox.ts'
+import { SANDBOX_LIMITS, type GroupProtocol, type SandboxAction } from '../../../model/sandbox.ts'
 import { Dialog } from '../../../../dashboard/app/components/dialog.tsx'
 import {
   Form,

@@ -1,8 +1,8 @@
 // The texts with which the panel introduces a sandbox, a challenge or a scenario.
 import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
-import type { ScenarioState } from '../../../../dashboard/model/playground.ts'
-import type { ChallengeState } from '../../../../dashboard/model/sandbox.ts'
+import type { ScenarioState } from '../../../model/playground.ts'
+import type { ChallengeState } from '../../../model/sandbox.ts'
 import { Badge, type Tone } from '../../../../dashboard/app/components/badge.tsx'
 import { Icon } from '../../../../dashboard/app/components/icon.tsx'
 import { OutcomePanel } from '../../../../dashboard/app/replay/outcome-panel.tsx'

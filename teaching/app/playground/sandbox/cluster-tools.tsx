@@ -6,7 +6,7 @@ import {
   type SandboxAction,
   type SandboxState,
   type SandboxTopic,
-} from '../../../../dashboard/model/sandbox.ts'
+} from '../../../model/sandbox.ts'
 import { StateBadge } from '../../../../dashboard/app/components/badge.tsx'
 import { Dialog } from '../../../../dashboard/app/components/dialog.tsx'
 import { Menu } from '../../../../dashboard/app/components/menu.tsx'

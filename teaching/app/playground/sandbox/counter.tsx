@@ -1,6 +1,6 @@
 import type { JSX } from 'preact'
 import type { GroupCounts } from '../../../../dashboard/model/record-counts.ts'
-import type { SandboxState } from '../../../../dashboard/model/sandbox.ts'
+import type { SandboxState } from '../../../model/sandbox.ts'
 import { formatCount } from '../../../../dashboard/app/format.ts'
 
 export function Counter({ state }: { readonly state: SandboxState }): JSX.Element {

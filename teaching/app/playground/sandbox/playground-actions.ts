@@ -7,7 +7,7 @@ import {
   type SandboxAction,
   type SandboxClient,
   type SandboxState,
-} from '../../../../dashboard/model/sandbox.ts'
+} from '../../../model/sandbox.ts'
 import {
   clientMachine,
   nodeMachine,

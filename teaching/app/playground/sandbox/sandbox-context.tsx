@@ -1,6 +1,6 @@
 import { createContext, type JSX } from 'preact'
 import { useContext } from 'preact/hooks'
-import type { SandboxAction, SandboxState } from '../../../../dashboard/model/sandbox.ts'
+import type { SandboxAction, SandboxState } from '../../../model/sandbox.ts'
 
 export interface Sandbox {
   readonly state: SandboxState

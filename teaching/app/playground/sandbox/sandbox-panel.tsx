@@ -1,7 +1,7 @@
 import type { JSX } from 'preact'
 import { useMemo, useRef } from 'preact/hooks'
 import type { Frame } from '../../../../dashboard/model/frame.ts'
-import type { SandboxState } from '../../../../dashboard/model/sandbox.ts'
+import type { SandboxState } from '../../../model/sandbox.ts'
 import { awaitsResult, type Player } from '../player.ts'
 import { DEFAULT_SEED } from '../run-request.ts'
 import type { Playground } from '../use-playground.ts'

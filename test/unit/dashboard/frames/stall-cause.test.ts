@@ -1,6 +1,6 @@
 // A partition has a stall if, and only if, its records no longer get from producer to consumer.
 import { expect, it } from 'vitest'
-import type { SandboxAction } from '../../../../dashboard/model/sandbox.ts'
+import type { SandboxAction } from '../../../../teaching/model/sandbox.ts'
 import { SandboxActivity } from '../../../../teaching/playground/sandbox/sandbox-activity.ts'
 import { AlterOperation, ConfigResourceType } from '../../../../src/client/index.ts'
 import { simulateEnvironment } from '../../../support/lessons/play-lesson.ts'

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import { Player } from '../../../../teaching/app/playground/player.ts'
-import type { Setup } from '../../../../dashboard/model/playground.ts'
+import type { Setup } from '../../../../teaching/model/playground.ts'
 import { Playground } from '../../../../teaching/playground/playground.ts'
 import { SOLUTIONS } from '../../../support/playground/challenge-solutions.ts'
 import { LONG } from '../../../support/tiers/long-tests.ts'

@@ -1,6 +1,6 @@
 // test/package/lesson-code runs this code with the real clients.
 import { describe, expect, it } from 'vitest'
-import { CODE_LANGUAGES } from '../../../../dashboard/model/round-code.ts'
+import { CODE_LANGUAGES } from '../../../../teaching/model/round-code.ts'
 import { highlight } from '../../../../teaching/app/lessons/highlight.ts'
 import { LESSONS } from '../../../../teaching/lessons/catalogue.ts'
 import { builtInCode } from '../../../../teaching/lessons/code/rounds.ts'

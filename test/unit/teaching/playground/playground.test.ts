@@ -1,11 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { applyPatch, EMPTY_FRAME } from '../../../../dashboard/model/frame-patch.ts'
-import type {
-  Action,
-  ActivityState,
-  Setup,
-  Update,
-} from '../../../../dashboard/model/playground.ts'
+import type { Action, ActivityState, Setup, Update } from '../../../../teaching/model/playground.ts'
 import {
   decodeLink,
   encodeLink,

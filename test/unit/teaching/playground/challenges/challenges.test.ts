@@ -1,6 +1,6 @@
 // CHALLENGE_SEEDS changes the number of seeds.
 import { describe, expect, it } from 'vitest'
-import type { SandboxAction, SandboxState } from '../../../../../dashboard/model/sandbox.ts'
+import type { SandboxAction, SandboxState } from '../../../../../teaching/model/sandbox.ts'
 import {
   challengeFactory,
   listChallenges,

@@ -1,7 +1,7 @@
 // The counter agrees with a consumer's full read and the history checks.
 // SANDBOX_SEEDS=1-100 changes the seeds.
 import { describe, expect, it } from 'vitest'
-import type { SandboxAction } from '../../../../../dashboard/model/sandbox.ts'
+import type { SandboxAction } from '../../../../../teaching/model/sandbox.ts'
 import {
   ClientRecords,
   violationOf,

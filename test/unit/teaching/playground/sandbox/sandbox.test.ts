@@ -3,7 +3,7 @@ import {
   SANDBOX_LIMITS,
   type SandboxAction,
   type SandboxState,
-} from '../../../../../dashboard/model/sandbox.ts'
+} from '../../../../../teaching/model/sandbox.ts'
 import { decodeLink, encodeLink } from '../../../../../teaching/playground/link.ts'
 import { SandboxActivity } from '../../../../../teaching/playground/sandbox/sandbox-activity.ts'
 import { Sandbox } from '../../../../../teaching/playground/sandbox/sandbox.ts'

@@ -1,5 +1,5 @@
-import type { Frame } from '../../model/frame.ts'
-import type { Speed } from './format-speed.ts'
+import type { Frame } from '../../../dashboard/model/frame.ts'
+import type { Speed } from '../../../dashboard/app/replay/format-speed.ts'
 
 /** A message of a scenario, whose latency is under 1 ms, is visible at the slowest speeds. */
 export const SPEEDS: readonly Speed[] = [

@@ -1,9 +1,9 @@
 import type { JSX } from 'preact'
-import type { WindowRun } from '../../../model/windows-state.ts'
-import { Badge } from '../../components/badge.tsx'
-import { EmptyState } from '../../components/empty-state.tsx'
-import { formatCount } from '../../format.ts'
-import { useDashboard } from '../../state/context.ts'
+import type { WindowRun } from '../../../../dashboard/model/windows-state.ts'
+import { Badge } from '../../../../dashboard/app/components/badge.tsx'
+import { EmptyState } from '../../../../dashboard/app/components/empty-state.tsx'
+import { formatCount } from '../../../../dashboard/app/format.ts'
+import { useDashboard } from '../../../../dashboard/app/state/context.ts'
 import { RunChart } from './run-chart.tsx'
 
 /** Fits the lesson's runs, so that the axis does not move while one is in progress. */

@@ -1,8 +1,8 @@
 import type { JSX } from 'preact'
-import type { MirrorSide, MirrorState } from '../../../model/mirror-state.ts'
-import { Badge } from '../../components/badge.tsx'
-import { formatCount, formatNumber } from '../../format.ts'
-import { useDashboard } from '../../state/context.ts'
+import type { MirrorSide, MirrorState } from '../../../../dashboard/model/mirror-state.ts'
+import { Badge } from '../../../../dashboard/app/components/badge.tsx'
+import { formatCount, formatNumber } from '../../../../dashboard/app/format.ts'
+import { useDashboard } from '../../../../dashboard/app/state/context.ts'
 import { MirroredLogs } from './mirrored-logs.tsx'
 
 const LINK_TONES = { stopped: 'neutral', running: 'good', cut: 'bad' } as const
