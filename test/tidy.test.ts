@@ -373,6 +373,7 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   // A sink's input is written with the worker's own converters.
   'scenarios/chaos/connect/systems/tables': [
     'src',
+    'platform/history',
     'scenarios/chaos',
     'scenarios/chaos/connect/systems',
     'scenarios/chaos/external/sql-sink.ts',
