@@ -17,7 +17,7 @@ import type {
   ReplicaState,
 } from '../model/frame.ts'
 import type { FrameStyle, NodeSample } from './node-sample.ts'
-import { withStalls } from './stall-cause.ts'
+import { withStalls } from './frame-stalls.ts'
 
 export interface ClusterSample
   extends

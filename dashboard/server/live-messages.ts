@@ -9,7 +9,7 @@ import type {
   MessageDetail,
   MessageState,
 } from '../../platform/history/traffic.ts'
-import { withRequestStalls } from '../frames/stall-cause.ts'
+import { withRequestStalls } from '../frames/frame-stalls.ts'
 import { setBounded } from '../../src/base/bounded-map.ts'
 import { systemMonotonicMs } from '../../src/real/system-timers.ts'
 import { NodeReader } from '../../fixture/brokers/node-reader.ts'

@@ -1,15 +1,27 @@
 /** Whether the history shows something about a subject, such as a record or a partition. */
 export type Condition<Subject> = (subject: Subject) => boolean
 
+/** A condition that was evaluated when the subject was found: the name of a boolean member. */
+export type Fact<Subject> = keyof {
+  [Name in keyof Subject as Subject[Name] extends boolean | undefined ? Name : never]: true
+}
+
+export type Conditions<Subject> = readonly (Condition<Subject> | Fact<Subject>)[]
+
 /** One row of the table of causes. An earlier row is preferred to a later one. */
 export interface Rule<Subject, Cause extends string = string> {
   readonly cause: Cause
   /** All of these must hold. */
-  readonly needs: readonly Condition<Subject>[]
+  readonly needs?: Conditions<Subject>
   /** None of these may hold. */
-  readonly refutedBy?: readonly Condition<Subject>[]
+  readonly refutedBy?: Conditions<Subject>
 }
 
-export function fits<Subject>({ needs, refutedBy = [] }: Rule<Subject>, subject: Subject): boolean {
-  return needs.every((holds) => holds(subject)) && !refutedBy.some((holds) => holds(subject))
+export function fits<Subject>(rule: Rule<Subject>, subject: Subject): boolean {
+  const { needs = [], refutedBy = [] } = rule
+  return needs.every((it) => holds(it, subject)) && !refutedBy.some((it) => holds(it, subject))
+}
+
+export function holds<Subject>(condition: Conditions<Subject>[number], subject: Subject): boolean {
+  return typeof condition === 'function' ? condition(subject) : subject[condition] === true
 }

@@ -1,7 +1,7 @@
 import type { Frame, WorkerState } from '../../../dashboard/model/frame.ts'
 import type { MessageDetail, MessageState } from '../../../platform/history/traffic.ts'
 import type { RunFeed } from '../../../dashboard/frames/run-feed.ts'
-import { withRequestStalls } from '../../../dashboard/frames/stall-cause.ts'
+import { withRequestStalls } from '../../../dashboard/frames/frame-stalls.ts'
 import type { SimBackend } from '../cluster/sim-backend.ts'
 import { PlanObserver, type ObservedBackend } from './plan-observer.ts'
 import { nodeIdIn, planWorkers, SimNodes } from './sim-nodes.ts'

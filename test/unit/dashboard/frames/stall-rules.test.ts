@@ -1,7 +1,9 @@
 // The causes of a stall, on single frames. stall-cause.test.ts checks them against a simulation.
 import { describe, expect, it } from 'vitest'
 import type { Frame } from '../../../../dashboard/model/frame.ts'
-import { withRequestStalls, withStalls } from '../../../../dashboard/frames/stall-cause.ts'
+import { withRequestStalls, withStalls } from '../../../../dashboard/frames/frame-stalls.ts'
+import { findStall } from '../../../../platform/causes/stalled-partition.ts'
+import { CAUSES } from '../../../../platform/causes/table.ts'
 
 const BROKERS = [1, 2, 3]
 const CONTROLLER = 7
@@ -68,7 +70,7 @@ function frameOf(changes: Partial<typeof HEALTHY> = {}): Frame {
 
 const stallOf = (frame: Frame) => frame.partitions[0]?.stall ?? 'none'
 
-it.each<[Partial<typeof HEALTHY>, string | null]>([
+const CASES: [Partial<typeof HEALTHY>, string | null][] = [
   [{}, null],
   [{ down: [CONTROLLER] }, null],
 
@@ -116,7 +118,15 @@ it.each<[Partial<typeof HEALTHY>, string | null]>([
   [{ cuts: { shop: [1], billing: [2] } }, null],
   [{ cuts: { shop: [1], till: [1] } }, 'from every producer of'],
   [{ cuts: { billing: [1] } }, 'from every consumer of'],
-])('explains %j with: %s', (changes, text) => {
+]
+
+it('has a case for every row', () => {
+  const frames = CASES.map(([changes]) => frameOf(changes))
+  const used = new Set(frames.map((frame) => findStall(frame.partitions[0]!, frame)?.row))
+  expect(CAUSES.stalledPartition.filter((row) => !used.has(row))).toEqual([])
+})
+
+it.each(CASES)('explains %j with: %s', (changes, text) => {
   expect(stallOf(withStalls(frameOf(changes)))).toMatch(text ?? /^none$/)
 })
 

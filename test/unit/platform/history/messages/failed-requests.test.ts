@@ -3,7 +3,7 @@ import { FailedRequests } from '../../../../../platform/history/messages/failed-
 import type { Message } from '../../../../../platform/history/messages/message.ts'
 import { EMPTY_FRAME } from '../../../../../dashboard/model/frame-patch.ts'
 import type { Frame } from '../../../../../dashboard/model/frame.ts'
-import { withRequestStalls } from '../../../../../dashboard/frames/stall-cause.ts'
+import { withRequestStalls } from '../../../../../dashboard/frames/frame-stalls.ts'
 
 const ERROR = 'KAFKA_STORAGE_ERROR'
 const PARTITION = { id: 't-0', topic: 't', partition: 0, leader: 1, leaderEpoch: 0 }
