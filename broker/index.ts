@@ -12,7 +12,7 @@ export function createNode(options: NodeOptions, ports: NodePorts): BrokerNode {
   return new BrokerNode(options, ports)
 }
 export type { AwaitedMember } from './group/awaited-members.ts'
-export { readAssignment, readSubscription } from './group/embedded-protocol.ts'
+export { readAssignment } from '../src/wire/embedded-protocol.ts'
 export { errorName } from '../src/wire/error-codes.ts'
 export { isRejection } from './server/request-events.ts'
 export type { CompactionSummary } from './replica/log-manager/log-cleaner.ts'
@@ -58,23 +58,16 @@ export {
   API_NAMES,
   ERROR_CODES,
   isNodeClient,
-  type ErrorName,
   type RequestCounter,
   type RequestExchange,
   type RequestInterceptor,
 } from './server/request-exchange.ts'
+export type { ErrorName } from '../src/wire/error-response.ts'
 export { isRetriable } from '../src/wire/error-codes.ts'
 export type { ApiName, RequestOf, ResponseOf } from '../src/wire/request.ts'
 export { BrokerLoggers, LOGGER_NAMES, type LoggerName } from './telemetry/broker-loggers.ts'
-export { digestAt, digestsOf } from './server/record-digests.ts'
+export { digestAt, digestsOf } from '../src/wire/record-digests.ts'
 export type { ScopedError } from './server/request-split.ts'
-export {
-  batchResults,
-  type BatchResult,
-  type DigestFilter,
-  type LogPosition,
-  type SentBatch,
-} from './server/sent-batches.ts'
 export {
   OLDEST_RELEASE_SETTING,
   Release,

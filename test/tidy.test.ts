@@ -365,6 +365,7 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   ],
   'scenarios/chaos/connect/systems': [
     'src',
+    'platform/history',
     'scenarios/chaos',
     'fixture',
     'connect/bundled',

@@ -1,26 +1,12 @@
-import { WireError } from '../../src/base/errors.ts'
-import {
-  consumerProtocolAssignment,
-  consumerProtocolSubscription,
-  type ConsumerProtocolAssignment,
-  type ConsumerProtocolSubscription,
-} from '../../src/wire/messages/data.ts'
+import { versionOf } from '../../src/wire/embedded-protocol.ts'
+import { consumerProtocolAssignment } from '../../src/wire/messages/data.ts'
 import { Reader } from '../../src/wire/reader.ts'
-import { decodeMessage, encodeMessage, type MessageSchema } from '../../src/wire/schema.ts'
+import { encodeMessage } from '../../src/wire/schema.ts'
 import { Writer } from '../../src/wire/writer.ts'
 import { topicPartitionsOf } from './modern/assignment.ts'
 import type { TopicDirectory } from './topic-directory.ts'
 
 const VERSION_BYTES = 2
-
-/** Decodes a subscription of the embedded consumer protocol; null if it is malformed. */
-export function readSubscription(bytes: Buffer): ConsumerProtocolSubscription | null {
-  return read(consumerProtocolSubscription, bytes)
-}
-
-export function readAssignment(bytes: Buffer): ConsumerProtocolAssignment | null {
-  return read(consumerProtocolAssignment, bytes)
-}
 
 /** Encodes an assignment as a group leader would, in the version of `subscription` (default 0). */
 export function writeAssignment(
@@ -39,19 +25,4 @@ export function writeAssignment(
   })
   encodeMessage(consumerProtocolAssignment, version, { assignedPartitions }, writer)
   return writer.toBuffer()
-}
-
-function read<T>(schema: MessageSchema<T>, bytes: Buffer): T | null {
-  const reader = new Reader(bytes)
-  try {
-    return decodeMessage(schema, versionOf(schema, reader), reader)
-  } catch (error) {
-    if (error instanceof WireError) return null
-    throw error
-  }
-}
-
-/** Newer versions only append fields, so they are read as the latest known version. */
-function versionOf(schema: MessageSchema<unknown>, reader: Reader): number {
-  return Math.min(reader.int16(), schema.validVersions[1])
 }

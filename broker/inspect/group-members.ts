@@ -1,7 +1,7 @@
 import { topicPartitionKey } from '../../src/base/topic-partition.ts'
 import { ClassicGroup } from '../group/classic-group.ts'
 import { ConsumerGroup } from '../group/consumer/consumer-group.ts'
-import { readAssignment } from '../group/embedded-protocol.ts'
+import { readAssignment } from '../../src/wire/embedded-protocol.ts'
 import type { Group } from '../group/group.ts'
 import { topicPartitionsOf } from '../group/modern/assignment.ts'
 import { ShareGroup } from '../group/share/share-group.ts'

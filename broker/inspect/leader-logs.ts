@@ -4,7 +4,7 @@ import { readBatchHeader, readRecords, type BatchHeader } from '../../src/wire/r
 import { scanBatches } from '../log/batch-scan.ts'
 import type { PartitionLog } from '../log/partition-log.ts'
 import type { NodeView } from './node-view.ts'
-import { digestBatch, type Digested } from '../server/record-digests.ts'
+import { digestBatch, type Digested } from '../../src/wire/record-digests.ts'
 
 /** A summary of a partition's log on its leader, for the fixture's checks. */
 export interface LeaderLog extends LogContents {

@@ -1,7 +1,8 @@
 import type { EventFields } from '../../src/ports/events.ts'
 import { ErrorCode, errorMessage, isRetriable } from '../../src/wire/error-codes.ts'
+import type { ErrorName } from '../../src/wire/error-response.ts'
 import type { RequestContext } from '../api/request-context.ts'
-import type { ErrorName, RequestExchange } from './request-exchange.ts'
+import type { RequestExchange } from './request-exchange.ts'
 
 type Struct = Readonly<Record<string, unknown>>
 type Fields = Omit<EventFields['request.rejected'], 'error' | 'reason'>

@@ -3,7 +3,7 @@ import type { Principal } from '../../src/base/principal.ts'
 import type { TopicPartition } from '../../src/base/topic-partition.ts'
 import type { Clock } from '../../src/ports/clock.ts'
 import { requestedTopics } from '../../src/wire/requested-topics.ts'
-import { errorResponse, errorCodesIn } from '../../src/wire/error-response.ts'
+import { errorResponse, errorCodesIn, type ErrorName } from '../../src/wire/error-response.ts'
 import { ErrorCode, errorName } from '../../src/wire/error-codes.ts'
 import { apiNames } from '../../src/wire/messages/lookup.ts'
 import { ErrorMerger, hasTopicResults, type ErrorFor } from '../../src/wire/partial-errors.ts'
@@ -12,7 +12,6 @@ import { decodeFromBuffer, decodeMessage, encodeToBuffer } from '../../src/wire/
 import type { RequestedTopic, Struct } from '../../src/wire/topic-layout.ts'
 import { produceHandler } from '../api/00-produce.ts'
 import { remainingRequest, type ScopedError } from './request-split.ts'
-import { sentBatches, type DigestFilter, type LogPosition, type SentBatch } from './sent-batches.ts'
 import type {
   RecordCounter,
   RequestHandler,
@@ -20,13 +19,9 @@ import type {
   Respond,
 } from '../api/request-context.ts'
 
-/** The name of a Kafka protocol error. */
-export type ErrorName = Exclude<keyof typeof ErrorCode, 'NONE'>
-
 export const API_NAMES = apiNames as readonly ApiName[]
 export const ERROR_CODES: Readonly<Record<ErrorName, number>> = ErrorCode
 
-const NO_BATCHES: readonly SentBatch[] = []
 const NO_ERRORS: readonly ErrorName[] = []
 
 /** The client ids that nodes use for requests to each other. */
@@ -158,19 +153,15 @@ export class RequestExchange {
     return (id) => services.image().topicsById.get(id)?.name ?? id
   }
 
-  /** The batches of a Produce request. Call it before `handle`, which modifies them in place. */
-  sentBatches(shouldDigest: DigestFilter = () => true): readonly SentBatch[] {
-    if (this.api !== 'Produce') return NO_BATCHES
-    const { topicsById, topicsByName } = this.#context.services.image()
-    return sentBatches(
-      this.request as RequestOf<'Produce'>,
-      (name, id) => (name === '' ? topicsById.get(id) : topicsByName.get(name)) ?? { name, id },
-      shouldDigest,
-    )
+  topicId(name: string): string | undefined {
+    return this.#context.services.image().topicsByName.get(name)?.id
   }
 
   /** Where this broker would append a batch; null unless it leads the partition. */
-  logPosition({ topic, partition }: TopicPartition): LogPosition | null {
+  logPosition({
+    topic,
+    partition,
+  }: TopicPartition): { topicId: string; leaderEpoch: number; endOffset: number } | null {
     const replica = this.#context.services.replicas.partition(topic, partition)
     if (replica?.isLeader !== true) return null
     const { topicId, leaderEpoch, log } = replica

@@ -105,6 +105,7 @@ export class StepWriter {
     const starts = [...cluster.history.consumers.reads.values()]
       .filter(({ topic }) => !isInternal(topic))
       .map((read) => this.#lineAt(read.startedMs, 'fetch', ['notice', describeStart(read)]))
+    const roles = this.#listRoleChanges()
     const schemas = cluster.history.registryRequests
       .list()
       .map(({ atMs, method, path, status, message }) => {
@@ -113,9 +114,39 @@ export class StepWriter {
           message === null ? ['info', text] : ['problem', `${text}: ${message}`]
         return this.#lineAt(atMs, `registry ${status}`, line)
       })
-    return [...events, ...produces, ...others, ...starts, ...schemas].filter(
+    return [...events, ...produces, ...others, ...roles, ...starts, ...schemas].filter(
       ({ atMs }) => atMs >= 0,
     )
+  }
+
+  #listRoleChanges(): readonly Happening[] {
+    const { cluster, observations, secrets } = this.#sources
+    const { reads, members } = cluster.history.consumers
+
+    const changes = [
+      ...[...reads.values()]
+        .filter(({ topic, lastMs }) => !isInternal(topic) && lastMs >= observations.startMs)
+        .map(({ clientId, topic, startedMs }) => ({ clientId, topics: [topic], atMs: startedMs })),
+      // A share consumer has no read until it gets a record.
+      ...[...members.values()]
+        .filter(({ isShare, left }) => isShare && left === null)
+        .map(({ clientId, topics, joinedMs }) => ({ clientId, topics, atMs: joinedMs })),
+      // A member that has left would otherwise be drawn as a consumer without a group.
+      ...[...members.values()].flatMap(({ clientId, left }) =>
+        left !== null && left.atMs >= observations.startMs
+          ? { ...left, clientId, topics: null }
+          : [],
+      ),
+    ]
+
+    return changes.map(({ clientId, topics, atMs }) => ({
+      atMs: Math.max(0, atMs - observations.startMs),
+      apply: () => {
+        const id = secrets.redact(clientId)
+        if (topics === null) this.#clients.get(id)?.noteLeave()
+        else this.#rolesOf(id)?.noteFetch(topics)
+      },
+    }))
   }
 
   #lineAt(monotonicMs: number, kind: string, [level, text]: EventLine): Happening {
@@ -147,12 +178,6 @@ export class StepWriter {
   #noteRequest(request: RecordedRequest): void {
     const { atMs, api, clientId } = request
     const topics = request.topics.map(({ name }) => name)
-    if (api === 'Fetch' || api === 'ShareFetch') this.#rolesOf(clientId ?? '')?.noteFetch(topics)
-
-    // Otherwise the client would be drawn as a consumer without a group.
-    const roles = this.#clients.get(clientId ?? '')
-    if (api === 'LeaveGroup' && roles !== undefined) roles.consumes = []
-
     const scope = topics.length === 0 ? '' : ` for ${topics.join(', ')}`
     for (const error of failuresOf(request)) {
       const text = `${error}: ${api} from client "${clientId ?? ''}"${scope}`

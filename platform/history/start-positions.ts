@@ -1,63 +1,26 @@
 // Infers why a consumer starts to fetch at an offset, from the lookups that precede its Fetch.
-import type { TopicPartition } from '../../src/base/topic-partition.ts'
-import { ErrorCode } from '../../src/wire/error-codes.ts'
-import type { ListOffsetsRequest } from '../../src/wire/messages/02-list-offsets.ts'
-import type { ResponseResult } from './response-results.ts'
+import type { Located } from './facts.ts'
 
-const LOG_ENDS: Readonly<Record<string, 'latest' | 'earliest'>> = {
-  '-1': 'latest',
-  '-2': 'earliest',
-}
 /** A client that only monitors offsets never follows its lookups with a Fetch. */
 const MAX_PENDING = 50_000
 
-/** What a response tells a consumer about its position. */
-export interface Lookup extends TopicPartition {
-  readonly subject: 'committed' | 'earliest' | 'latest'
-  /** -1 if there is no committed offset, or the position is out of range. */
-  readonly offset: number
-}
-
 export interface StartPosition {
   /** `other` is a seek, or a position that the consumer already had. */
-  readonly origin: Lookup['subject'] | 'other'
+  readonly origin: Located['subject'] | 'other'
   /** Whether the consumer had no valid offset, so that `auto.offset.reset` applied. */
   readonly isReset: boolean
   /** Null without a group, or if the lookups of several groups fit. */
   readonly group: string | null
 }
 
-type KnownOffsets = Partial<Record<Lookup['subject'], number>>
-
-/** `request` is the body of the request that got these results. */
-export function lookupsOf(
-  api: string,
-  request: unknown,
-  results: readonly ResponseResult[],
-): readonly Lookup[] {
-  return results.flatMap(({ topic, partition, errorCode, offset }): Lookup | [] => {
-    if (partition === null) return []
-    if (errorCode === ErrorCode.OFFSET_OUT_OF_RANGE) {
-      return { topic, partition, subject: 'committed', offset: -1 }
-    }
-    if (errorCode !== ErrorCode.NONE) return []
-    if (api === 'OffsetFetch') return { topic, partition, subject: 'committed', offset }
-    if (api !== 'ListOffsets') return []
-
-    const query = (request as ListOffsetsRequest).topics
-      .find(({ name }) => name === topic)
-      ?.partitions.find(({ partitionIndex }) => partitionIndex === partition)
-    const subject = LOG_ENDS[String(query?.timestamp)]
-    return subject === undefined ? [] : { topic, partition, subject, offset }
-  })
-}
+type KnownOffsets = Partial<Record<Located['subject'], number>>
 
 /** A `key` identifies a partition and, if several applications share it, a client. */
 export class StartPositions {
   /** By key and group. */
   readonly #pending = new Map<string, Map<string | null, KnownOffsets>>()
 
-  addLookup(key: string, { subject, offset }: Lookup, group: string | null = null): void {
+  addLookup(key: string, { subject, offset, group }: Located): void {
     if (this.#pending.size >= MAX_PENDING) this.clear()
 
     const groups = this.#pending.get(key) ?? new Map<string | null, KnownOffsets>()

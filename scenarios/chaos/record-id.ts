@@ -3,7 +3,7 @@ import type { RecordContent } from '../../platform/history/entries.ts'
 import { tolerateLoss } from '../../src/base/data-loss.ts'
 import { rawJson } from '../../src/base/exact-json.ts'
 import { fitsDouble } from '../../src/base/record-json.ts'
-import type { ProducerHeader } from '../../src/client/index.ts'
+import { decodeUtf8, headerTexts, textOf } from '../../platform/history/records/record-text.ts'
 import type { RecordPosition } from './report.ts'
 import type { RecordMatch } from './scenario.ts'
 
@@ -64,23 +64,6 @@ export function describeMatch(match: RecordMatch): string {
 /** Quotes user data for a message. */
 export function quote(text: string): string {
   return JSON.stringify(text.length > SHOWN_LENGTH ? `${text.slice(0, SHOWN_LENGTH)}...` : text)
-}
-
-export function textOf(bytes: Buffer | null): string | null {
-  if (bytes === null) return null
-  return decodeUtf8(bytes) ?? `0x${bytes.toString('hex')}`
-}
-
-/** Returns null for invalid UTF-8. */
-function decodeUtf8(bytes: Buffer): string | null {
-  const text = bytes.toString()
-  return !text.includes('\uFFFD') || bytes.equals(Buffer.from(text)) ? text : null
-}
-
-export function headerTexts(headers: readonly ProducerHeader[]): RecordContent['headers'] {
-  return Object.fromEntries(
-    headers.map(({ key, value }) => [key, typeof value === 'string' ? value : textOf(value)]),
-  )
 }
 
 /** Like `JSON.stringify`, which would give every `Set` or `Map`, and NaN and null, the same text. */

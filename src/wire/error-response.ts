@@ -3,6 +3,9 @@ import { isArray, isInVersions } from './field.ts'
 import type { Api, Field, Input, MessageSchema } from './schema.ts'
 import type { Struct } from './topic-layout.ts'
 
+/** The name of a Kafka protocol error. */
+export type ErrorName = Exclude<keyof typeof ErrorCode, 'NONE'>
+
 export const ERROR_CODE = /^(partition|acknowledge)?errorCode$/i
 /** Matches the fields that identify an element. Other fields may share a name by coincidence. */
 const KEY = /(id|name|index|type|key)$/i

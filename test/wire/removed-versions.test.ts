@@ -3,7 +3,8 @@ import { Kafka, logLevel } from 'kafkajs'
 import { describe, expect, it } from 'vitest'
 import { startCluster, type Cluster } from '../../fixture/index.ts'
 import { carriedRecords } from '../../platform/history/messages/carried-records.ts'
-import { fetchEntries, requestEntries } from '../../scenarios/chaos/watch/request-evidence.ts'
+import { measureFetched } from '../../platform/history/records/fetched-span.ts'
+import { decodeSent, readSentBatch } from '../../platform/history/records/sent-batch.ts'
 import { ErrorCode } from '../../src/wire/error-codes.ts'
 import { offsetCommitApi } from '../../src/wire/messages/08-offset-commit.ts'
 import { offsetFetchApi } from '../../src/wire/messages/09-offset-fetch.ts'
@@ -138,17 +139,9 @@ describe.each([
       ],
     })
 
-    const fetch = { topics: [{ topic: 'orders', partitions: [{ partition: 0, fetchOffset: 1 }] }] }
-    const response = { responses: [{ topic: 'orders', partitions: [fetched] }] }
-    expect(fetchEntries({} as never, fetch as never, response as never, 0)).toMatchObject([
-      { from: 1, to: 2 },
-    ])
+    expect(measureFetched(fetched.records!, 1)).toMatchObject({ from: 1, to: 2 })
 
-    const topicData = [
-      { name: 'orders', partitionData: [{ records: messageSet(['a'], magic, codec) }] },
-    ]
-    expect(requestEntries({ api: 'Produce' } as never, { topicData }, 0)).toMatchObject([
-      { records: [{ bytes: Buffer.from('a') }] },
-    ])
+    const sent = readSentBatch(messageSet(['a'], magic, codec))
+    expect(decodeSent(sent!.bytes)).toMatchObject([{ bytes: Buffer.from('a') }])
   })
 })

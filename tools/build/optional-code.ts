@@ -22,7 +22,7 @@ export const OPTIONAL_CODE: Readonly<Record<string, readonly string[]>> = {
     'broker/group/!(group-config).ts',
     'broker/group/modern/*',
     'broker/inspect/group-members.ts',
-    'src/wire/records/group-coordinator.ts',
+    'src/wire/{embedded-protocol,records/group-coordinator}.ts',
   ],
   'consumer-groups': [apis(68, 69), 'broker/group/{assignors,consumer}/*'],
   'streams-groups': [apis(88, 89, 93), 'broker/group/streams/*'],

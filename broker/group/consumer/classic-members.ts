@@ -7,7 +7,8 @@ import type {
   SyncGroupResponse,
 } from '../../../src/wire/messages/14-sync-group.ts'
 import type { CoordinatorRecord, Outcome } from '../../coordinator/outcome.ts'
-import { readSubscription, writeAssignment } from '../embedded-protocol.ts'
+import { writeAssignment } from '../embedded-protocol.ts'
+import { readSubscription } from '../../../src/wire/embedded-protocol.ts'
 import type { ShardContext } from '../group.ts'
 import type { Join } from '../join.ts'
 import { joinErrorWith } from '../rebalance.ts'

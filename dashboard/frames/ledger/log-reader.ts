@@ -8,7 +8,7 @@ import {
   type BatchHeader,
 } from '../../../src/wire/record-batch.ts'
 import { textOf } from '../client-records.ts'
-import { attempt } from '../../../platform/history/messages/decode.ts'
+import { attempt } from '../../../platform/history/records/attempt.ts'
 import type { RecordCell } from '../../../platform/history/traffic.ts'
 
 export type { NodeView }

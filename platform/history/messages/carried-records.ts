@@ -4,13 +4,12 @@ import { isMessageSet, type BatchHeader } from '../../../src/wire/batch-header.t
 import { BatchDecoder, type DecodedRecord } from '../../../src/wire/batch-records.ts'
 import { ControlType, controlTypeOf } from '../../../src/wire/control-record.ts'
 import { readMessage, splitEntries, unwrapMessage } from '../../../src/wire/message-set.ts'
-import type { AbortedTransaction } from '../../../src/wire/messages/01-fetch.ts'
-import type { AcquiredRecords } from '../../../src/wire/messages/78-share-fetch.ts'
 import { decodeMetadataRecord } from '../../../src/wire/metadata-record.ts'
 import { forEachBatch } from '../../../src/wire/record-batch.ts'
+import type { Fetched } from '../facts.ts'
 import { isConnectSecret } from '../service-topics.ts'
 import type { CarriedRecord, MessagePartition } from '../traffic.ts'
-import { attempt } from './decode.ts'
+import { attempt } from '../records/attempt.ts'
 
 export const HIDDEN = '(hidden)'
 const MAX_CELLS = 4
@@ -71,43 +70,43 @@ export function countRecords(bytes: Buffer): number {
 }
 
 /** The records of a Produce request or a Fetch response. */
-export function carriedRecords(
-  bytes: Buffer | null,
-  aborted: readonly AbortedTransaction[] | null = null,
-): Carried {
+export function carriedRecords(bytes: Buffer | null, aborted: Fetched['aborted'] = []): Carried {
   if (bytes === null) return { records: [], count: 0 }
   const records: CarriedRecord[] = []
   // The last marker of each producer, which ends its earlier entries in `aborted`.
   const markers = new Map<number, number>()
   visitRecords(bytes, (record, batch) => {
     if (batch.isControl) markers.set(batch.producerId, record.offset)
-    const isAborted = aborted?.some(
+    const isAborted = aborted.some(
       ({ producerId, firstOffset }) =>
         producerId === batch.producerId &&
         firstOffset <= record.offset &&
         firstOffset > (markers.get(producerId) ?? -1),
     )
     const cell = cellOf(record, batch)
-    return records.push(isAborted === true ? { ...cell, transaction: 'aborted' } : cell) < MAX_CELLS
+    return records.push(isAborted ? { ...cell, transaction: 'aborted' } : cell) < MAX_CELLS
   })
   return { records, count: countRecords(bytes) }
 }
 
 /** A ShareFetch response has whole batches, of which the consumer gets only the acquired ranges. */
-export function acquiredRecords(bytes: Buffer | null, ranges: readonly AcquiredRecords[]): Carried {
+export function acquiredRecords(
+  bytes: Buffer | null,
+  ranges: readonly Pick<Fetched, 'from' | 'to'>[],
+): Carried {
   if (bytes === null) return { records: [], count: 0 }
   const records: CarriedRecord[] = []
   let count = 0
   visitRecords(bytes, (record, batch) => {
     const { offset } = record
-    const isAcquired = ranges.some((r) => r.firstOffset <= offset && offset <= r.lastOffset)
+    const isAcquired = ranges.some((r) => r.from <= offset && offset <= r.to)
     if (isAcquired && !batch.isControl && (count += 1) <= MAX_CELLS) {
       records.push(cellOf(record, batch))
     }
     return true
   })
   if (count > 0) return { records, count }
-  return { records, count: ranges.reduce((sum, r) => sum + r.lastOffset - r.firstOffset + 1, 0) }
+  return { records, count: ranges.reduce((sum, r) => sum + r.to - r.from + 1, 0) }
 }
 
 /** Whether these batches of the metadata log have more than the controller's periodic no-op. */

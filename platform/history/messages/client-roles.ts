@@ -17,6 +17,10 @@ export class ClientRoles {
     this.consumes = withTopics(this.consumes, topics)
   }
 
+  noteLeave(): void {
+    this.consumes = []
+  }
+
   toState(id: string, process: ClientState['process']): ClientState {
     const { produces, consumes, acks } = this
     return { id, process, produces, consumes, ...(acks !== undefined && { acks }) }

@@ -12,12 +12,18 @@ import { decodeMetadataRecord } from '../../../src/wire/metadata-record.ts'
 import { metadataRecordSchemas } from '../../../src/wire/records/metadata.ts'
 import { decodeFromBuffer, type MessageSchema } from '../../../src/wire/schema.ts'
 import type { Struct } from '../../../src/wire/topic-layout.ts'
-import { isConnectSecret, isInternal } from '../service-topics.ts'
+import {
+  isConnectSecret,
+  isInternal,
+  METADATA_TOPIC,
+  METADATA_TOPIC_ID,
+} from '../service-topics.ts'
 import type { MessageDetail } from '../traffic.ts'
 import { countRecords, HIDDEN, visitRecords, type Container } from './carried-records.ts'
-import { attempt, readBody, type Decoded, type Header } from './decode.ts'
+import { readBody, type Decoded, type Header } from './decode.ts'
+import { attempt } from '../records/attempt.ts'
 import { purposeOf } from './purposes.ts'
-import { METADATA_TOPIC, METADATA_TOPIC_ID, type Summary } from './summary.ts'
+import type { Summary } from './summary.ts'
 
 const MAX_LENGTH = 8000
 /** The number of elements that each list shows. The first limit whose result fits is used. */

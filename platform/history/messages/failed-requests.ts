@@ -19,7 +19,6 @@ interface Rejection extends Contact {
 
 /** The attempts to produce to a partition, or to consume from it, since the last success. */
 interface Streak {
-  readonly operation: Operation
   readonly partition: string
   readonly sinceMs: number
   lastMs: number
@@ -125,7 +124,6 @@ export class FailedRequests {
       (atMs - streak.lastMs > MAX_GAP_MS && streak.isPending?.() !== true)
     ) {
       streak = {
-        operation,
         partition,
         sinceMs: atMs,
         lastMs: atMs,

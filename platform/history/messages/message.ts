@@ -1,8 +1,10 @@
 import { present } from '../../../src/base/assert.ts'
 import type { MessageDetail, MessageState } from '../traffic.ts'
-import { readBody, type Decoded, type Header, type TopicNames } from './decode.ts'
+import { withoutBytes, type Fact, type InterpretedRequest, type ResponseFact } from '../facts.ts'
+import { interpretResponse } from '../interpreter/responses.ts'
+import { interpretFrame, readBody, type Decoded, type Header, type TopicNames } from './decode.ts'
 import { describeMessage } from './detail.ts'
-import { summarize, type Summary } from './summary.ts'
+import { summarizeMalformed, summarizeRequest, summarizeResponse, type Summary } from './summary.ts'
 
 /** A larger frame is not kept. It is decoded at once, to results of limited size. */
 const MAX_KEPT_BYTES = 8 * 1024
@@ -14,7 +16,8 @@ export interface MessageOptions {
   readonly frame: Buffer
   /** Null for a request. */
   readonly request: Message | null
-  readonly changes: readonly string[]
+  /** If set, the message is interpreted at once. Returns the partitions about which it has news. */
+  readonly findChanges?: (facts: readonly Fact[], request: InterpretedRequest) => readonly string[]
   readonly topicNames: TopicNames
 }
 
@@ -27,29 +30,36 @@ export type MessageContent = Omit<MessageState, keyof Transit>
 export class Message {
   readonly header: Header
   readonly request: Message | null
-  readonly #changes: readonly string[]
+  #changes: readonly string[] = []
   readonly #topicNames: TopicNames
   #frame: Buffer | null
+  /** Null if the request is malformed. */
+  #interpreted: InterpretedRequest | null | undefined
   #summary: Summary | null = null
   #detail: MessageDetail | null = null
 
-  constructor({ header, frame, request, changes, topicNames }: MessageOptions) {
+  constructor({ header, frame, request, findChanges, topicNames }: MessageOptions) {
     this.header = header
     this.request = request
-    this.#changes = changes
     this.#topicNames = topicNames
-    if (frame.length <= MAX_KEPT_BYTES) {
-      this.#frame = Buffer.from(frame)
-      return
+    const isKept = frame.length <= MAX_KEPT_BYTES
+    this.#frame = isKept ? Buffer.from(frame) : frame
+
+    const asked = findChanges && this.#interpretRequest()
+    if (findChanges && asked) {
+      const facts = request === null ? asked.facts : this.#interpretResponse(asked)
+      this.#changes = findChanges(facts ?? [], asked)
     }
-    this.#frame = frame
+    if (isKept) return
+
     this.#detail = this.detail()
+    const own = this.#interpreted
+    this.#interpreted = own && { ...own, facts: own.facts.map(withoutBytes) }
     this.#frame = null
   }
 
   get summary(): Summary {
-    const request = this.request?.summary ?? null
-    return (this.#summary ??= summarize({ ...this.#decode(), changes: this.#changes, request }))
+    return (this.#summary ??= this.#summarize() ?? summarizeMalformed(this.header.api.name))
   }
 
   detail(): MessageDetail {
@@ -69,6 +79,28 @@ export class Message {
       ...(isQuorum && { isQuorum }),
       ...(error !== undefined && { error }),
     }
+  }
+
+  #summarize(): Summary | null {
+    const asked = this.#interpretRequest()
+    if (asked === null) return null
+    if (this.request === null) return summarizeRequest(asked, this.#changes)
+
+    const facts = this.#interpretResponse(asked)
+    return facts && summarizeResponse(asked, this.request.summary, facts, this.#changes)
+  }
+
+  /** This request, or the one that this message responds to. */
+  #interpretRequest(): InterpretedRequest | null {
+    if (this.request !== null) return this.request.#interpretRequest()
+
+    this.#interpreted ??= this.#frame && interpretFrame(this.header, this.#frame, this.#topicNames)
+    return this.#interpreted
+  }
+
+  #interpretResponse(asked: InterpretedRequest): readonly ResponseFact[] | null {
+    const { body } = this.#decode()
+    return body === null ? null : interpretResponse(asked, body as object)
   }
 
   #decode(): Decoded {

@@ -1,22 +1,14 @@
-// Decides what a message means to a viewer: its kind, its partitions and its records.
-import { topicPartitionKey } from '../../../src/base/topic-partition.ts'
-import { ErrorCode, errorName } from '../../../src/wire/error-codes.ts'
-import { errorCodesIn } from '../../../src/wire/error-response.ts'
-import type { ApiName, RequestOf, ResponseOf } from '../../../src/wire/request.ts'
-import { requestedTopics } from '../../../src/wire/requested-topics.ts'
-import { isInternal } from '../service-topics.ts'
+// Decides from its facts what a message means to a viewer: its kind, its partitions and its records.
+import { topicPartitionKey, type TopicPartition } from '../../../src/base/topic-partition.ts'
+import type { Fact, Fetcher, InterpretedRequest, ResponseFact } from '../facts.ts'
+import { isInternal, METADATA_TOPIC } from '../service-topics.ts'
 import type { MessageKind, MessagePartition, MessageState } from '../traffic.ts'
 import { acquiredRecords, carriedRecords, changesMetadata } from './carried-records.ts'
-import { readHeader, type Decoded, type Header } from './decode.ts'
+import { readHeader, type Header } from './decode.ts'
 
 const MAX_PARTITIONS = 12
-/** The name and the fixed ID of the metadata log's topic. */
-export const METADATA_TOPIC = '__cluster_metadata'
-export const METADATA_TOPIC_ID = 'AAAAAAAAAAAAAAAAAAAAAQ'
 /** These only read, or set up a connection. */
-const READ_ONLY_API = /^(ApiVersions|Sasl|List(?!Offsets))|Describe|Telemetry|StateSummary/
-
-export type Fetcher = 'consumer' | 'follower' | 'quorum'
+const READ_ONLY_API = /^(ApiVersions|Metadata|Sasl|List)|Describe|Telemetry|StateSummary/
 
 export interface Summary extends Pick<MessageState, 'kind' | 'partitions' | 'error'> {
   /** Set for a Fetch or ShareFetch response without records. */
@@ -28,210 +20,155 @@ export interface Summary extends Pick<MessageState, 'kind' | 'partitions' | 'err
   /** The remaining fields are those of a request that its response depends on. */
   readonly fetcher?: Fetcher
   readonly acks?: number
-  readonly memberEpoch?: number
   /** The request inside an Envelope. */
   readonly forwarded?: Header | null
 }
 
-export interface SummaryInput extends Decoded {
-  /** What differs from the previous such message on the connection; see `Conversation`. */
-  readonly changes: readonly string[]
-  /** Null for a request. */
-  readonly request: Summary | null
-}
-
-type Summarize<Body> = (body: Body, input: SummaryInput) => Summary
-
-interface GroupHeartbeat {
-  readonly memberEpoch: number
-  readonly subscribedTopicNames?: unknown
-  readonly topicPartitions?: unknown
-  readonly assignment?: unknown
-  readonly activeTasks?: unknown
-}
+/** What differs from the previous such message on the connection; see `Conversation`. */
+export type Changes = readonly string[]
 
 const ROUTINE: Summary = { kind: 'routine', partitions: [] }
 const COORDINATE: Summary = { kind: 'coordinate', partitions: [] }
 
-const REQUESTS: { readonly [Name in ApiName]?: Summarize<RequestOf<Name>> } = {
-  Produce: ({ topicData, acks }, input) => {
-    const partitions = userTopics(topicData, input).flatMap(([name, { partitionData }]) =>
-      partitionData.slice(0, MAX_PARTITIONS).map(({ index, records: bytes }) => {
-        const { records, count } = carriedRecords(bytes)
-        const unassigned = records.map((record) => ({ ...record, offset: -1 }))
-        return { id: topicPartitionKey(name, index), records: unassigned, count }
-      }),
-    )
-    return { ...concerning('produce', partitions), acks }
-  },
-  Fetch: (body, { changes }) => {
-    const fetcher = fetcherOf(body)
-    if (fetcher === 'quorum') return { ...coordinateIf(changes.length > 0), fetcher }
-    return { ...concerning('replicate', changes.map(withoutRecords)), fetcher }
-  },
-  ShareFetch: acknowledgements,
-  ShareAcknowledge: acknowledgements,
-  OffsetCommit: changedPartitions,
-  ListOffsets: changedPartitions,
-  Metadata: () => ROUTINE,
-  Heartbeat: () => ROUTINE,
-  BrokerHeartbeat: ({ wantShutDown }) => coordinateIf(wantShutDown),
-  ConsumerGroupHeartbeat: groupHeartbeat,
-  ShareGroupHeartbeat: groupHeartbeat,
-  StreamsGroupHeartbeat: groupHeartbeat,
-  Envelope: ({ requestData }) => {
-    const forwarded = readHeader(requestData)
-    return { ...coordinateIf(!READ_ONLY_API.test(forwarded?.api.name ?? '')), forwarded }
-  },
+export function summarizeMalformed(api: string): Summary {
+  return coordinateIf(api !== 'ApiVersions')
 }
 
-const RESPONSES: { readonly [Name in ApiName]?: Summarize<ResponseOf<Name>> } = {
-  Produce: ({ responses }, input) => {
-    const partitions = userTopics(responses, input).flatMap(([name, { partitionResponses }]) =>
-      partitionResponses.flatMap(({ index, errorCode, baseOffset }) => {
-        const sent = input.request?.partitions.find((p) => p.id === topicPartitionKey(name, index))
-        if (sent === undefined) return []
-        if (errorCode !== 0 || baseOffset < 0) return [{ ...sent, ...errorOf(errorCode) }]
-        const records = sent.records.map((record, i) => ({ ...record, offset: baseOffset + i }))
-        return [{ ...sent, records }]
-      }),
+export function summarizeRequest(request: InterpretedRequest, changes: Changes): Summary {
+  const { facts, fetcher } = request
+  const [first] = facts
+
+  const acknowledged = byPartition(
+    facts.filter((fact) => fact.kind === 'releasing' || 'from' in fact),
+  )
+  if (acknowledged.length > 0)
+    return concerning(
+      'consume',
+      acknowledged.map(([id]) => withoutRecords(id)),
     )
-    return concerning('produce', partitions)
-  },
-  Fetch: ({ responses, errorCode }, input) => {
-    const fetcher = input.request?.fetcher
-    const all = responses.flatMap(({ partitions }) => partitions)
-    const isEmpty = !all.some(({ records }) => hasBytes(records))
-    const isDiverging = all.some(({ divergingEpoch }) => divergingEpoch.endOffset >= 0)
-    if (fetcher === 'quorum') {
-      const isNews = all.some((p) => p.errorCode !== 0 || changesMetadata(p.records))
-      return { ...coordinateIf(errorCode !== 0 || isDiverging || isNews), isEmpty, isDiverging }
+  if (fetcher === 'quorum') return { ...coordinateIf(changes.length > 0), fetcher }
+  if (fetcher !== null) return { ...concerning('replicate', changes.map(withoutRecords)), fetcher }
+
+  switch (first?.kind) {
+    case 'sent': {
+      const batches = byPartition(facts.filter((fact) => fact.kind === 'sent'))
+      const partitions = batches.map(([id, [sent]]) => {
+        const { records, count } = carriedRecords(sent?.bytes ?? null)
+        return { id, records: records.map((record) => ({ ...record, offset: -1 })), count }
+      })
+      return { ...concerning('produce', partitions), acks: first.acks }
     }
-    const partitions = userTopics(responses, input).flatMap(([name, topic]) =>
-      topic.partitions
-        .filter((p) => p.errorCode !== 0 || p.divergingEpoch.endOffset >= 0 || hasBytes(p.records))
-        .slice(0, MAX_PARTITIONS)
-        .map((p) => ({
-          id: topicPartitionKey(name, p.partitionIndex),
-          ...carriedRecords(p.records, p.abortedTransactions),
-          ...errorOf(p.errorCode),
-        })),
-    )
-    const kind = fetcher === 'follower' ? 'replicate' : 'consume'
-    return { ...concerning(kind, partitions), isEmpty, isDiverging }
-  },
-  ShareFetch: ({ responses, errorCode }, input) => {
-    const partitions = userTopics(responses, input).flatMap(([name, topic]) =>
-      topic.partitions
-        .filter(
-          (p) => (p.errorCode || p.acknowledgeErrorCode) !== 0 || p.acquiredRecords.length > 0,
-        )
-        .slice(0, MAX_PARTITIONS)
-        .map((p) => ({
-          id: topicPartitionKey(name, p.partitionIndex),
-          ...acquiredRecords(p.records, p.acquiredRecords),
-          ...errorOf(p.errorCode || p.acknowledgeErrorCode),
-        })),
-    )
-    if (errorCode !== 0) return { kind: 'consume', partitions }
-    return { ...concerning('consume', partitions), isEmpty: partitions.length === 0 }
-  },
-  Metadata: (body, input) => {
-    const leaderless = userTopics(body.topics, input).flatMap(([name, { partitions }]) =>
-      partitions
-        .filter(({ errorCode }) => errorCode === ErrorCode.LEADER_NOT_AVAILABLE)
-        .map(({ partitionIndex }) => topicPartitionKey(name, partitionIndex)),
-    )
-    return { ...changedPartitions(body, input), leaderless: leaderless.slice(0, MAX_PARTITIONS) }
-  },
-  Heartbeat: ({ errorCode }) => coordinateIf(errorCode !== 0),
-  BrokerHeartbeat: ({ errorCode, shouldShutDown }, { changes }) =>
-    coordinateIf(errorCode !== 0 || shouldShutDown || changes.length > 0),
-  OffsetCommit: (_, input) => (firstError(input) === 0 ? (input.request ?? ROUTINE) : COORDINATE),
-  ConsumerGroupHeartbeat: groupHeartbeat,
-  ShareGroupHeartbeat: groupHeartbeat,
-  StreamsGroupHeartbeat: groupHeartbeat,
+    case 'committing':
+      return first.isTransactional
+        ? anyRequest(request)
+        : concerning('coordinate', changes.map(withoutRecords))
+    case 'locating':
+      return concerning('coordinate', changes.map(withoutRecords))
+    case 'heartbeat':
+      return coordinateIf(first.hasNews)
+    case 'forwarding': {
+      const forwarded = first.bytes && readHeader(first.bytes)
+      return { ...coordinateIf(!READ_ONLY_API.test(forwarded?.api.name ?? '')), forwarded }
+    }
+    default:
+      return anyRequest(request)
+  }
 }
 
-export function summarize(input: SummaryInput): Summary {
-  const { header, body, request } = input
-  if (body === null) return header.api.name === 'ApiVersions' ? ROUTINE : COORDINATE
-  const table = request === null ? REQUESTS : RESPONSES
-  const specific = table[header.api.name as ApiName] as Summarize<unknown> | undefined
-  if (request === null) return specific?.(body, input) ?? anyRequest(input)
-  return { ...(specific?.(body, input) ?? request), ...errorOf(firstError(input)) }
+/** `asked` is the summary of the request. */
+export function summarizeResponse(
+  request: InterpretedRequest,
+  asked: Summary,
+  facts: readonly ResponseFact[],
+  changes: Changes,
+): Summary {
+  const failure = failureOf(facts)
+  const hasFailed = failure.error !== undefined
+  if (request.fetcher !== null) return { ...summarizeFetched(request, facts), ...failure }
+
+  switch (request.facts[0]?.kind) {
+    case 'sent':
+      return { ...summarizeWritten(asked, facts), ...failure }
+    case 'describing': {
+      const leaderless = byPartition(
+        facts.filter((fact) => fact.kind === 'rejected' && fact.error === 'LEADER_NOT_AVAILABLE'),
+      ).map(([id]) => id)
+      return { ...concerning('coordinate', changes.map(withoutRecords)), leaderless, ...failure }
+    }
+    case 'heartbeat': {
+      const hasNews = facts.some((fact) => fact.kind === 'heartbeat' && fact.hasNews)
+      return { ...coordinateIf(hasFailed || hasNews || changes.length > 0), ...failure }
+    }
+    case 'committing':
+      return { ...(hasFailed && asked.kind === 'routine' ? COORDINATE : asked), ...failure }
+    default:
+      return { ...asked, ...failure }
+  }
 }
 
-export function fetcherOf({ topics, replicaId, replicaState }: RequestOf<'Fetch'>): Fetcher {
-  const [first] = topics
-  if (first?.topic === METADATA_TOPIC || first?.topicId === METADATA_TOPIC_ID) return 'quorum'
-  return Math.max(replicaId, replicaState.replicaId) >= 0 ? 'follower' : 'consumer'
+function summarizeWritten(asked: Summary, facts: readonly ResponseFact[]): Summary {
+  const partitions = byPartition(facts).flatMap(([id, own]) => {
+    const sent = asked.partitions.find((each) => each.id === id)
+    if (sent === undefined) return []
+
+    const [result] = own
+    if (result?.kind !== 'written' || result.offset < 0) return { ...sent, ...failureOf(own) }
+
+    const records = sent.records.map((each, index) => ({ ...each, offset: result.offset + index }))
+    return { ...sent, records }
+  })
+  return concerning('produce', partitions)
 }
 
-interface NamedTopic {
-  readonly name?: string | null
-  readonly topic?: string
-  readonly topicId?: string
+function summarizeFetched(
+  { fetcher, group }: InterpretedRequest,
+  facts: readonly ResponseFact[],
+): Summary {
+  const isEmpty = !facts.some(({ kind }) => kind === 'fetched')
+  const isDiverging = facts.some(({ kind }) => kind === 'diverged')
+
+  if (fetcher === 'quorum') {
+    const isNews = facts.some((fact) => fact.kind !== 'fetched' || changesMetadata(fact.bytes))
+    return { ...coordinateIf(isNews), isEmpty, isDiverging }
+  }
+
+  const news = facts.filter(({ kind }) => kind !== 'committed')
+  const partitions = byPartition(news).map(([id, own]) => {
+    const ranges = own.filter((fact) => fact.kind === 'fetched')
+    const { bytes = null, aborted, isShare = false } = ranges[0] ?? {}
+    const carried = isShare ? acquiredRecords(bytes, ranges) : carriedRecords(bytes, aborted)
+    return { id, ...carried, ...failureOf(own) }
+  })
+
+  // The end of a share session is not routine, as that of a fetch session is.
+  if (group !== null && failureOf(facts).error !== undefined) return { kind: 'consume', partitions }
+
+  const kind = fetcher === 'follower' ? 'replicate' : 'consume'
+  return { ...concerning(kind, partitions), isEmpty, isDiverging }
 }
 
-/** Pairs the topics that are not internal with their names. */
-export function userTopics<Topic extends NamedTopic>(
-  topics: readonly Topic[],
-  { topicNames }: Decoded,
-): readonly (readonly [name: string, topic: Topic])[] {
-  return topics
-    .map(
-      (each) =>
-        [nameOf(each.name ?? each.topic ?? '', each.topicId ?? '', topicNames), each] as const,
-    )
-    .filter(([name]) => !isInternal(name))
-}
-
-function nameOf(name: string, id: string, topicNames: Decoded['topicNames']): string {
-  return name === '' ? topicNames(id) : name
-}
-
-function anyRequest({ header: { api }, body, topicNames }: Decoded): Summary {
-  if (READ_ONLY_API.test(api.name)) return ROUTINE
-  const all = requestedTopics(api.request, body).map((topic) => ({
-    name: nameOf(topic.name, topic.id, topicNames),
-    partitions: topic.partitions,
-  }))
+function anyRequest({ api, topics: all }: InterpretedRequest): Summary {
+  if (READ_ONLY_API.test(api)) return ROUTINE
   // The quorum's requests name the metadata log.
   if (all.length === 0 || all[0]?.name === METADATA_TOPIC) return COORDINATE
+
   const topics = all.filter(({ name }) => !isInternal(name))
   if (topics.length === 0) return ROUTINE
+
   const ids = topics.flatMap(({ name, partitions }) =>
     partitions.map((index) => topicPartitionKey(name, index)),
   )
   return { kind: 'coordinate', partitions: ids.slice(0, MAX_PARTITIONS).map(withoutRecords) }
 }
 
-function changedPartitions(_: unknown, { changes }: SummaryInput): Summary {
-  return concerning('coordinate', changes.map(withoutRecords))
-}
-
-function acknowledgements(
-  { topics }: Pick<RequestOf<'ShareAcknowledge'>, 'topics'>,
-  input: SummaryInput,
-): Summary {
-  const ids = userTopics(topics, input).flatMap(([name, { partitions }]) =>
-    partitions
-      .filter(({ acknowledgementBatches }) => acknowledgementBatches.length > 0)
-      .map(({ partitionIndex }) => topicPartitionKey(name, partitionIndex)),
+/** The facts about each of the first partitions that are not internal. */
+function byPartition<Each extends Fact>(facts: readonly Each[]): readonly [string, Each[]][] {
+  const shown = facts.filter(
+    (fact): fact is Each & TopicPartition =>
+      'partition' in fact && fact.partition !== null && !isInternal(fact.topic),
   )
-  return concerning('consume', ids.map(withoutRecords))
-}
-
-/** Both sides omit the fields that have not changed (KIP-848). Epochs below 1 join or leave. */
-function groupHeartbeat(body: GroupHeartbeat, input: SummaryInput): Summary {
-  const { memberEpoch, subscribedTopicNames, topicPartitions, assignment, activeTasks } = body
-  const hasFields =
-    (subscribedTopicNames ?? topicPartitions ?? assignment ?? activeTasks ?? null) !== null
-  const { request } = input
-  const hasNewEpoch = memberEpoch < 1 || (request !== null && request.memberEpoch !== memberEpoch)
-  const hasFailed = request !== null && firstError(input) !== 0
-  return { ...coordinateIf(hasFields || hasNewEpoch || hasFailed), memberEpoch }
+  const groups = Map.groupBy(shown, ({ topic, partition }) => topicPartitionKey(topic, partition))
+  return [...groups].slice(0, MAX_PARTITIONS)
 }
 
 function concerning(kind: MessageKind, partitions: readonly MessagePartition[]): Summary {
@@ -248,15 +185,7 @@ function withoutRecords(id: string): MessagePartition {
   return { id, records: [], count: 0 }
 }
 
-function hasBytes(bytes: Buffer | null): boolean {
-  return bytes !== null && bytes.length > 0
-}
-
-/** The code of the first error in a response, or 0. */
-export function firstError({ header, body }: Decoded): number {
-  return errorCodesIn(header.api.response, body)[0] ?? 0
-}
-
-function errorOf(code: number): { readonly error?: string } {
-  return code === 0 ? {} : { error: errorName(code) }
+function failureOf(facts: readonly ResponseFact[]): { readonly error?: string } {
+  const rejected = facts.find((fact) => fact.kind === 'rejected')
+  return rejected === undefined ? {} : { error: rejected.error }
 }

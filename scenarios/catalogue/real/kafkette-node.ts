@@ -45,7 +45,7 @@ export class KafketteNode implements ProcessNode {
             options.onEvent({ ...event, node: layout.name })
           },
           onDied: (reason) => {
-            if (!this.#broker.died()) return
+            if (!this.#broker.died(reason)) return
             if (this.#hasDiskFailure) options.onDiskFailure(this)
             else options.onDied(reason)
           },

@@ -1,4 +1,7 @@
 // Learns from the requests which instance has which group members and transactional IDs.
+import { interpretRequest } from '../../../platform/history/interpreter/requests.ts'
+import { interpretResponse } from '../../../platform/history/interpreter/responses.ts'
+import type { RequestFact } from '../../../platform/history/facts.ts'
 import type { Cluster, ObservedRequest, ObserverResult } from '../../../fixture/index.ts'
 import { acceptsConnections } from '../../../src/real/direct-socket.ts'
 import type { Instance } from './instance.ts'
@@ -49,8 +52,9 @@ export class InstanceTracker {
       api: 'AddOffsetsToTxn',
       clientId,
       onResponse: ({ request, body }) => {
-        if (body.errorCode === 0)
-          this.#noteOffsets(request.body.transactionalId, this.#clock.nowMs())
+        const asked = interpretRequest(request)
+        if (interpretResponse(asked, body).some(({ kind }) => kind === 'rejected')) return
+        this.#noteOffsets(asked.transactionalId ?? '', this.#clock.nowMs())
       },
     })
   }
@@ -84,18 +88,21 @@ export class InstanceTracker {
     return [...this.#unowned].flatMap(([id, port]) => (ports.has(port) ? id : []))
   }
 
-  #identify({ api, body, clientPort }: ObservedRequest): ObserverResult {
-    const ids = body as { readonly memberId?: string; readonly transactionalId?: string | null }
-    this.#noteOffsets(ids.transactionalId ?? '', null)
-    const id = (api === 'InitProducerId' ? ids.transactionalId : ids.memberId) ?? ''
+  #identify(observed: ObservedRequest): ObserverResult {
+    const { clientPort } = observed
+    const { transactionalId, memberId, facts } = interpretRequest(observed)
+    this.#noteOffsets(transactionalId ?? '', null)
+
+    const step = facts[0]?.kind
+    const id = (step === 'initializing' ? transactionalId : memberId) ?? ''
     if (id === '') return undefined
     const known = this.#instances.find(({ memberIds }) => memberIds.has(id))
-    if (known !== undefined) return this.#note(known, api, id)
+    if (known !== undefined) return this.#note(known, step, id)
     const [only, ...others] = this.#instances
-    if (others.length === 0) return only && this.#note(only, api, id)
+    if (others.length === 0) return only && this.#note(only, step, id)
     return this.ownerOf(clientPort).then((owner) => {
       if (owner === undefined) this.#unowned.set(id, clientPort)
-      return owner && this.#note(owner, api, id)
+      return owner && this.#note(owner, step, id)
     })
   }
 
@@ -105,8 +112,8 @@ export class InstanceTracker {
     }
   }
 
-  #note(instance: Instance, api: string, id: string): 'drop' | undefined {
-    if (api === 'InitProducerId') {
+  #note(instance: Instance, step: RequestFact['kind'] | undefined, id: string): 'drop' | undefined {
+    if (step === 'initializing') {
       const isShared = this.#instances.some(
         (each) => each !== instance && each.transactionalIds.has(id),
       )
@@ -116,7 +123,7 @@ export class InstanceTracker {
     this.#hasMembers = true
     instance.memberIds.add(id)
     instance.lastSeenMs = this.#clock.nowMs()
-    instance.isJoining = api === 'JoinGroup'
+    instance.isJoining = step === 'joining'
     return undefined
   }
 }

@@ -1,7 +1,8 @@
 // The limits on the output of a sink or a workload, and the line format of their commands.
 import { isUtf8 } from 'node:buffer'
 import { KafketteError } from '../../../src/base/errors.ts'
-import { comparableJson, quote, textOf } from '../record-id.ts'
+import { comparableJson, quote } from '../record-id.ts'
+import { textOf } from '../../../platform/history/records/record-text.ts'
 
 export const MIB = 1024 * 1024
 const MAX_ID_BYTES = 1024

@@ -1,12 +1,8 @@
 // Follows the application's connections from its start, for the faults that depend on its clients.
+import { interpretRequest } from '../../../platform/history/interpreter/requests.ts'
 import type { Cluster, ObservedRequest, ObserverResult } from '../../../fixture/index.ts'
-import { CODEC_MASK, isMessageSet } from '../../../src/wire/batch-header.ts'
 import type { Codec } from '../scenario.ts'
 import { CODECS } from './fault-kinds.ts'
-
-/** The position of the low byte of a batch's attributes. */
-const ATTRIBUTES_BYTE = 22
-const MESSAGE_ATTRIBUTES_BYTE = 17
 
 /** `held` delays new fetches. `sealed` also drops the responses to earlier ones. */
 export type FetchGate = 'open' | 'held' | 'sealed'
@@ -61,14 +57,10 @@ export class ClientWatch {
     const connection = connectionOf(request)
     this.requests.set(connection, (this.requests.get(connection) ?? 0) + 1)
 
-    if (request.api !== 'Produce') return
+    for (const sent of interpretRequest(request).facts.filter((fact) => fact.kind === 'sent')) {
+      this.producer = { clientId, timeoutMs: sent.timeoutMs }
 
-    this.producer = { clientId, timeoutMs: request.body.timeoutMs }
-    for (const { records } of request.body.topicData.flatMap((each) => each.partitionData)) {
-      if (records === null) continue
-
-      const at = isMessageSet(records) ? MESSAGE_ATTRIBUTES_BYTE : ATTRIBUTES_BYTE
-      const codec = CODECS[((records[at] ?? 0) & CODEC_MASK) - 1]
+      const codec = CODECS[sent.codec - 1]
       if (codec !== undefined) this.codecs.add(codec)
     }
   }

@@ -1,6 +1,7 @@
 // Some defects of a library would fail every service that uses it, but matter only with a certain
 // input or network. A lenient fault reports them as a warning instead.
-import { ErrorCode } from '../../../src/wire/error-codes.ts'
+import { interpretRequest } from '../../../platform/history/interpreter/requests.ts'
+import { interpretResponse } from '../../../platform/history/interpreter/responses.ts'
 import { libraryOf } from '../history/clients.ts'
 import type { InjectorOptions } from './firing.ts'
 
@@ -70,9 +71,10 @@ export async function disconnectStaleLookups(
   return cluster.observe({
     api: 'ListOffsets',
     clientId,
-    onResponse: ({ body }) => {
-      const results = body.topics.flatMap(({ partitions }) => partitions)
-      const isStale = results.some((each) => each.errorCode === ErrorCode.NOT_LEADER_OR_FOLLOWER)
+    onResponse: ({ request, body }) => {
+      const isStale = interpretResponse(interpretRequest(request), body).some(
+        (fact) => fact.kind === 'rejected' && fact.error === 'NOT_LEADER_OR_FOLLOWER',
+      )
       return isStale ? 'drop' : undefined
     },
   })

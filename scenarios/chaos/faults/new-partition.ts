@@ -1,5 +1,7 @@
 // Adds a partition to the input. No timer can tell a client that never notices it from one that checks
 // every ten minutes, so only a client that is known to have no such check must react without help.
+import { interpretRequest } from '../../../platform/history/interpreter/requests.ts'
+import { interpretResponse } from '../../../platform/history/interpreter/responses.ts'
 import { libraryOf } from '../history/clients.ts'
 import { findTopicRoles } from '../history/topic-use.ts'
 import { inPartition } from '../input/input-records.ts'
@@ -36,8 +38,10 @@ export async function addPartition(
   const observer = cluster.observe({
     api: 'Metadata',
     onResponse: ({ request, body }) => {
-      if (body.topics.some(({ name, partitions }) => name === topic && partitions.length > added))
-        informed.add(request.clientId)
+      const isInformed = interpretResponse(interpretRequest(request), body).some(
+        (fact) => fact.kind === 'described' && fact.topic === topic && fact.leaders.length > added,
+      )
+      if (isInformed) informed.add(request.clientId)
     },
   })
 

@@ -1,4 +1,5 @@
 // Gives a client a reason to recover, and aims a second fault at each request with which it does.
+import { interpretRequest } from '../../../platform/history/interpreter/requests.ts'
 import type { ObservedRequest, ObserverResult } from '../../../fixture/index.ts'
 import type { ErrorFault, RecoveryFault, RequestName } from '../scenario.ts'
 import type { AppFaults } from './app-faults.ts'
@@ -152,23 +153,25 @@ export class InterruptedRecovery {
     return cluster.observe({
       api: 'JoinGroup',
       clientId,
-      onRequest: async ({ body: { groupId, memberId } }) => {
+      onRequest: async (request) => {
+        const { group, memberId } = interpretRequest(request)
         const abandoned = this.#interrupted
-        if (memberId !== '') this.#joined = memberId
+        if (memberId) this.#joined = memberId
         if (memberId !== '' || abandoned === '') return
 
         this.#interrupted = ''
         // The member may have left on its own.
         await cluster.admin.groups
-          .removeMember(groupId, abandoned, 'evicted by a scenario')
+          .removeMember(group ?? '', abandoned, 'evicted by a scenario')
           .catch(() => undefined)
       },
     })
   }
 
-  #lose({ api, body }: ObservedRequest): ObserverResult {
+  #lose(request: ObservedRequest): ObserverResult {
+    const { api } = request
     // The group would wait a session timeout for a member that has never learned its ID.
-    if (api !== 'OffsetFetch' && 'memberId' in body && body.memberId === '') return undefined
+    if (interpretRequest(request).memberId === '') return undefined
     return this.#claim(api, `The connection breaks, and the ${api} response is lost`)
       ? 'drop'
       : undefined

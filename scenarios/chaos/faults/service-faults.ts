@@ -13,7 +13,7 @@ import {
   type InjectorOptions,
 } from './firing.ts'
 import { quote } from '../record-id.ts'
-import { EVIDENCE_APIS } from '../watch/request-evidence.ts'
+import { EVIDENCE_APIS } from '../watch/watched-apis.ts'
 import { formatMs } from '../format-ms.ts'
 import type { ClusterFault, DependencyFault, ErrorFault, FaultTiming } from '../scenario.ts'
 

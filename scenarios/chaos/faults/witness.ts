@@ -2,7 +2,7 @@
 import type { FaultStep, Witness } from '../report.ts'
 import { actsOnApp, actsOnWorkers, isCustom, isInline } from '../scenario-fields.ts'
 import type { ScheduledFault } from '../scenario.ts'
-import { EVIDENCE_APIS } from '../watch/request-evidence.ts'
+import { EVIDENCE_APIS } from '../watch/watched-apis.ts'
 import type { HeldRequest } from '../watch/traffic.ts'
 import { BURST_RECORDS, type InjectorOptions } from './firing.ts'
 

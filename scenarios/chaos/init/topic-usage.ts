@@ -1,3 +1,4 @@
+import { interpretRequest } from '../../../platform/history/interpreter/requests.ts'
 import type { Cluster, ObservedRequest } from '../../../fixture/index.ts'
 import { monotonicMs } from '../../../src/real/system-timers.ts'
 
@@ -27,20 +28,23 @@ export class TopicUsage {
     this.firstRequestMs ??= monotonicMs()
     const names = request.topics.map(({ name }) => name).filter((name) => !INTERNAL.test(name))
     for (const name of names) this.named.add(name)
-    if (request.api === 'Fetch' || request.api === 'ShareFetch') {
-      for (const name of names) this.reads.add(name)
-    }
-    if (request.api === 'Produce') {
-      for (const name of names) this.writes.add(name)
-      this.isTransactional ||= request.body.transactionalId !== null
+
+    const { facts, fetcher } = interpretRequest(request)
+    if (fetcher !== null) for (const name of names) this.reads.add(name)
+
+    for (const fact of facts) {
+      this.hasCommitted ||= fact.kind === 'committing'
+      this.hasJoinedGroup ||= fact.kind === 'joining'
+
+      if (fact.kind === 'describing') return this.#create(names)
+      if (fact.kind === 'joining' && fact.protocol !== 'classic') return this.#create(fact.topics)
+      if (fact.kind !== 'sent') continue
+
+      if (names.includes(fact.topic)) this.writes.add(fact.topic)
+      this.isTransactional ||= fact.isTransactional
       this.lastProduceMs = monotonicMs()
     }
-    this.hasJoinedGroup ||= /^JoinGroup$|GroupHeartbeat$/.test(request.api)
-    this.hasCommitted ||= isCommit(request)
-    if (request.api === 'Metadata') return this.#create(names)
-    if (request.api !== 'ConsumerGroupHeartbeat' && request.api !== 'ShareGroupHeartbeat')
-      return undefined
-    return this.#create(request.body.subscribedTopicNames ?? [])
+    return undefined
   }
 
   /** Many consumers do not allow automatic creation, and would wait for their topics forever. */
@@ -54,13 +58,4 @@ export class TopicUsage {
       await creation
     }
   }
-}
-
-function isCommit(request: ObservedRequest): boolean {
-  if (request.api === 'ShareFetch' || request.api === 'ShareAcknowledge') {
-    return request.body.topics.some(({ partitions }) =>
-      partitions.some((each) => each.acknowledgementBatches.length > 0),
-    )
-  }
-  return request.api === 'OffsetCommit' || request.api === 'TxnOffsetCommit'
 }

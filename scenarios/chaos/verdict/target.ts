@@ -1,7 +1,8 @@
 // Says where the outputs of one expectation are, and how its records are identified.
 import { IDS_PER_RUN } from '../limits.ts'
 import type { Fields } from './record-fields.ts'
-import { describeMatch, idOf, quote, textOf, type Item } from '../record-id.ts'
+import { describeMatch, idOf, quote, type Item } from '../record-id.ts'
+import { textOf } from '../../../platform/history/records/record-text.ts'
 import type { RecordContent } from '../../../platform/history/entries.ts'
 import type { Comparison, DeliveryExpectation, SinkExpectation } from '../scenario.ts'
 

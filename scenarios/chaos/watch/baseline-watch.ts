@@ -7,7 +7,8 @@ import { eventsOf, type Contents } from '../history/history.ts'
 import { findTopicRoles } from '../history/topic-use.ts'
 import type { InputFeed } from '../input/input-feed.ts'
 import type { Source } from '../input/source.ts'
-import { quote, textOf, type Item } from '../record-id.ts'
+import { quote, type Item } from '../record-id.ts'
+import { textOf } from '../../../platform/history/records/record-text.ts'
 import {
   finalsOf,
   hasMatches,

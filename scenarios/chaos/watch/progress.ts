@@ -8,7 +8,8 @@ import type {
   ProduceEntry,
 } from '../../../platform/history/entries.ts'
 import type { Outputs } from './outputs.ts'
-import { textOf, type Item } from '../record-id.ts'
+import type { Item } from '../record-id.ts'
+import { textOf } from '../../../platform/history/records/record-text.ts'
 import type { RecordPosition } from '../report.ts'
 import type { Traffic } from './traffic.ts'
 import type { Target } from '../verdict/target.ts'

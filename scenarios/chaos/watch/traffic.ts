@@ -6,28 +6,29 @@ import type {
   ObserverResult,
   RecordedEvent,
 } from '../../../fixture/index.ts'
+import { present } from '../../../src/base/assert.ts'
 import { KafketteError } from '../../../src/base/errors.ts'
 import { topicPartitionKey } from '../../../src/base/topic-partition.ts'
 import { describeUnsupported, listClients } from '../history/clients.ts'
-import { CLIENT_APIS, ClientEvidence } from './client-evidence.ts'
+import type { InterpretedRequest, NodeFact } from '../../../platform/history/facts.ts'
+import { interpretEvent } from '../../../platform/history/interpreter/nodes.ts'
+import { interpretRequest } from '../../../platform/history/interpreter/requests.ts'
+import { interpretResponse } from '../../../platform/history/interpreter/responses.ts'
+import { Journal, type OpenRequest } from '../../../platform/history/journal/journal.ts'
+import { budget, tooLarge } from '../../../src/real/memory-budget.ts'
 import type { Evidence } from '../history/evidence.ts'
-import type { RequestEntry } from '../../../platform/history/entries.ts'
-import {
-  EVIDENCE_APIS,
-  eventEntry,
-  fetchEntries,
-  noteResults,
-  requestEntries,
-  shareFetchEntries,
-} from './request-evidence.ts'
 import type { ObservedUse, UnsupportedRequest } from '../report.ts'
 import type { RunClock } from '../run-clock.ts'
 import type { FaultTiming, RequestName } from '../scenario.ts'
 import { requestsOf } from '../scenario-fields.ts'
-import { TOPIC_APIS, TopicEvidence } from './topic-evidence.ts'
+import { WATCHED_APIS } from './watched-apis.ts'
 import { LoopThrottle } from './loop-throttle.ts'
 
 const UNSUPPORTED_ATTEMPTS = 3
+const JOURNAL_PURPOSE = {
+  subject: "recording the application's requests",
+  remedy: 'check that the application does not write in a loop, use less input',
+}
 
 /** A request or its response, which waits until one of the two methods is called. */
 export interface HeldRequest {
@@ -69,9 +70,8 @@ export class Traffic {
   lastFetchMs = Infinity
   readonly #seen = new Set<RequestName>()
   readonly #topicNames = new Map<string, string>()
-  readonly #topics = new TopicEvidence()
   readonly #throttle: LoopThrottle
-  readonly #clients: ClientEvidence
+  readonly #journal: Journal
   readonly #unsupported = new Map<string, UnsupportedRequest & { readonly count: number }>()
   #appIds: RegExp | undefined
   #isTransactional = false
@@ -79,20 +79,27 @@ export class Traffic {
   readonly #clock: RunClock
   readonly #armed = new Set<ArmedTrigger>()
   readonly #held = new Set<HeldRequest>()
-  readonly #entries = new WeakMap<ArrivedRequest, readonly RequestEntry[]>()
+  readonly #open = new WeakMap<ArrivedRequest, OpenRequest & InterpretedRequest>()
+  /** How many events `#freezeIfGivenUp` has seen. */
+  #scanned = 0
 
   constructor(clock: RunClock, evidence: Evidence[]) {
     this.evidence = evidence
     this.#clock = clock
     this.#throttle = new LoopThrottle(clock)
-    this.#clients = new ClientEvidence(evidence)
+    this.#journal = new Journal({
+      entries: evidence,
+      maxBytes: budget.limitBytes,
+      onIncomplete: () =>
+        clock.abort(new KafketteError('APPLICATION', tooLarge(JOURNAL_PURPOSE).message)),
+    })
   }
 
   /** Starts to watch the requests of the clients that match `clientId`. */
   watch(cluster: Cluster, triggers: Iterable<RequestName>, clientId: RegExp | undefined): void {
     this.#appIds = clientId
     cluster.observe({
-      api: [...new Set([...EVIDENCE_APIS, ...TOPIC_APIS, ...CLIENT_APIS, ...triggers])],
+      api: [...new Set([...WATCHED_APIS, ...triggers])],
       clientId,
       onRequest: (request) => this.#abortOnError(() => this.onRequest(request)),
       onResponse: (response) => this.#abortOnError(() => this.onResponse(response)),
@@ -100,9 +107,10 @@ export class Traffic {
   }
 
   onEvent(event: RecordedEvent): void {
-    this.#noteUnsupported(event)
-    const entry = eventEntry(event, this.#clock.nowMs())
-    if (entry !== null) this.evidence.push(entry)
+    const fact = interpretEvent(event)
+    if (fact?.kind === 'unsupported') this.#noteUnsupported(fact)
+    else if (fact !== null) this.#journal.addNodeFact(fact, this.#clock.nowMs())
+
     const topic = 'topic' in event.fields ? event.fields.topic : undefined
     for (const trigger of this.#armed) {
       const { timing } = trigger
@@ -167,12 +175,9 @@ export class Traffic {
    * A client may probe for a version and do without it. If it repeats the request before the first
    * fault, the run ends, because every later wait would expire.
    */
-  #noteUnsupported(event: RecordedEvent): void {
-    if (event.kind !== 'connection.refused') return
-
-    const { api, version, clientId, reason } = event.fields
+  #noteUnsupported(fact: Extract<NodeFact, { kind: 'unsupported' }>): void {
+    const { api, version, clientId, reason } = fact
     const key = `${api} ${version}`
-    if (api === undefined || version === undefined) return
     if (this.#appIds?.test(clientId ?? '') === false) return
 
     const entry = { kind: 'unsupported', atMs: this.#clock.nowMs(), api, version, reason } as const
@@ -196,62 +201,64 @@ export class Traffic {
   }
 
   /** `site` is the line of the application that sent the request. */
-  onRequest(request: ObservedRequest, site?: string): ObserverResult {
-    if (request.api === 'Fetch' || request.api === 'ShareFetch') {
-      this.lastFetchMs = this.#clock.nowMs()
-      for (const { id, name } of request.topics) {
+  onRequest(observed: ObservedRequest, site?: string): ObserverResult {
+    this.#freezeIfGivenUp()
+
+    const atMs = this.#clock.nowMs()
+    const request = interpretRequest(observed, (id) => this.#topicNames.get(id) ?? '')
+    const open = this.#journal.addRequest({ ...observed, atMs, site }, request)
+    this.#open.set(observed, { ...request, ...open })
+
+    if (request.fetcher !== null) {
+      this.lastFetchMs = atMs
+      for (const { id, name } of observed.topics) {
         this.fetched.add(name)
         this.#topicNames.set(id, name)
       }
     }
-    this.#clients.onRequest(request, this.#clock.nowMs())
-    const entries = requestEntries(request, request.body, this.#clock.nowMs())
-    this.#entries.set(request, entries)
-    this.evidence.push(...this.#topics.entriesOf(request, this.#clock.nowMs()), ...entries)
-    for (const api of this.#apisOf(request)) this.#seen.add(api)
-    for (const entry of entries) {
-      if (site !== undefined && entry.kind !== 'fetch') entry.site = site
-      if (entry.kind === 'produce' && entry.topic !== '') this.written.add(entry.topic)
-      if (entry.kind === 'produce') this.#isTransactional ||= entry.isTransactional
+    for (const sent of request.facts.filter((fact) => fact.kind === 'sent')) {
+      if (sent.topic !== '') this.written.add(sent.topic)
+      this.#isTransactional ||= sent.isTransactional
     }
-    return this.#hold('before', request)
+    for (const api of apisOf(request)) this.#seen.add(api)
+
+    return this.#hold('before', observed, request)
   }
 
-  onResponse(response: ObservedResponse, isLost = false): ObserverResult {
-    const entries = this.#entries.get(response.request) ?? []
-    noteResults(entries, response.request, response.body, this.#clock.nowMs())
-    this.#hasCommitted ||= entries.some((each) => each.kind === 'commit' && each.error === 'NONE')
+  onResponse({ request: observed, body }: ObservedResponse, isLost = false): ObserverResult {
+    const request = present(this.#open.get(observed), 'the request of a response')
+    const facts = interpretResponse(request, body)
+
+    request.respond(facts, this.#clock.nowMs())
+    this.#hasCommitted ||= facts.some(({ kind }) => kind === 'committed')
     if (isLost) return 'drop'
 
     const deliver = (): undefined => {
-      this.#clients.onResponse(response)
-      for (const entry of entries) if (entry.kind !== 'fetch') entry.isDelivered = true
-      if (response.api === 'ShareFetch') {
-        this.evidence.push(
-          ...shareFetchEntries(this.#topicNames, response.body, this.#clock.nowMs()),
-        )
-      }
-      if (response.api !== 'Fetch') return
-      const { request, body } = response
-      this.evidence.push(...fetchEntries(request, request.body, body, this.#clock.nowMs()))
+      this.#freezeIfGivenUp()
+      request.deliver(facts, this.#clock.nowMs())
     }
 
-    const isRejected = hasError(response.body)
-    const throttled = this.#throttle.onResponse(response.request, isRejected)
-    const held = isRejected ? throttled : this.#hold('after', response.request)
+    const isRejected = facts.some(({ kind }) => kind === 'rejected')
+    const throttled = this.#throttle.onResponse(observed, isRejected)
+    const held = isRejected ? throttled : this.#hold('after', observed, request)
     return held?.then((decision) => decision ?? deliver()) ?? deliver()
   }
 
-  /** A share consumer usually sends its acknowledgements in its next ShareFetch. */
-  #apisOf(request: ArrivedRequest): readonly RequestName[] {
-    const acknowledges = request.api === 'ShareFetch' && this.#entries.get(request)?.length !== 0
-    return acknowledges ? [request.api, 'ShareAcknowledge'] : [request.api]
+  /** The requests must keep showing a stall when the runner restarts or stops the application. */
+  #freezeIfGivenUp(): void {
+    for (const { kind } of this.evidence.slice(this.#scanned)) {
+      this.#journal.latest.isFrozen ||= kind === 'timeout' || kind === 'crash-loop'
+    }
+    this.#scanned = this.evidence.length
   }
 
   /** Holds the request if it completes a trigger. Another trigger then takes a later request. */
-  #hold(moment: 'before' | 'after', info: ObservedRequest): Promise<Decision> | undefined {
-    const { api, broker, clientId, clientPort, topics } = info
-    const apis = this.#apisOf(info)
+  #hold(
+    moment: 'before' | 'after',
+    { api, broker, clientId, clientPort, topics }: ObservedRequest,
+    request: InterpretedRequest,
+  ): Promise<Decision> | undefined {
+    const apis = apisOf(request)
     for (const trigger of this.#armed) {
       const { timing } = trigger
       if (timing[moment] === undefined || !requestsOf(timing).some((each) => apis.includes(each)))
@@ -268,7 +275,7 @@ export class Traffic {
         broker,
         clientId,
         clientPort,
-        writesTo: api === 'Produce' && moment === 'before' ? partitionKeysOf(info) : [],
+        writesTo: moment === 'before' ? targetsOf(request) : [],
         ended: promise,
         release: () => end(undefined),
         drop: () => end('drop'),
@@ -287,14 +294,14 @@ export class Traffic {
   }
 }
 
-function partitionKeysOf({ topics }: ArrivedRequest): readonly string[] {
-  return topics.flatMap(({ name, partitions }) =>
-    partitions.map((partition) => topicPartitionKey(name, partition)),
-  )
+/** A share consumer usually sends its acknowledgements in its next ShareFetch. */
+function apisOf({ api, fetcher, facts }: InterpretedRequest): readonly RequestName[] {
+  const acknowledges = fetcher !== null && facts.some(({ kind }) => kind === 'committing')
+  return acknowledges ? [api as RequestName, 'ShareAcknowledge'] : [api as RequestName]
 }
 
-/** Whether a decoded response has an error code at any level. */
-function hasError(value: unknown): boolean {
-  if (typeof value !== 'object' || value === null || ArrayBuffer.isView(value)) return false
-  return ('errorCode' in value && value.errorCode !== 0) || Object.values(value).some(hasError)
+function targetsOf({ facts }: InterpretedRequest): readonly string[] {
+  return facts
+    .filter((fact) => fact.kind === 'sent')
+    .map(({ topic, partition }) => topicPartitionKey(topic, partition))
 }

@@ -1,9 +1,10 @@
 // The connectors whose other end the runner provides itself: files, HTTP and generated records.
+import { interpretRequest } from '../../../../platform/history/interpreter/requests.ts'
+import { decodeSent } from '../../../../platform/history/records/sent-batch.ts'
 import { appendFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { SINK_URL } from '../../scenario-fields.ts'
-import { requestEntries } from '../../watch/request-evidence.ts'
 import {
   entryOf,
   findNotedId,
@@ -51,8 +52,8 @@ export function datagenSource({ settings, fields }: SystemPlan): ExternalSystem 
       api: 'Produce',
       clientId: /^connector-producer-/,
       onRequest: (request) => {
-        for (const entry of requestEntries(request, request.body, 0)) {
-          for (const { bytes } of entry.kind === 'produce' ? entry.records : []) {
+        for (const fact of interpretRequest(request).facts) {
+          for (const { bytes } of fact.kind === 'sent' ? decodeSent(fact.bytes) : []) {
             highest = Math.max(highest, Number(findNotedId(bytes?.toString('latin1') ?? '') ?? 0))
           }
         }

@@ -1,4 +1,6 @@
 // The brokers' side of the service's requests: it records the evidence, and applies errors.
+import { interpretRequest } from '../../../../platform/history/interpreter/requests.ts'
+import type { RequestFact } from '../../../../platform/history/facts.ts'
 import { ERROR_CODES, type RequestExchange } from '../../../../broker/index.ts'
 import type { ObservedRequest, ObservedResponse, RecordedEvent } from '../../../../fixture/index.ts'
 import { describeRequest, isWithinSession } from '../../../../fixture/internal.ts'
@@ -60,10 +62,15 @@ export class BrokerTap {
 
     const { sender, fate, site } = sent
     const request = { ...describeRequest(exchange, broker), clientPort, body } as ObservedRequest
-    const transactionalId = request.api === 'InitProducerId' ? request.body.transactionalId : null
-    if (transactionalId && !this.onTransactionalId(transactionalId, sender)) return respond('close')
+    const { facts, fetcher, group } = interpretRequest(request)
+    const claim = facts.find((fact) => fact.kind === 'initializing')
+    if (claim && !this.onTransactionalId(claim.transactionalId, sender)) return respond('close')
 
-    this.#slowIdlePolls(request)
+    // A share group's fetches have no offsets.
+    if (fetcher !== null && group === null && this.#isIdlePoll(clientPort, facts)) {
+      const poll = body as { maxWaitMs: number }
+      poll.maxWaitMs = Math.max(poll.maxWaitMs, IDLE_WAIT_MS)
+    }
 
     const onResponse: Respond = (response) => {
       const isLost = fate.kind === 'lose-response' || !sender.process.isAlive
@@ -95,16 +102,12 @@ export class BrokerTap {
   }
 
   /** Empty polls would be most of the work of a long run. New records still end the wait at once. */
-  #slowIdlePolls({ api, body, clientPort }: ObservedRequest): void {
-    if (api !== 'Fetch' || body.maxWaitMs >= IDLE_WAIT_MS) return
-
-    const offsets = body.topics
-      .flatMap(({ partitions }) => partitions.map(({ fetchOffset }) => fetchOffset))
-      .join()
+  #isIdlePoll(clientPort: number, facts: readonly RequestFact[]): boolean {
+    const offsets = facts.flatMap((fact) => (fact.kind === 'fetching' ? fact.offset : [])).join()
     const last = this.#polls.get(clientPort)
     const count = last?.offsets === offsets ? last.count + 1 : 1
 
     this.#polls.set(clientPort, { offsets, count })
-    if (count > PROMPT_POLLS) body.maxWaitMs = IDLE_WAIT_MS
+    return count > PROMPT_POLLS
   }
 }

@@ -5,7 +5,8 @@ import { forEachBatch, readRecords } from '../../../../src/wire/record-batch.ts'
 import { activeController } from '../../../simulator/cluster/cluster-metadata.ts'
 import type { SimCluster } from '../../../simulator/cluster/sim-cluster.ts'
 import type { GroupReading } from '../../history/reading.ts'
-import { headerTexts, type Item } from '../../record-id.ts'
+import type { Item } from '../../record-id.ts'
+import { headerTexts } from '../../../../platform/history/records/record-text.ts'
 
 const READ_BYTES = 1024 * 1024
 

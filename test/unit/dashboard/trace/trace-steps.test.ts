@@ -92,20 +92,19 @@ it('shows what a client produces, but does not show the fixture as a client', ()
   expect(replay({ run }).clients).toMatchObject([{ id: 'app', produces: ['orders', 'invoices'] }])
 })
 
-it.each<[string[], object[]]>([
-  [['Fetch', 'Heartbeat'], [{ consumes: ['orders'] }]],
-  [['ShareFetch'], [{ consumes: ['orders'] }]],
-  [['Fetch', 'LeaveGroup'], [{ consumes: [] }]],
-  [['Metadata', 'LeaveGroup'], []],
-])('after %j, shows the clients %j', (apis, clients) => {
-  expect(replay({ requests: apis.map((api, atMs) => ({ api, atMs })) }).clients).toMatchObject(
-    clients,
-  )
+it.each([
+  ['a fetch', history().fetch(), [{ consumes: ['orders'] }]],
+  ["a share consumer's join", history().join({ isShare: true }), [{ consumes: ['orders'] }]],
+  ['a consumer has left', history().consume().leave(), [{ consumes: [] }]],
+  ['a member has left without a fetch', history().join().leave(), []],
+])('shows the clients after %s', (_, run, clients) => {
+  expect(replay({ run }).clients).toMatchObject(clients)
 })
 
 it('shows up to 200 clients', () => {
-  const requests = Array.from({ length: 201 }, (_, index) => ({ clientId: `app-${index}` }))
-  expect(replay({ requests }).clients).toHaveLength(200)
+  const run = history()
+  for (let index = 0; index <= 200; index += 1) run.fetch({ client: String(index) })
+  expect(replay({ run }).clients).toHaveLength(200)
 })
 
 it('lists a fault when it begins, changes and ends', () => {

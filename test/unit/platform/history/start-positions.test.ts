@@ -1,31 +1,15 @@
 import { expect, it } from 'vitest'
-import {
-  lookupsOf,
-  StartPositions,
-  type Lookup,
-} from '../../../../platform/history/start-positions.ts'
-import { ErrorCode } from '../../../../src/wire/error-codes.ts'
+import type { Located } from '../../../../platform/history/facts.ts'
+import { StartPositions } from '../../../../platform/history/start-positions.ts'
 
-type Step = [subject: Lookup['subject'], offset: number, group?: string]
+type Step = [subject: Located['subject'], offset: number, group?: string]
 
 const ORDERS = { topic: 'orders', partition: 0 }
 
-it.each<[string, object, object[]]>([
-  ['OffsetFetch', {}, [{ subject: 'committed', offset: 5 }]],
-  ['OffsetFetch', { partition: null }, []],
-  ['OffsetFetch', { errorCode: ErrorCode.NOT_COORDINATOR }, []],
-  ['Fetch', { errorCode: ErrorCode.OFFSET_OUT_OF_RANGE }, [{ subject: 'committed', offset: -1 }]],
-  ['Fetch', {}, []],
-])('a %s result with %j has the lookups %j', (api, change, lookups) => {
-  expect(lookupsOf(api, {}, [{ ...ORDERS, errorCode: 0, offset: 5, ...change }])).toMatchObject(
-    lookups,
-  )
-})
-
 function after(...steps: Step[]): StartPositions {
   const positions = new StartPositions()
-  for (const [subject, offset, group] of steps)
-    positions.addLookup('key', { ...ORDERS, subject, offset }, group)
+  for (const [subject, offset, group = null] of steps)
+    positions.addLookup('key', { ...ORDERS, kind: 'located', subject, offset, group })
   return positions
 }
 

@@ -1,6 +1,7 @@
 // The changes of a run. Each has an ID, and each record or stored row is matched with one of them.
 import { isObject } from '../../../../../src/base/is-object.ts'
-import { parseJson, textOf, type Item } from '../../../record-id.ts'
+import { parseJson, type Item } from '../../../record-id.ts'
+import { textOf } from '../../../../../platform/history/records/record-text.ts'
 import type { RecordContent } from '../../../../../platform/history/entries.ts'
 import type { SinkEntry } from '../../../scenario.ts'
 import { describePosition } from '../../../verdict/delivery.ts'

@@ -1,7 +1,7 @@
 import { hash } from '#hashes'
-import { decompress } from '../../src/wire/compression/index.ts'
-import { Reader } from '../../src/wire/reader.ts'
-import { BATCH_HEADER_BYTES, type BatchHeader } from '../../src/wire/record-batch.ts'
+import { decompress } from './compression/index.ts'
+import { Reader } from './reader.ts'
+import { BATCH_HEADER_BYTES, type BatchHeader } from './record-batch.ts'
 
 /** The first 96 bits of SHA-256. */
 const DIGEST_BYTES = 12

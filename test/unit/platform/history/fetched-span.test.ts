@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { countRecords } from '../../../../platform/history/count-records.ts'
+import { measureFetched } from '../../../../platform/history/records/fetched-span.ts'
 import { CONTROL_BIT, MAGIC_AT } from '../../../../src/wire/batch-header.ts'
 
 /** The header of a batch with one record. */
@@ -17,7 +17,8 @@ it.each([
   ['a message of an older format', 1, header({ magic: 1, length: 22 }).subarray(0, 34)],
   ['a transaction marker', 0, header({ attributes: CONTROL_BIT })],
   ['a batch that is shorter than its header', 0, header({ length: 48 })],
+  ['a batch without a length', 0, header({ length: 0 })],
   ['a partial batch', 0, header({ length: 50 })],
 ])('%s has %i records', (_, count, records) => {
-  expect(countRecords(records, 0)).toBe(count)
+  expect(measureFetched(records, 0)?.records ?? 0).toBe(count)
 })

@@ -1,0 +1,155 @@
+import { assert } from '../../../src/base/assert.ts'
+import { topicPartitionKey } from '../../../src/base/topic-partition.ts'
+import type { JournalEntry, RequestEntry, TopicEntry } from '../entries.ts'
+import type { InterpretedRequest, NodeFact, RequestFact, ResponseFact } from '../facts.ts'
+import { StartPositions } from '../start-positions.ts'
+import { LatestRequests, type Arrival } from './latest-requests.ts'
+import { logEntryOf, writeEntryOf } from './entry-builders.ts'
+
+/** Limits the memory for an application that uses a new client ID for each record. */
+const MAX_CLIENT_ENTRIES = 5000
+/** An estimate, without the bytes of its records. */
+const ENTRY_BYTES = 256
+
+const USES: Partial<Record<RequestFact['kind'], TopicEntry['use']>> = {
+  creating: 'create',
+  sent: 'produce',
+  locating: 'list-offsets',
+}
+
+export interface JournalOptions {
+  /** Its owner adds entries of its own, such as faults, to the same list. */
+  readonly entries: { push(entry: JournalEntry): unknown }
+  readonly maxBytes: number
+  /** Called for each entry that is left out because of the limit. */
+  readonly onIncomplete: () => void
+}
+
+/** A request whose response may still follow. */
+export interface OpenRequest {
+  /** The broker has responded. */
+  respond(facts: readonly ResponseFact[], atMs: number): void
+  /** The response is on its way to the client. */
+  deliver(facts: readonly ResponseFact[], atMs: number): void
+}
+
+/** Keeps an application's facts in order, with their records, so that one record can be followed. */
+export class Journal {
+  readonly latest: LatestRequests = new LatestRequests((entry) => this.#add(entry))
+  readonly #options: JournalOptions
+  readonly #clients = new Set<string>()
+  readonly #uses = new Set<string>()
+  readonly #starts = new StartPositions()
+  #bytes = 0
+
+  constructor(options: JournalOptions) {
+    this.#options = options
+  }
+
+  addRequest(arrival: Arrival, request: InterpretedRequest): OpenRequest {
+    const { clientId } = arrival
+    const isSetup = this.#noteClient(arrival, request)
+    this.#noteResets(request, arrival.atMs)
+    const latest = isSetup ? [] : this.latest.onRequest(arrival, request)
+    this.#noteTopics(request, arrival.atMs)
+
+    const writes = request.facts.map((fact) => {
+      const entry = writeEntryOf(fact, arrival)
+      if (entry !== null) this.#add(entry, fact.kind === 'sent' ? fact.bytes?.length : 0)
+      return entry
+    })
+
+    return {
+      respond: (facts, atMs) => settle(writes, facts, atMs),
+      deliver: (facts, atMs) => {
+        this.latest.onResponse(latest, facts)
+        for (const fact of facts) this.#noteDelivery(fact, clientId, atMs)
+
+        for (const entry of writes.filter((each) => each !== null)) {
+          assert(entry.respondedMs !== undefined, 'a delivery follows its response')
+          entry.isDelivered = true
+        }
+      },
+    }
+  }
+
+  addNodeFact(fact: NodeFact, atMs: number): void {
+    const entry = logEntryOf(fact, atMs)
+    if (entry !== null) this.#add(entry)
+  }
+
+  /** Returns whether it is one of the requests whose versions identify a library. */
+  #noteClient({ clientId, version, atMs }: Arrival, { api, facts }: InterpretedRequest): boolean {
+    if (api !== 'ApiVersions' && api !== 'Metadata') return false
+
+    const named = facts.find((fact) => fact.kind === 'identifying')
+    const software = named === undefined ? null : { name: named.name, version: named.version }
+    const key = `${clientId} ${api} ${version} ${software?.name} ${software?.version}`
+    if (this.#clients.has(key) || this.#clients.size >= MAX_CLIENT_ENTRIES) return true
+
+    this.#clients.add(key)
+    this.#add({ kind: 'client', atMs, clientId, api, requestVersion: version, software })
+    return true
+  }
+
+  #noteResets({ facts }: InterpretedRequest, atMs: number): void {
+    for (const { topic, partition, offset } of facts.filter((fact) => fact.kind === 'fetching')) {
+      const start = this.#starts.take(topicPartitionKey(topic, partition), offset)
+      if (start?.isReset === true && start.origin === 'latest') {
+        this.#add({ kind: 'reset', atMs, topic, partition, offset })
+      }
+    }
+  }
+
+  #noteTopics({ topics, facts, fetcher }: InterpretedRequest, atMs: number): void {
+    const noteUse = (topic: string, use: TopicEntry['use'] | undefined): void => {
+      if (use === undefined || topic === '' || this.#uses.has(`${use} ${topic}`)) return
+      this.#uses.add(`${use} ${topic}`)
+      this.#add({ kind: 'topic', atMs, topic, use })
+    }
+
+    if (fetcher !== null) for (const { name } of topics) noteUse(name, 'fetch')
+
+    for (const fact of facts) {
+      if (!('topic' in fact) || fact.topic === '') continue
+      if (fact.kind === 'resuming') this.#add({ ...fact, kind: 'subscription', atMs })
+      else noteUse(fact.topic, USES[fact.kind])
+    }
+  }
+
+  #noteDelivery(fact: ResponseFact, clientId: string | null, atMs: number): void {
+    if (fact.kind === 'located') {
+      // All requests are from one application, whose last lookup counts.
+      const key = topicPartitionKey(fact.topic, fact.partition)
+      this.#starts.addLookup(key, { ...fact, group: null })
+    } else if (fact.kind === 'fetched') {
+      const { topic, partition, from, to, isReadCommitted, isShare } = fact
+      const reader = { clientId, isReadCommitted, isShare }
+      this.#add({ kind: 'fetch', atMs, topic, partition, from, to, ...reader })
+    }
+  }
+
+  #add(entry: JournalEntry, recordBytes = 0): void {
+    this.#bytes += ENTRY_BYTES + recordBytes
+    if (this.#bytes <= this.#options.maxBytes) this.#options.entries.push(entry)
+    else this.#options.onIncomplete()
+  }
+}
+
+/** `writes` is parallel to the facts of the request. */
+function settle(
+  writes: readonly (Exclude<RequestEntry, { kind: 'fetch' }> | null)[],
+  facts: readonly ResponseFact[],
+  atMs: number,
+): void {
+  for (const entry of writes) if (entry !== null) entry.respondedMs = atMs
+
+  for (const fact of facts) {
+    const entry = 'settles' in fact ? writes[fact.settles] : null
+    if (!entry) continue
+
+    assert(entry.error === null, 'a write has one result')
+    entry.error = fact.kind === 'rejected' ? fact.error : 'NONE'
+    if (entry.kind === 'produce' && 'offset' in fact) entry.baseOffset = fact.offset
+  }
+}

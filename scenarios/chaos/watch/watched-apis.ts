@@ -1,0 +1,31 @@
+/** The requests that carry records, or commit them. */
+export const EVIDENCE_APIS = [
+  'Produce',
+  'Fetch',
+  'OffsetCommit',
+  'TxnOffsetCommit',
+  'EndTxn',
+  'ShareFetch',
+  'ShareAcknowledge',
+] as const
+
+/** With those that show the use of a topic, and those that a stalled client may be repeating. */
+export const WATCHED_APIS = [
+  ...EVIDENCE_APIS,
+  'CreateTopics',
+  'ListOffsets',
+  'OffsetFetch',
+  'ApiVersions',
+  'Metadata',
+  'OffsetForLeaderEpoch',
+  'FindCoordinator',
+  'JoinGroup',
+  'SyncGroup',
+  'Heartbeat',
+  'ConsumerGroupHeartbeat',
+  'ShareGroupHeartbeat',
+  'StreamsGroupHeartbeat',
+  'InitProducerId',
+  'AddPartitionsToTxn',
+  'AddOffsetsToTxn',
+] as const
