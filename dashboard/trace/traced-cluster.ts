@@ -6,7 +6,7 @@ import type { MemoryData } from '../../fixture/node/memory-ports.ts'
 import type { ClusterSample } from '../frames/cluster-observer.ts'
 import type { ClusterOptions } from '../../fixture/options/cluster-options.ts'
 import type { TimedEvent } from '../../fixture/watch/event-log.ts'
-import type { RecordedRequest } from '../../fixture/watch/request-log.ts'
+import type { RecordedRequest } from '../../platform/history/logs/request-log.ts'
 
 export interface TracedCluster extends Omit<ClusterComponents, 'trace'> {
   readonly options: ClusterOptions

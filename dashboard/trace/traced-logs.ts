@@ -1,6 +1,6 @@
 import type { NodeStatus, ReplicaStatus } from '../../broker/index.ts'
 import { topicPartitionKey, type TopicPartition } from '../../src/base/topic-partition.ts'
-import type { Attempt } from '../../fixture/watch/produce-log.ts'
+import type { Attempt } from '../../platform/history/logs/produce-log.ts'
 import type { LogRange } from './log-files.ts'
 import type { Observations, TracedCluster } from './traced-cluster.ts'
 

@@ -1,7 +1,7 @@
 // Requests as the page's table shows them.
 import { shorten } from '../../../platform/history/shorten.ts'
 import type { RequestRow } from '../../model/responses.ts'
-import type { RecordedRequest, RecordedTopic } from '../../../fixture/watch/request-log.ts'
+import type { RecordedRequest, RecordedTopic } from '../../../platform/history/logs/request-log.ts'
 
 export function requestRowOf({ topics, clientId, ...request }: RecordedRequest): RequestRow {
   return {

@@ -10,7 +10,7 @@ import type { ClusterComponents } from '../../../fixture/cluster/cluster-compone
 import type { ConnectWorkers } from '../../../fixture/connect/connect-workers.ts'
 import { route, type Route } from '../../../fixture/control/route.ts'
 import type { Application } from '../../model/application.ts'
-import { OWN_CLIENT_ID } from '../../../fixture/watch/request-log.ts'
+import { OWN_CLIENT_ID } from '../../../platform/history/logs/request-log.ts'
 import { KnownConnectors } from './known-connectors.ts'
 import { RATE_WINDOW_MS, TrafficTotals } from './traffic-totals.ts'
 
