@@ -17,6 +17,7 @@ const COMMANDS = {
 const SCRIPTS = {
   fixture: 'Startup, reset, fork and memory of a test cluster',
   tests: 'Time of whole tests with kafkajs, Platformatic and librdkafka, including failures',
+  recording: 'Cost of recording the requests of a command that only produces',
   bindings: 'Time until a Python, Java or Go test has its cluster',
   partitions: 'Creating, listing and restarting many partitions on one broker',
   topics: 'CPU time of one k.produce to each of 100 and 1,000 replicated topics',

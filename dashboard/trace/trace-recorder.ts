@@ -133,7 +133,7 @@ export class TraceRecorder implements TestTrace {
         if (wasAwaited || note.errors.length > 0 || note.outcome === 'closed') this.#onChange()
       } else if (note.kind === 'append') {
         this.#isStale = true
-      } else if (note.kind === 'progress' && note.progress.respondedMs !== undefined) {
+      } else if ('progress' in note && note.progress.respondedMs !== undefined) {
         this.#onChange()
       }
     }
