@@ -121,7 +121,14 @@ async function run({ name, seed, count }: Job): Promise<readonly Result[]> {
     return ['--connector', `${index}.json`]
   })
   const selection = `--seed ${seed} --runs ${count} --shrink 0 --json`.split(' ')
-  const args = ['chaos', ...files, ...((await flags?.(shared)) ?? []), ...selection]
+  // Concurrent runs share a server, so each would find the others' binlog readers.
+  const args = [
+    'chaos',
+    '--allow-followers',
+    ...files,
+    ...((await flags?.(shared)) ?? []),
+    ...selection,
+  ]
   const options = { cwd, maxOutputChars: Infinity }
   const { stdout, stderr } = await new LaunchedProcess([process.execPath, main, ...args], options)
     .exited

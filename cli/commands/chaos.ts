@@ -214,6 +214,10 @@ function connectorOptions(): readonly Option[] {
       '--restart-failed-tasks',
       'declare that something in production restarts failed tasks, which are otherwise a violation',
     ),
+    new Option(
+      '--allow-followers',
+      'run even if a publication, a replica or a change stream may receive the scratch data',
+    ),
     javaPluginPathOption(),
     strictOption(),
   ]

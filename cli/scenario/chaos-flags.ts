@@ -55,6 +55,7 @@ export interface ChaosFlags extends RunFlags, AppFlags {
   readonly javaPluginPath?: readonly string[]
   readonly strict?: boolean
   readonly restartFailedTasks?: boolean
+  readonly allowFollowers?: boolean
   readonly schedule?: '1' | '2' | '3' | '1,2'
   readonly faults?: readonly FaultKind[]
   readonly skipFaults?: readonly FaultKind[]
@@ -108,7 +109,15 @@ const REQUIRED_BY: readonly (readonly [Name, readonly Name[]])[] = [
   ['database', ['sinkSql']],
   [
     'connector',
-    ['workers', 'workerConfig', 'pluginPath', 'javaPluginPath', 'strict', 'restartFailedTasks'],
+    [
+      'workers',
+      'workerConfig',
+      'pluginPath',
+      'javaPluginPath',
+      'strict',
+      'restartFailedTasks',
+      'allowFollowers',
+    ],
   ],
   ['simulate', ['budget', 'pairs', 'sample', 'jobs', 'replay']],
 ]

@@ -44,6 +44,7 @@ export async function runConnectorChaos(flags: ChaosFlags): Promise<void> {
     sink,
     database: flags.sinkSql === undefined ? flags.database : undefined,
     restartFailedTasks: flags.restartFailedTasks,
+    allowFollowers: flags.allowFollowers,
     proxies: flags.proxy,
     allowUntested: flags.allowUntested,
     ignoreTopics: flags.ignoreTopic,

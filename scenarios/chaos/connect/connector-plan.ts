@@ -33,6 +33,7 @@ export interface PlanOptions extends Omit<SystemPlan, 'settings' | 'scratch'> {
   readonly proxied: readonly string[]
   /** Whether the connector runs in a thread unless it is bundled. */
   readonly usesThreads: boolean
+  readonly allowFollowers: boolean
 }
 
 export interface ConnectorPlan {
@@ -86,6 +87,7 @@ export async function planConnector(given: Settings, options: PlanOptions): Prom
   const isLocal = system !== null && system.address === undefined
   const notes = [
     describeWrites(name, given, scratch),
+    ...(scratch === null || isLocal ? [] : [describeFollowers(name, scratch, options)]),
     ...describeChanges(name, given, adapted),
     ...describeRunChanges(name, system, scratch),
     ...(proxies.length > 0 || usesHttpSink || isLocal
@@ -206,11 +208,16 @@ function proxyOf(settings: Settings, setting: string): Proxy {
 
 function describeWrites(name: string, settings: Settings, scratch: Scratch | null): string {
   if (scratch?.description === null) return `${name}: nothing is written outside the run`
-  if (scratch !== null)
-    return `${name}: each run creates and then removes ${scratch.description}, and writes nothing else`
+  if (scratch !== null) return `${name}: each run creates and then removes ${scratch.description}`
   return isSink(settings)
     ? `${name}: the connector writes records with random IDs to the destination in its config, which should be a test system; they are not removed`
     : `${name}: the workload writes records with random IDs to the source in its config, which should be a test system; they are not removed`
+}
+
+function describeFollowers(name: string, { followers }: Scratch, options: PlanOptions): string {
+  return followers === undefined || options.allowFollowers
+    ? `${name}: anything that replicates or watches this system can receive the scratch data; the runner does not check for that`
+    : `${name}: the runner stops before it writes if it finds a follower of the database; it cannot detect ${followers.undetectable}`
 }
 
 function describeRunChanges(

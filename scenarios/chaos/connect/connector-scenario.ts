@@ -23,6 +23,7 @@ const OWN_OPTIONS = new Set([
   'proxies',
   'database',
   'restartFailedTasks',
+  'allowFollowers',
 ])
 
 interface Pipeline {
@@ -54,6 +55,8 @@ export interface ConnectorScenarioOptions extends Partial<
   readonly database?: string
   /** Declares that something in production restarts failed tasks. Default: only with Strimzi's `autoRestart`. */
   readonly restartFailedTasks?: boolean
+  /** Runs even if a publication, a replica or a change stream may receive the scratch data. Default: false. */
+  readonly allowFollowers?: boolean
   /** The guarantee defaults to the one that the connectors claim. */
   readonly expect?: Partial<Comparison>
 }
@@ -128,6 +131,7 @@ async function planPipeline(
       isFinite: hasBaseline || !isGenerated({ topic, ...input }),
       hasHook: settings === source ? workload !== undefined : settings === hooked,
       proxied: proxies,
+      allowFollowers: options.allowFollowers === true,
       // A kill must also end the plugin's own timers and sockets.
       usesThreads: 'plugin.path' in worker && !isJava,
     })

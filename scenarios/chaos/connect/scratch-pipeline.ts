@@ -26,11 +26,13 @@ export class ScratchPipeline {
   readonly plans: readonly ConnectorPlan[]
   readonly #pipeline: TablePipeline
   #tables: TableRun | undefined
+  /** Only the first run searches for followers, because a later one could find its predecessor. */
+  #mayWrite: boolean
 
   constructor(
     plans: readonly ConnectorPlan[],
     pipeline: Pick<TablePipeline, 'worker' | 'topic' | 'fields'>,
-    options: RecordOptions,
+    options: RecordOptions & { readonly allowFollowers?: boolean },
   ) {
     const connectors = plans.map(({ given, scratch }) => ({
       settings: given,
@@ -38,6 +40,7 @@ export class ScratchPipeline {
       open: scratch?.openTables,
     }))
     this.plans = plans
+    this.#mayWrite = options.allowFollowers === true
     this.#pipeline = {
       ...pipeline,
       connectors,
@@ -66,8 +69,10 @@ export class ScratchPipeline {
 
   /** Returns the function that removes the scratch areas again. */
   async create(cluster: Cluster): Promise<Cleanup> {
-    const created: ConnectorPlan[] = []
+    if (!this.#mayWrite) await rejectFollowers(this.plans)
+    this.#mayWrite = true
 
+    const created: ConnectorPlan[] = []
     for (const plan of this.plans) {
       try {
         // A request of the previous run may have arrived after its cleanup.
@@ -76,8 +81,7 @@ export class ScratchPipeline {
         await plan.scratch?.create?.(cluster)
       } catch (cause) {
         await this.#remove(created).catch(() => undefined)
-        const text = `${plan.name}: cannot create ${plan.scratch?.description}: ${messageOf(cause)}`
-        throw new KafketteError('APPLICATION', text, { cause })
+        throw creationError(plan, cause)
       }
     }
     return () => this.#remove(created)
@@ -114,6 +118,27 @@ export class ScratchPipeline {
     )
     if (problems.length > 0) throw new KafketteError('APPLICATION', problems.join('\n'))
   }
+}
+
+async function rejectFollowers(plans: readonly ConnectorPlan[]): Promise<void> {
+  const lines: string[] = []
+  for (const plan of plans) {
+    const followers = await plan.scratch?.followers?.find().catch((cause: unknown) => {
+      throw creationError(plan, cause)
+    })
+    for (const each of followers ?? []) lines.push(`${plan.name}: scratch data could reach ${each}`)
+  }
+  if (lines.length === 0) return
+
+  const advice =
+    'Nothing was written. A follower can fail on scratch data: a PostgreSQL subscriber stops replicating at a table that it lacks. ' +
+    'Use a database without followers, or accept the risk with --allow-followers (allowFollowers in a scenario).'
+  throw new KafketteError('APPLICATION', [...lines, advice].join('\n'))
+}
+
+function creationError({ name, scratch }: ConnectorPlan, cause: unknown): KafketteError {
+  const text = `${name}: cannot create ${scratch?.description}: ${messageOf(cause)}`
+  return new KafketteError('APPLICATION', text, { cause })
 }
 
 function hasTables({ scratch }: ConnectorPlan): boolean {

@@ -1,5 +1,6 @@
 // What the runner knows about the system at the other end of a bundled connector.
 import type { Cluster } from '../../../../fixture/index.ts'
+import { messageOf } from '../../../../src/base/errors.ts'
 import type { Sink, SinkEntry, Workload } from '../../scenario.ts'
 import type { RetryTimer } from '../retry-timers.ts'
 import type { Changes, Settings } from './settings.ts'
@@ -51,9 +52,24 @@ export interface Scratch {
   readonly sink?: Sink
   /** Replaces `workload` and `sink` in a SQL database. Each run calls it for a new connection. */
   readonly openTables?: () => TableSource | TableSink
+  /** Absent if the runner cannot search this system for followers. */
+  readonly followers?: FollowerSearch
   create?(cluster: Cluster): Promise<void> | void
   /** Also closes the runner's connections. It must succeed if nothing exists. */
   remove?(): Promise<void> | void
+}
+
+/** A follower is a publication, a replica or a change stream that would receive scratch data. */
+export interface FollowerSearch {
+  /** Continues "it cannot detect". */
+  readonly undetectable: string
+  /** Describes each follower, and writes nothing. Rejects if it cannot log in. */
+  find(): Promise<readonly string[]>
+}
+
+/** A search that fails needs the same consent as one that finds a follower. */
+export function unknownFollowers(reason: unknown): readonly string[] {
+  return [`followers that the runner cannot list (${messageOf(reason)})`]
 }
 
 /** The value of `note`. The delimiters keep the ID recognizable in binary formats. */

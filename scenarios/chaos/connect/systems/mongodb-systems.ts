@@ -9,9 +9,11 @@ import {
   findDatabase,
   noteOf,
   type ExternalSystem,
+  type FollowerSearch,
   type Scratch,
   type SystemPlan,
 } from './external-system.ts'
+import { findMongoFollowers } from './mongodb-followers.ts'
 import { capped, isTrue, without, type Changes } from './settings.ts'
 
 const DEFAULT_URI = 'mongodb://localhost:27017'
@@ -62,6 +64,7 @@ export function mongoSink({ settings, scratch }: SystemPlan): ExternalSystem {
           collection: scratch,
         },
         description: collection.description,
+        followers: collection.followers,
         sink: { name: 'the collection', list },
         remove: () => collection.remove(),
       }
@@ -109,6 +112,13 @@ function direct(setting: string, uri: string): Changes {
 
 class ScratchCollection {
   readonly description: string
+  readonly followers: FollowerSearch = {
+    undetectable: 'a change stream that is closed now and resumes later',
+    find: async () => {
+      const { client } = await createMongoClient('kafkette chaos', this.#uri, this.#options)
+      return findMongoFollowers(client.db('admin'), this.#database).finally(() => client.close())
+    },
+  }
   readonly #uri: string
   readonly #database: string
   readonly #name: string
@@ -152,6 +162,7 @@ class ScratchCollection {
     }
     return {
       description: this.description,
+      followers: this.followers,
       create: async () => void (await (await this.open()).db.createCollection(this.#name)),
       remove: () => this.remove(),
       workload: ({ id }) => {

@@ -15,6 +15,7 @@ import {
   type SystemPlan,
 } from './external-system.ts'
 import { capped, isTrue, listOf, without, type Changes, type Settings } from './settings.ts'
+import { sqlFollowers } from './sql-followers.ts'
 import { ScratchDatabase } from './tables/scratch-database.ts'
 import { TableSink } from './tables/table-sink.ts'
 import { DebeziumSource, PollingSource, type TableSource } from './tables/table-sources.ts'
@@ -199,8 +200,8 @@ function scratchTables(
   open: (database: ScratchDatabase) => TableSource | TableSink,
   drops: readonly ((database: ScratchDatabase) => Promise<void>)[] = [],
 ): Omit<Scratch, 'changes'> {
-  const connect = (): ScratchDatabase =>
-    new ScratchDatabase(parseDatabase(url, 'the database'), prefix)
+  const target = parseDatabase(url, 'the database')
+  const connect = (): ScratchDatabase => new ScratchDatabase(target, prefix)
   const remove = async (): Promise<void> => {
     const database = connect()
     const errors: unknown[] = []
@@ -212,7 +213,12 @@ function scratchTables(
     if (errors.length > 0) throw errors[0]
   }
 
-  return { description: connect().description, openTables: () => open(connect()), remove }
+  return {
+    description: connect().description,
+    openTables: () => open(connect()),
+    followers: target.kind === 'sqlite' ? undefined : sqlFollowers(target),
+    remove,
+  }
 }
 
 /**
