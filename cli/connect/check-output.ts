@@ -50,7 +50,7 @@ function titleOf({ name, file, line }: ConnectorResult): string {
 }
 
 function formatConnector(connector: ConnectorResult): string {
-  const { verdict, findings, records, recordKinds, needsServer } = connector
+  const { verdict, findings, records, recordKinds, assumptions, needsServer } = connector
   const traces = records.flatMap((steps, index) => [
     `  record ${index + 1}: ${steps[0]?.kind}`,
     ...steps.flatMap((step, at) =>
@@ -67,6 +67,7 @@ function formatConnector(connector: ConnectorResult): string {
     `${verdict.toUpperCase()} ${titleOf(connector)}`,
     ...findings.map((each) => `  ${formatFinding(each)}`),
     ...(verdict === 'failed' ? [] : coverage),
+    ...assumptions.map((fact) => `  assumed: ${fact}`),
     ...traces,
   ]
   return lines.map(escapeControls).join('\n')

@@ -57,7 +57,12 @@ export interface PreviewSample {
   readonly json: { readonly key: Json; readonly value: Json }
   /** For a source that copies text or bytes: the whole JSON, or a string without its quotes. */
   readonly bytes?: { readonly key: Buffer | null; readonly value: Buffer | null }
+  /** Absent for a generated row. A source must report whatever it adds, replaces or guesses. */
+  readonly assume?: Assume
 }
+
+/** `fact` continues "the check assumes that". A `doubt` says why it may be false, and causes a warning. */
+export type Assume = (fact: string, doubt?: string) => void
 
 export interface PreviewRecord {
   /** For example, `insert`, `tombstone` or `schema change`. */

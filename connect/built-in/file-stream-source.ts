@@ -72,6 +72,8 @@ function createPreview(properties: Properties): SourcePreview {
     needsServer: ['access to the file on the worker'],
     inputs: () => [{ topic, isAssumed: false }],
     emit: (sample) => {
+      if (sample.json.key !== null)
+        sample.assume?.("the sample's key is unused, because a line has none")
       const line = String(sample.bytes?.value)
       const record = lineRecord(topic, line, sample.timestampMs, {}, null)
       return sample.topic === topic ? [{ kind: 'line', record }] : []

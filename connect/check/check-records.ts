@@ -21,6 +21,8 @@ export interface RecordResult {
   readonly records: readonly (readonly TraceStep[])[]
   /** The kinds of record that reached the connector, from samples or from generated rows. */
   readonly recordKinds: readonly string[]
+  /** What the check added to the samples, or guessed about them. */
+  readonly assumptions: readonly string[]
   /** What the check could not verify without a server. */
   readonly needsServer: readonly string[]
 }
@@ -85,6 +87,9 @@ export async function checkRecords(
     results.set(connector, {
       records: await showTraces(sampled),
       recordKinds: [...new Set(traces.map(({ kind }) => kind))],
+      assumptions: pipeline
+        .tasksOf(connector, [SAMPLE_SCOPE])
+        .flatMap((each) => [...each.assumptions]),
       needsServer: listServerNeeds(connector, tasks),
     })
   }

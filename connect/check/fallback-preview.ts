@@ -30,6 +30,7 @@ export function emitUnchanged(
       : sample[side]
   const key = dataOf('key')
   const value = dataOf('value')
+  sample.assume?.('the connector emits the sample as it is, whatever its own settings are')
 
   const record = sourceRecord({
     topic: sample.topic,

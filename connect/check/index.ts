@@ -22,7 +22,7 @@ export type { TraceStep } from './trace-types.ts'
 export type { DataView, RecordView } from './record-views.ts'
 export { parseSamples } from './sample-records.ts'
 
-const NO_RECORDS: RecordResult = { records: [], recordKinds: [], needsServer: [] }
+const NO_RECORDS: RecordResult = { records: [], recordKinds: [], assumptions: [], needsServer: [] }
 
 export interface CheckOptions extends ProductionOptions {
   /** The plugins besides Kafka's own and those on `plugin.path`. */

@@ -2,7 +2,7 @@
 import { messageOf } from '../../src/base/errors.ts'
 import type { SchemaAndValue } from '../api/data/value.ts'
 import type { Properties } from '../api/plugin-types.ts'
-import type { PreviewContext, SinkPreview, SourcePreview } from '../api/preview.ts'
+import type { Assume, PreviewContext, SinkPreview, SourcePreview } from '../api/preview.ts'
 import { problemFromError } from '../api/problem-kind.ts'
 import { pluginMode } from '../config/worker-config.ts'
 import { closeConverters, type TaskPlugins } from '../runtime/task-plugins.ts'
@@ -21,6 +21,8 @@ export class OfflineTask {
   readonly plugins: TaskPlugins
   /** Why a converter or transform could not be created. Records stop there. */
   readonly failure: string | null = null
+  /** What the check has added to the user's samples, or has guessed about them. */
+  readonly assumptions = new Set<string>()
   readonly #registry: string
   source: SourcePreview
   sink: SinkPreview | null = null
@@ -105,6 +107,15 @@ export class OfflineTask {
     const message = this.connector.redactor.redact(text)
     if (this.#trace === null) reportSettingProblem(this.connector, harm, setting, message)
     else this.#trace.problems.push({ step: this.#trace.steps.length, harm, setting, message })
+  }
+
+  readonly assume: Assume = (fact, doubt) => {
+    const { findings, redactor } = this.connector
+    this.assumptions.add(redactor.redact(fact))
+
+    // An unresolved setting may name a column that the sample has.
+    if (doubt !== undefined && !hasPlaceholder(fact))
+      findings.add('doubtful', null, redactor.redact(`${doubt}, so the check assumes that ${fact}`))
   }
 
   close(): void {

@@ -1,11 +1,11 @@
 // Runs a sample from a source through the sinks that read its topics, or through one sink.
-import type { PreviewInput, PreviewRecord } from '../api/preview.ts'
+import type { Assume, PreviewInput, PreviewRecord } from '../api/preview.ts'
 import type { CheckedConnector } from './checked-connector.ts'
 import { emitUnchanged } from './fallback-preview.ts'
 import { OfflineTask } from './offline-task.ts'
 import { RecordTracer } from './record-trace.ts'
 import { serializeSample, toPreviewSample, withSampleMetadata } from './sample-input.ts'
-import type { SampleRecord } from './sample-records.ts'
+import { DEFAULT_TIMESTAMP_MS, type SampleRecord } from './sample-records.ts'
 import { subscriptionOf } from './sink-topics.ts'
 import type { RecordKind, Trace, Written } from './trace-types.ts'
 
@@ -65,13 +65,18 @@ export class Pipeline {
   /** Rejects if the sample is not valid Connect data, or if a sink's converter cannot write it. */
   async run(entry: Entry, sample: SampleRecord, options: RunOptions): Promise<readonly Trace[]> {
     const task = await this.taskOf(entry.connector, options.scope)
+    const assume = assumeFor(task, sample)
+    if (sample.topic !== entry.topic) assume?.(`the topic is ${entry.topic}`)
+    if (sample.timestampMs === DEFAULT_TIMESTAMP_MS)
+      assume?.(`the timestamp is ${DEFAULT_TIMESTAMP_MS} (2024-01-01)`)
+
     if (entry.connector.plugin.kind === 'source') {
       return await this.#runSource(task, entry.topic, sample, options)
     }
 
     const kind = sample.value === null ? 'tombstone' : 'data'
     const tracer = new RecordTracer(task, { kind, isMain: true })
-    await tracer.throughSink(await serializeSample(task, sample, entry.topic), null)
+    await tracer.throughSink(await serializeSample(task, sample, entry.topic, assume), null)
     return [tracer.trace]
   }
 
@@ -86,7 +91,8 @@ export class Pipeline {
     options: RunOptions,
   ): Promise<readonly Trace[]> {
     const { bypassesFailures = false, isMainOnly = false, selects } = options
-    const input = toPreviewSample(task.connector, sample, topic)
+    const assume = assumeFor(task, sample)
+    const input = toPreviewSample(task.connector, sample, topic, assume)
     const reading = new RecordTracer(task, { kind: 'data', isMain: true })
     let emitted: readonly PreviewRecord[]
     try {
@@ -97,6 +103,9 @@ export class Pipeline {
       reading.failInConnector(error)
       return [reading.trace]
     }
+
+    if (emitted.length > 1)
+      assume?.('the further records occur too; their changes and all log positions are made up')
 
     const traces: Trace[] = []
     for (const [index, { record, ...described }] of emitted
@@ -138,4 +147,8 @@ export class Pipeline {
     }
     return traces
   }
+}
+
+function assumeFor(task: OfflineTask, { isGenerated }: SampleRecord): Assume | undefined {
+  return isGenerated === true ? undefined : task.assume
 }

@@ -87,6 +87,8 @@ export class RecordTracer {
       leaderEpoch: 0,
       timestampType: 'CreateTime',
     })
+    this.#task.assume(`the record is at offset 0 of partition ${stored.partition ?? 0}`)
+
     const stages = sinkStages(this.#task.plugins)
     const view = (): RecordView => viewStored(stored)
     this.trace.written = written

@@ -1,7 +1,8 @@
 // Turns a sample into the input of a source or a sink.
+import { jsonText } from '../../src/base/exact-json.ts'
 import type { SchemaAndValue } from '../api/data/value.ts'
 import type { SourceRecord } from '../api/plugin-types.ts'
-import type { PreviewSample } from '../api/preview.ts'
+import type { Assume, PreviewSample } from '../api/preview.ts'
 import type { CheckedConnector } from './checked-connector.ts'
 import { formatOf, type Side } from './converter-formats.ts'
 import type { OfflineTask } from './offline-task.ts'
@@ -9,6 +10,7 @@ import type { StoredRecord } from './record-views.ts'
 import {
   isChangeEvent,
   payloadOf,
+  reportInference,
   toBytes,
   toData,
   toDocumentKey,
@@ -25,6 +27,7 @@ export function toPreviewSample(
   { plugin }: CheckedConnector,
   sample: SampleRecord,
   topic: string,
+  assume?: Assume,
 ): SourceInput {
   const value = payloadOf(sample.value)
   const isEvent =
@@ -32,18 +35,27 @@ export function toPreviewSample(
   const isEmitted = value === null || isEvent
   const isOfDocument = isEmitted && plugin.className.startsWith('io.debezium.connector.mongodb.')
   const key = isOfDocument ? toDocumentKey(sample) : sample.key
+  if (key !== sample.key)
+    assume?.(
+      `the key is ${jsonText(key)}`,
+      sample.key === null ? 'the sample has no key' : undefined,
+    )
+
   const data: Partial<Record<Side, SchemaAndValue>> = {}
 
   return {
     topic,
     isEmitted,
+    assume,
     isGenerated: sample.isGenerated,
     timestampMs: sample.timestampMs,
     // A document may have no schema, as with an array of mixed types, and its source needs none.
     get key() {
+      reportInference(key, 'key', assume)
       return (data.key ??= toData(key, schemaName(topic, 'key')))
     },
     get value() {
+      reportInference(sample.value, 'value', assume)
       return (data.value ??= toData(sample.value, schemaName(topic, 'value')))
     },
     json: { key: payloadOf(key), value },
@@ -68,6 +80,7 @@ export async function serializeSample(
   task: OfflineTask,
   sample: SampleRecord,
   topic: string,
+  assume?: Assume,
 ): Promise<StoredRecord> {
   const bytesOf = async (side: Side): Promise<Buffer | null> => {
     const converter = task.connector.converters[`${side}.converter`]
@@ -82,6 +95,7 @@ export async function serializeSample(
     const isNumber = format === 'number'
     const json = isNumber && sample.isGenerated ? 1 : sample[side]
     const { schema, value } = toData(json, schemaName(topic, side))
+    if (!isNumber) reportInference(json, side, assume)
     // An inferred INT64 would not suit the other number converters.
     return await task.serialize(side, topic, { schema: isNumber ? null : schema, value })
   }

@@ -13,6 +13,7 @@ import { didYouMean } from '../../src/base/nearest-name.ts'
 import { redactText } from '../../src/base/redaction.ts'
 import { optionalSchema, Schema } from '../api/data/schema.ts'
 import { NULL_VALUE, type SchemaAndValue } from '../api/data/value.ts'
+import type { Assume } from '../api/preview.ts'
 import { DataError } from '../api/errors.ts'
 import { schemaFromJson } from '../converters/json-schema-reader.ts'
 import { jsonToData } from '../converters/json-value-reader.ts'
@@ -106,6 +107,18 @@ export function toData(json: Json, name: string): SchemaAndValue {
     field.name === 'before' || field.name === 'after' ? { ...field, schema: row } : field,
   )
   return jsonToData(new Schema('STRUCT', { name: `${name}.Envelope`, fields }), event, false)
+}
+
+/** Reports what `toData` adds to the key or value of a user's sample. */
+export function reportInference(json: Json, side: string, assume: Assume | undefined): void {
+  if (json === null || (isJsonObject(json) && hasSchema(json))) return
+
+  assume?.(
+    `the ${side} has the schema that its JSON suggests, with int64, double and optional fields`,
+  )
+  for (const state of isChangeEvent(json) ? ['before', 'after'] : []) {
+    if (!Object.hasOwn(json as JsonObject, state)) assume?.(`the event's "${state}" is null`)
+  }
 }
 
 /** The data of a JsonConverter envelope, or any other JSON as it is. */

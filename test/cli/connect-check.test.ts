@@ -33,6 +33,7 @@ it('prints findings and a sample record, writes JUnit XML, and exits with 1', as
     `${file}:4: error: task.max is not a setting of FileStreamSinkConnector (did you mean "tasks.max"?)`,
   )
   expect(stdout).toMatch(/transform h \(HoistField\$Value\)\n +value +\{"line":"text"\}/)
+  expect(stdout).toContain('assumed: the topic is orders')
   expect(readFileSync(junit, 'utf8')).toMatch(/tests="1" failures="1"[^]*type="misspelled"/)
   expect(code).toBe(1)
 })

@@ -198,6 +198,7 @@ async function createPreview(properties: Properties): Promise<SourcePreview> {
     emit: (sample) => {
       if (sample.topic !== topic) return []
 
+      sample.assume?.('a record that Datagen generates replaces the sample')
       const state = { iteration: 0, nowMs: sample.timestampMs, counters: [] }
       const value = generator.generate(inputFor(createRandom(0, 0), state))
       return [{ kind: 'generated data', record: toRecord({ config, keyField }, value, {}) }]

@@ -28,14 +28,20 @@ export const SAMPLE_OBJECT_ID = new RawValue(BSON_TYPE.objectId, Buffer.alloc(12
 export const SAMPLE_TOKEN = documentOf('_data', '8200000000')
 
 /** Reads Extended JSON. A document without an `_id` gets that of the key, or an ObjectId. */
-export function sampleDocument({ json }: PreviewSample): BsonDocument {
+export function sampleDocument({ json, assume }: PreviewSample): BsonDocument {
   const { value } = json
   const isText = typeof value === 'string' && value.trimStart().startsWith('{')
   if (!isText && value !== null && !isJsonObject(value))
     throw new DataError('The sample for a MongoDB source must be a document, as a JSON object')
 
   const document = parseBsonDocument(isText ? value : jsonText(value ?? {}))
-  return new Map([['_id', idOfKey(json.key) ?? SAMPLE_OBJECT_ID], ...document])
+  const id = idOfKey(json.key) ?? null
+  if (!document.has('_id')) {
+    const origin = id === null ? 'an ObjectId' : "that of the sample's key"
+    assume?.(`the document's _id is ${origin}`, id === null ? 'the sample has no _id' : undefined)
+  } else if (json.key !== null) assume?.("the document's _id replaces the sample's key")
+
+  return new Map([['_id', id ?? SAMPLE_OBJECT_ID], ...document])
 }
 
 function idOfKey(key: Json): BsonValue | undefined {

@@ -1,6 +1,6 @@
 // The part of a preview that Debezium's relational connectors share.
 import { optionalSchema, STRING_SCHEMA } from '../../../api/data/schema.ts'
-import type { PreviewRecord, PreviewSample, SourcePreview } from '../../../api/preview.ts'
+import type { Assume, PreviewRecord, PreviewSample, SourcePreview } from '../../../api/preview.ts'
 import { signalTableOf } from '../signals/signal-settings.ts'
 import { keyColumnPatterns, matchesAnyOf, nameFilter, splitPatterns } from './name-filters.ts'
 import { PreviewTables, type TableFilters } from './preview-inputs.ts'
@@ -14,7 +14,7 @@ export interface PreviewDatabase extends TableFilters {
   readonly values: SharedValues
   readonly readsRows: boolean
   readonly streams: boolean
-  createTable(table: SampleTable): PreviewTable | Promise<PreviewTable>
+  createTable(table: SampleTable, assume?: Assume): PreviewTable | Promise<PreviewTable>
 }
 
 export interface PreviewTable {
@@ -53,7 +53,13 @@ export function createRelationalPreview(
       recorder.restart(sample.timestampMs)
       const given = tableFromSample(name, sample)
       const table = sample.isGenerated === true ? withNamedColumns(given, database.values) : given
-      const records = await recordsOf(table, database, recorder, options?.isMainOnly === true)
+      const records = await recordsOf(
+        table,
+        database,
+        recorder,
+        options?.isMainOnly === true,
+        sample.assume,
+      )
       return sample.value.value === null
         ? records.filter(({ kind }) => kind === 'tombstone')
         : records
@@ -74,9 +80,10 @@ async function recordsOf(
   database: PreviewDatabase,
   recorder: PreviewRecorder,
   isMainOnly: boolean,
+  assume: Assume | undefined,
 ): Promise<readonly PreviewRecord[]> {
   const { values, readsRows, streams } = database
-  const table = await database.createTable(sample)
+  const table = await database.createTable(sample, assume)
   const row = sample.columns
   const isData = ({ kind }: PreviewRecord): boolean => kind !== 'transaction metadata'
   const stream = async (

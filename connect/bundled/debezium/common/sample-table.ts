@@ -11,7 +11,7 @@ import type { Schema } from '../../../api/data/schema.ts'
 import { sameValue, type Struct } from '../../../api/data/struct.ts'
 import { isStruct, type SchemaAndValue, type Value } from '../../../api/data/value.ts'
 import { DataError } from '../../../api/errors.ts'
-import type { PreviewSample } from '../../../api/preview.ts'
+import type { Assume, PreviewSample } from '../../../api/preview.ts'
 import { JsonWriter } from '../../../converters/json-writer.ts'
 import { integerOfBytes } from '../../../../src/base/numbers.ts'
 import type { TableDefinition } from './captured-table.ts'
@@ -78,7 +78,7 @@ const NAMED_TYPES = new Map<string | null, SampleType>([
 /** The fields of the key are the primary key. Throws `DataError` if the sample is not a row. */
 export function tableFromSample(
   table: TableName,
-  { key, value: { value } }: PreviewSample,
+  { key, value: { value }, assume }: PreviewSample,
 ): SampleTable {
   const fields = isStruct(value) ? columnsOf(value) : []
   const keys = keyColumnsOf(table, key, fields)
@@ -93,7 +93,38 @@ export function tableFromSample(
       ? { ...column, schema: column.schema.with({ optional: false }) }
       : column,
   )
+  if (assume !== undefined) reportGuesses(assume, key.value, keys, fields)
   return { ...table, columns, primaryKey }
+}
+
+function reportGuesses(
+  assume: Assume,
+  key: Value,
+  keys: readonly SampleColumn[],
+  fields: readonly SampleColumn[],
+): void {
+  if (keys.length === 0) assume('the table has no primary key')
+
+  for (const { name, value } of keys) {
+    const field = fields.find((each) => each.name === name)
+    const given = isStruct(key) ? value : key
+    const fact = `the primary key has the column ${name}`
+
+    if (field === undefined) {
+      assume(`${fact}, with the key's value`, `the sample's value has no field ${name}`)
+    } else if (given !== null && !sameValue(given, field.value)) {
+      assume(`${fact}, with the field's value`, `the sample's key differs from its field ${name}`)
+    } else if (key === null && name.toLowerCase() !== 'id') {
+      assume(fact, 'the sample has no key')
+    } else if (!isStruct(key)) assume(fact)
+  }
+
+  for (const { name, schema } of fields) {
+    const { kind, precision } = sampleTypeOf(schema)
+    if (kind === 'json' && schema.type !== 'STRING') assume(`${name} is a JSON column`)
+    if (precision !== undefined && schema.parameters?.['connect.decimal.precision'] === undefined)
+      assume(`${name} has the precision ${precision}`)
+  }
 }
 
 function columnsOf(row: Struct): SampleColumn[] {

@@ -2,7 +2,7 @@
 import type { Schema } from '../../../api/data/schema.ts'
 import { isList, type Value } from '../../../api/data/value.ts'
 import type { Properties } from '../../../api/plugin-types.ts'
-import type { Claim, PreviewContext, SourcePreview } from '../../../api/preview.ts'
+import type { Assume, Claim, PreviewContext, SourcePreview } from '../../../api/preview.ts'
 import { splitPatterns } from '../common/name-filters.ts'
 import { PreviewRecorder, topicPrefixClaim } from '../common/preview-recorder.ts'
 import {
@@ -77,7 +77,7 @@ export function createPostgresPreview(
     readsRows: atFirstStart || (afterGap && streams),
     streams,
     captures: (namespace, name) => scope.includes({ namespace, name }),
-    createTable: (table) => createTable(table, scope, recorder),
+    createTable: (table, assume) => createTable(table, scope, recorder, assume),
   }
   return {
     ...createRelationalPreview(database, recorder),
@@ -136,10 +136,13 @@ async function createTable(
   table: SampleTable,
   scope: CaptureScope,
   recorder: PreviewRecorder,
+  assume: Assume | undefined,
 ): Promise<PreviewTable> {
   const { streams } = policyOf(scope.values)
   const definition = describeTable(table, scope)
   const relation = relationOf(definition, scope)
+  assume?.(`the table has REPLICA IDENTITY ${relation.identity === 'f' ? 'FULL' : 'DEFAULT'}`)
+
   const catalog = {
     describeRelation: () => Promise.resolve(definition),
     refreshLabels: () => false,

@@ -10,7 +10,7 @@ import {
 import type { Schema } from '../../../api/data/schema.ts'
 import { isStruct, type Value } from '../../../api/data/value.ts'
 import { DataError } from '../../../api/errors.ts'
-import type { PreviewSample } from '../../../api/preview.ts'
+import type { Assume, PreviewSample } from '../../../api/preview.ts'
 import { isJsonObject, jsonText, type Json } from '../../../../src/base/exact-json.ts'
 import { UTC } from '../../common/time-zone.ts'
 import type { Database } from '../database.ts'
@@ -35,6 +35,8 @@ export class SampleSession {
   readonly #quoting: string
   readonly #timestampMs: number
   readonly #isGenerated: boolean
+  readonly #mode: string
+  readonly #report: Assume | undefined
   /** The columns of a PostgreSQL view have no NOT NULL constraints. */
   readonly #isNullable: boolean
   readonly #columns: Filled<ResultColumn>[] = []
@@ -46,6 +48,8 @@ export class SampleSession {
     this.#quoting = values['quote.sql.identifiers']
     this.#timestampMs = sample?.timestampMs ?? 0
     this.#isGenerated = sample?.isGenerated === true
+    this.#mode = values.mode
+    this.#report = sample?.assume
     this.#isNullable =
       database.target.kind === 'postgres' &&
       queryOf(values) === '' &&
@@ -61,26 +65,32 @@ export class SampleSession {
 
     for (const { name, schema } of value.schema.fields) {
       const written = isJsonObject(json.value) ? (json.value[name] ?? null) : null
-      const column = this.#columnOf(schema, value.getWithoutDefault(name), written)
+      const column = this.#columnOf(name, schema, value.getWithoutDefault(name), written)
       this.#columns.push({ name, isOptional: schema.isOptional, ...column })
     }
-  }
-
-  hasColumn(name: string): boolean {
-    return findColumn(this.#columns, name) !== undefined
+    if (json.key !== null)
+      this.#report?.("the sample's key is unused, because a JDBC source emits none")
   }
 
   /** Adds the column if the sample lacks it. An empty name stands for the auto-increment column. */
   assumeIdColumn(name: string): void {
     const integers = this.#columns.filter(({ type }) => type?.startsWith('INT'))
-    const unused = this.hasColumn('id') ? 'row_id' : 'id'
-    const wanted = name || ((findColumn(integers, 'id') ?? integers[0])?.name ?? unused)
-    this.#autoIncrement = this.#assume(wanted, (given) => given ?? { type: 'INT64', cell: '1' })
+    const unused = findColumn(this.#columns, 'id') === undefined ? 'id' : 'row_id'
+    const guess = (findColumn(integers, 'id') ?? integers[0])?.name
+    const role = name === '' ? 'auto-increment' : 'incrementing'
+    const isArbitrary = name === '' && guess !== undefined && guess.toLowerCase() !== 'id'
+
+    this.#autoIncrement = this.#assume(
+      name || (guess ?? unused),
+      role,
+      (given) => given ?? { type: 'INT64', cell: '1' },
+      isArbitrary ? 'incrementing.column.name is not set' : undefined,
+    )
   }
 
   /** JSON has no timestamps, so a string with a time or a number stands for one. */
   assumeTimestampColumn(name: string): void {
-    this.#assume(name, (given) => {
+    this.#assume(name, 'timestamp', (given) => {
       if (given === undefined) return this.#temporal('TIMESTAMP', this.#timestampMs)
       if (given.type === 'INT64' || given.type === 'INT32')
         return this.#temporal('TIMESTAMP', Number(given.cell))
@@ -111,7 +121,9 @@ export class SampleSession {
   /** Makes a column suit its role, and returns its name. */
   #assume(
     name: string,
+    role: string,
     complete: (given?: Filled<ColumnMapping>) => Filled<ColumnMapping>,
+    doubt?: string,
   ): string {
     const found = findColumn(this.#columns, name)
     const index = found === undefined ? this.#columns.length : this.#columns.indexOf(found)
@@ -120,10 +132,16 @@ export class SampleSession {
 
     const column = complete(given?.cell === null ? undefined : given)
     this.#columns[index] = { ...column, name: stored, isOptional: this.#isNullable }
+
+    const fact = `${stored} is the ${role} column, of type ${column.type}${this.#isNullable ? '' : ' NOT NULL'}`
+    if (given === undefined || given.cell === null) {
+      const lack = `the sample has no value for the ${role} column that mode=${this.#mode} needs`
+      this.#report?.(`${fact}, with the value ${String(column.cell)}`, lack)
+    } else this.#report?.(fact, doubt)
     return stored
   }
 
-  #columnOf(schema: Schema, value: Value, written: Json): Filled<ColumnMapping> {
+  #columnOf(name: string, schema: Schema, value: Value, written: Json): Filled<ColumnMapping> {
     const { target } = this.#database
     const temporal = TEMPORAL_TYPES.get(schema.name)
     if (temporal !== undefined) {
@@ -132,9 +150,11 @@ export class SampleSession {
         : { type: temporal, cell: null }
     }
     if (schema.name === DECIMAL_NAME) {
+      const precision = schema.parameters?.['connect.decimal.precision']
+      if (precision === undefined) this.#report?.(`${name} has the precision ${ASSUMED_PRECISION}`)
       return {
         type: target.kind === 'mysql' ? 'DECIMAL' : 'NUMERIC',
-        precision: Number(schema.parameters?.['connect.decimal.precision'] ?? ASSUMED_PRECISION),
+        precision: Number(precision ?? ASSUMED_PRECISION),
         scale: Number(schema.parameters?.scale),
         cell: value instanceof Decimal ? value.toString() : null,
       }
@@ -144,6 +164,7 @@ export class SampleSession {
       case 'STRUCT':
       case 'MAP':
       case 'ARRAY': {
+        this.#report?.(`${name} is a JSON column`)
         const cell = value === null ? null : jsonText(written)
         return { type: 'STRING', cell, ...(target.kind === 'postgres' && { complex: 'json' }) }
       }

@@ -91,13 +91,6 @@ class JdbcSourcePreview implements SourcePreview {
     if (table === undefined) return []
 
     const session = new SampleSession(this.#database, this.#values, sample)
-    const { ids, times } = offsetNamesOf(table, this.#values)
-    for (const name of sample.isGenerated === true ? [] : [...ids, ...times]) {
-      if (name === '' || name.includes('${') || session.hasColumn(name)) continue
-      const message = `The sample has no column ${name}, which mode=${this.#values.mode} needs. The check assumes that it exists.`
-      this.#context.report('doubtful', null, message)
-    }
-
     return (await this.#poll(table, session)).map((record) => ({ kind: 'row', record }))
   }
 

@@ -212,7 +212,7 @@ describe('generated rows', () => {
 
   it('only warn about a field that they may lack, until a sample confirms it', async () => {
     const files = [{ ...APPEND_ONLY, ...transforms({ toKey }) }]
-    const samples = parseSamples('{"order_id":1}')
+    const samples = parseSamples('{"key":1,"value":{"order_id":1}}')
 
     expect(summaryOf(await check(files))).toEqual(['doubtful transforms.toKey.type'])
     expect(summaryOf(await check(files, { samples }))).toEqual([

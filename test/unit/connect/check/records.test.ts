@@ -20,7 +20,7 @@ import {
   type Settings,
 } from './check-files.ts'
 
-const ROW = '{"key":{"id":1},"value":{"id":9007199254740993,"card":"4111"}}'
+const ROW = '{"key":{"id":9007199254740993},"value":{"id":9007199254740993,"card":"4111"}}'
 const MASKED = transforms({ u: { type: UNWRAP }, m: { type: 'MaskField$Value', fields: 'card' } })
 
 function trace(

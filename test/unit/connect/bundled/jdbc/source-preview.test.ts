@@ -42,7 +42,14 @@ async function preview(settings: Settings, strict = false) {
     )
     for (const [name, [, cell]] of entries) value.put(name, cell)
     const sides = { key: { schema: null, value: null }, value: { schema: value.schema, value } }
-    return await source.emit({ topic, timestampMs: 1000, ...sides, json: { key: null, value: {} } })
+    const assume = (fact: string, doubt?: string) => void (doubt && reports.push(fact))
+    return await source.emit({
+      topic,
+      assume,
+      timestampMs: 1000,
+      ...sides,
+      json: { key: null, value: {} },
+    })
   }
   return { source, reports, emit }
 }
@@ -152,7 +159,7 @@ describe('the preview of the JDBC source', () => {
       'INT8',
       'INT64',
     ])
-    expect(reports).toEqual([expect.stringContaining('no column id')])
+    expect(reports).toEqual([expect.stringContaining('id is the incrementing column')])
   })
 
   it.for<[Settings, Row, string]>([
