@@ -11,7 +11,7 @@ const COMMON: Readonly<Record<Token['kind'], readonly RegExp[]>> = {
   comment: [/\/\*[^]*?(?:\*\/|$)/],
   string: [PLAIN_STRING],
   name: [/"[^"]*(?:""[^"]*)*"?/],
-  word: [/[\w$\u0080-\uffff]+/],
+  word: [/\d+\.\d+/, /[\w$\u0080-\uffff]+/],
   symbol: [/[^]/],
 }
 const BACKQUOTED = /`[^`]*(?:``[^`]*)*`?/

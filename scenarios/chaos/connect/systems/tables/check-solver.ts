@@ -1,5 +1,5 @@
 // Chooses generators that satisfy the CHECK constraints. The database evaluates each attempt.
-import { findMentioned } from './sql-tokens.ts'
+import { findMentioned, splitSql } from './sql-expressions.ts'
 import type { TableCopy, Values } from './table-copy.ts'
 import type { Field } from './table-flow.ts'
 import type { Check, Column } from './table-shape.ts'
@@ -82,13 +82,15 @@ async function findCandidates(
   conditions: readonly Condition[],
   preset: Generator | undefined,
 ): Promise<readonly Generator[]> {
-  const expressions = conditions.map(({ check }) => check.expression).join(' ')
+  const tokens = conditions.flatMap(({ check, table }) =>
+    splitSql(check.expression, table.copy.database.kind),
+  )
   // Without a cast, nothing shows which values such a type accepts.
   const isUnknown =
     field.type.kind === 'other' && field.type.members.length + conditions.length === 0
   let candidates = [
     ...(preset === undefined ? [] : [preset]),
-    ...(isUnknown ? [] : proposeGenerators(field.type, field.isUnique, expressions)),
+    ...(isUnknown ? [] : proposeGenerators(field.type, field.isUnique, tokens)),
     ...(field.column.isRequired || field.isUnique ? [] : [() => null]),
   ]
 
@@ -173,7 +175,7 @@ async function evaluate(
   const given = rows.map(
     (row) => `SELECT ${inputs.map((column) => cellOf(column, row)).join(', ')}`,
   )
-  const generated = findMentioned(expression, shape.columns)
+  const generated = findMentioned(expression, shape.columns, database.kind)
     .filter((column) => column.expression !== undefined)
     .map((column) => `, ${column.expression} AS ${database.listOf([column.name])}`)
   const table = `(SELECT given.*${generated.join('')} FROM (${given.join(' UNION ALL ')}) given) candidate`
@@ -186,9 +188,12 @@ async function evaluate(
 }
 
 /** The columns on which an expression depends, also through a generated column. */
-function inputsOf({ shape: { columns } }: TableCopy, expression: string): readonly Column[] {
-  const nested = findMentioned(expression, columns).map((column) => column.expression ?? '')
-  return findMentioned([expression, ...nested].join(), columns).filter(
+function inputsOf(
+  { shape: { columns }, database: { kind } }: TableCopy,
+  expression: string,
+): readonly Column[] {
+  const nested = findMentioned(expression, columns, kind).map((column) => column.expression ?? '')
+  return findMentioned([expression, ...nested].join(), columns, kind).filter(
     ({ filling }) => filling !== 'generated',
   )
 }

@@ -2,7 +2,7 @@
 import type { TableId } from '../../../../../connect/bundled/jdbc/dialect.ts'
 import { findColumn } from '../../../../../connect/bundled/jdbc/table-names.ts'
 import type { ScratchDatabase } from './scratch-database.ts'
-import { findMentioned, findStrings, tokenizeGroups, unquote } from './sql-tokens.ts'
+import { findMentioned, findStrings, splitSql, tokenizeGroups, unquote } from './sql-expressions.ts'
 import { parseType, type Column, type ForeignKey, type TableShape } from './table-shape.ts'
 
 // These match a definition in which each quoted token and each group is a placeholder such as <3>.
@@ -52,9 +52,9 @@ export async function readSqliteTable(
   const shape = parseCreateTable(sql, id, 'sqlite')
   const indexes = statements
     .filter((each) => each.startsWith('CREATE UNIQUE INDEX'))
-    .map((each) => fromFirstGroup(tokenizeGroups(each)))
+    .map((each) => fromFirstGroup(tokenizeGroups(each, 'sqlite')))
   const indexed = indexes.map(([group = '']) =>
-    findMentioned(group, shape.columns).map(({ name }) => name),
+    findMentioned(group, shape.columns, 'sqlite').map(({ name }) => name),
   )
 
   return {
@@ -76,12 +76,12 @@ function parseCreateTable(sql: string, id: TableId, kind: 'mysql' | 'sqlite'): T
     tokens.map((token) => (/^[("'`[]/.test(token) ? `<${hidden.push(token) - 1}>` : token)).join('')
   const show = (text = ''): string => text.replaceAll(/<(\d+)>/g, (_, at) => hidden[+at] ?? '')
   const split = (group: string): readonly string[] =>
-    hide(tokenizeGroups(group.slice(1, -1), isMysql)).split(',')
+    hide(tokenizeGroups(group.slice(1, -1), kind)).split(',')
   const firstName = (text: string): string => unquote(show(COLUMN.exec(text.trim())?.[1]))
   const namesIn = (group?: string): readonly string[] =>
     group === undefined ? [] : split(show(group)).map(firstName)
 
-  const [body = '', ...options] = fromFirstGroup(tokenizeGroups(sql, isMysql))
+  const [body = '', ...options] = fromFirstGroup(tokenizeGroups(sql, kind))
   const parts = split(body).map((part) => part.replaceAll(CONSTRAINT_NAME, '').trim())
   const columns: Column[] = []
   const constraints: string[] = []
@@ -116,7 +116,7 @@ function parseCreateTable(sql: string, id: TableId, kind: 'mysql' | 'sqlite'): T
     columns,
     constraints,
     key: key.map(stored),
-    uniqueKeys: unique.map((sql) => findMentioned(sql, columns).map(({ name }) => name)),
+    uniqueKeys: unique.map((sql) => findMentioned(sql, columns, kind).map(({ name }) => name)),
     checks: [...parts.join().matchAll(CHECK)].map(([, group]) => ({
       expression: show(group).slice(1, -1),
     })),
@@ -143,7 +143,7 @@ function parseColumn(
   if (expression !== undefined) filling = 'generated'
 
   return {
-    ...parseType(sqlType, kind, findStrings(sqlType)),
+    ...parseType(sqlType, kind, findStrings(splitSql(sqlType, kind))),
     name: unquote(show(name)),
     sqlType,
     filling,

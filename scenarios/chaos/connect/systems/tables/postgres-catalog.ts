@@ -1,7 +1,7 @@
 // Reads a table's shape from PostgreSQL's catalog. CREATE TABLE LIKE would share its sequences.
 import type { TableId } from '../../../../../connect/bundled/jdbc/dialect.ts'
 import type { ScratchDatabase } from './scratch-database.ts'
-import { findMentioned, tokenize, tokenizeGroups } from './sql-tokens.ts'
+import { findMentioned, splitSql, tokenizeGroups } from './sql-expressions.ts'
 import { parseType, type Check, type Column, type TableShape } from './table-shape.ts'
 
 /** Stands for the sequence of a copy. No identifier or literal can contain this character. */
@@ -109,11 +109,11 @@ export async function readPostgresTable(
   const columns = table.attributes.map((attribute) => columnOf(attribute, database))
   const constraints = ofType('pux').map(({ definition }) => definition)
   const indexes = table.indexes.map((sql) => {
-    const tokens = tokenize(sql)
+    const tokens = splitSql(sql, 'postgres')
     return tokens.slice(tokens.indexOf('USING')).join('')
   })
   const groups = [...constraints, ...indexes].map((sql) =>
-    tokenizeGroups(sql).find((token) => token.startsWith('(')),
+    tokenizeGroups(sql, 'postgres').find((token) => token.startsWith('(')),
   )
 
   return {
@@ -122,7 +122,9 @@ export async function readPostgresTable(
     constraints,
     indexes,
     key: ofType('p')[0]?.columns ?? [],
-    uniqueKeys: groups.map((sql = '') => findMentioned(sql, columns).map(({ name }) => name)),
+    uniqueKeys: groups.map((sql = '') =>
+      findMentioned(sql, columns, 'postgres').map(({ name }) => name),
+    ),
     checks: [
       ...table.attributes.flatMap((attribute) => domainChecksOf(attribute, database)),
       ...ofType('c')
@@ -192,7 +194,7 @@ function domainChecksOf(
 ): readonly Check[] {
   return checks.map((sql) => ({
     isOfType: !guarded,
-    expression: tokenize(sql)
+    expression: splitSql(sql, 'postgres')
       .map((token) => (token === 'VALUE' ? database.dialect.quote(name) : token))
       .join(''),
   }))

@@ -3,7 +3,7 @@ import { compileRegex } from '../../../../../connect/bundled/datagen/regex-strin
 import { ConfigError } from '../../../../../src/base/errors.ts'
 import { SimRandom } from '../../../../../src/sim/sim-random.ts'
 import { noteOf } from '../external-system.ts'
-import { findStrings, tokenize } from './sql-tokens.ts'
+import { findStrings } from './sql-expressions.ts'
 import { MAX_INT32, type ValueType } from './table-shape.ts'
 
 export const DAY_MS = 86_400_000
@@ -31,14 +31,14 @@ export interface Step {
 /** Bytes are hexadecimal, a boolean is 0 or 1, and times are in UTC. */
 export type Generator = (step: Step) => string | null
 
-/** The best come first. `checks` has the expressions that mention the column. */
+/** The best come first. `checks` has the tokens of the expressions that mention the column. */
 export function proposeGenerators(
   type: ValueType,
   isUnique: boolean,
-  checks: string,
+  checks: readonly string[],
 ): readonly Generator[] {
   const strings = [...new Set(findStrings(checks))]
-  const numbers = [...new Set([...tokenize(checks), ...strings])]
+  const numbers = [...new Set([...checks, ...strings])]
     .filter((token) => /^-?\d{1,15}(?:\.\d+)?$/.test(token))
     .map(Number)
     .sort((a, b) => a - b)
