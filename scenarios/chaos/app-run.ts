@@ -185,6 +185,7 @@ class AppRun {
       ...{ app, workers, outputs, progress, feed },
       source: flow?.source ?? null,
       catchUp: flow?.catchUp ?? null,
+      completion: flow?.completion ?? null,
       check: async (step) => flow === null || checkStep(flow, hasKinds(step)),
     })
     await schedule.runAtStart()

@@ -15,6 +15,7 @@ import type { AppFaults } from './app-faults.ts'
 import {
   awaitDone,
   awaitProgress,
+  catchUpUnder,
   feedOf,
   NO_INPUT_LEFT,
   shortenFetches,
@@ -205,7 +206,7 @@ export class BatchFaults {
 
   /** Each backlog shows how large the next may be. */
   async #growBacklog(wanted: number, firing: Firing): Promise<void> {
-    const { clock, catchUp, history } = this.#options
+    const { clock, history } = this.#options
     let count = Math.min(wanted, FIRST_BACKLOG_RECORDS)
 
     for (;;) {
@@ -218,11 +219,10 @@ export class BatchFaults {
       )
       await this.#writeBacklog(count, firing)
       const startedMs = clock.nowMs()
-      const stall = await catchUp?.wait()
-      partial.remove()
+      const hasCaughtUp = await catchUpUnder(this.#options, firing, partial)
 
       this.#capacity = Math.ceil((count * BACKLOG_MS) / Math.max(1, clock.nowMs() - startedMs))
-      if (stall !== null || count === wanted) return
+      if (!hasCaughtUp || count === wanted) return
 
       const affordable = Math.floor((this.#capacity * USEFUL_BACKLOG.ms) / BACKLOG_MS)
       const next = Math.max(this.#capacity, Math.min(USEFUL_BACKLOG.records, affordable))

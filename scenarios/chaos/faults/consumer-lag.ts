@@ -5,7 +5,7 @@ import { splitEntries } from '../../../src/wire/message-set.ts'
 import type { InputFeed } from '../input/input-feed.ts'
 import type { InputLog } from '../input/input-log.ts'
 import type { Item } from '../record-id.ts'
-import type { InjectorOptions } from './firing.ts'
+import type { Firing, InjectorOptions } from './firing.ts'
 
 /** Longer than the usual `fetch.max.wait.ms`. */
 const WAITING_FETCH_MS = 1000
@@ -57,6 +57,28 @@ export function awaitProgress(
   isMet: () => boolean,
 ): Promise<boolean> {
   return clock.until(limitMs, () => progress.refresh().then(isMet), POLL_MS)
+}
+
+/**
+ * Removes a fault's effect when the application has caught up or stalled, and resolves with whether it
+ * has caught up. A stall is recorded first, because the client may recover without the effect.
+ */
+export async function catchUpUnder(
+  { catchUp, completion, clock, history }: InjectorOptions,
+  firing: Firing,
+  effect: { remove(): void },
+): Promise<boolean> {
+  const stall = await catchUp?.wait()
+
+  // An overlapping fault may explain the stall, and can make the output unreadable.
+  const sinceMs = clock.nowMs() - (stall?.quietMs ?? 0)
+  const isAlone = history.reports
+    .filter(({ number, firedMs }) => number !== firing.number && firedMs !== null)
+    .every(({ endedMs }) => (endedMs ?? Infinity) <= sinceMs)
+  if (stall && isAlone) await completion?.recordStall(stall.quietMs, stall.silent)
+
+  effect.remove()
+  return stall === null
 }
 
 /**

@@ -1,6 +1,7 @@
 // What the injectors of all faults share.
 import { parseDurationMs } from '../../../src/base/duration.ts'
 import type { CatchUp } from '../watch/catch-up.ts'
+import type { Completion } from '../watch/completion.ts'
 import type { RunEnvironment } from '../environment.ts'
 import type { InputFeed } from '../input/input-feed.ts'
 import type { Source } from '../input/source.ts'
@@ -31,9 +32,10 @@ export interface InjectorOptions {
   readonly workers: Workers
   readonly outputs: Outputs
   readonly progress: Progress
-  /** Both are null without an input or a workload. */
+  /** These three are null without an input or a workload. */
   readonly source: Source | null
   readonly catchUp: CatchUp | null
+  readonly completion: Completion | null
   /** The source, if it is a topic. */
   readonly feed: InputFeed | null
   readonly timeoutMs: number

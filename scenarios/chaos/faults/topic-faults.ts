@@ -6,6 +6,7 @@ import { quote, type Item } from '../record-id.ts'
 import type { CompactionFault, RetentionFault } from '../scenario.ts'
 import {
   awaitProgress,
+  catchUpUnder,
   feedOf,
   NO_INPUT_LEFT,
   shortenFetches,
@@ -29,10 +30,7 @@ export async function applyRetention(
 ): Promise<string | null> {
   const workaround = fault.restart === true ? null : await disconnectStaleLookups(options)
   const missed = await passCommittedOffset(options, fault, firing)
-  if (workaround === null) return missed
-
-  await options.catchUp?.wait()
-  workaround.remove()
+  if (workaround !== null) await catchUpUnder(options, firing, workaround)
   return missed
 }
 
@@ -136,8 +134,7 @@ export async function compactInput(
       )
     })
   })
-  await options.catchUp?.wait()
-  single.remove()
+  await catchUpUnder(options, firing, single)
 
   const message =
     'tombstones in the input, because the baseline does not show which output they need'

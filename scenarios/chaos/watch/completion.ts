@@ -41,10 +41,11 @@ export interface CompletionOptions {
   readonly log: (text: string, step: ScenarioStep) => void
 }
 
-/** Each public method resolves with whether the run should continue. */
+/** A public method's boolean result says whether the run should continue. */
 export class Completion {
   readonly #options: CompletionOptions
   #isStopped = false
+  #suspectsLoss = false
   #markedMs = 0
 
   constructor(options: CompletionOptions) {
@@ -101,16 +102,26 @@ export class Completion {
     return true
   }
 
-  /** Records a stall. If committed records are missing, a restart may show that they are lost. */
-  async giveUp(quietMs: number, named: string | null = null): Promise<false> {
-    const { history, rules, clock, describeStall, findSilent } = this.#options
+  /** Records the first stall. Call it before anything that could let the application recover. */
+  async recordStall(quietMs: number, named: string | null): Promise<void> {
+    const { history, clock, describeStall, findSilent } = this.#options
+    if (history.events.some(({ kind }) => kind === 'timeout')) return
+
     const silent = named ?? findSilent?.(clock.nowMs() - quietMs / 2) ?? null
     const { gaps, hasViolation } = await this.#read()
-    const isFirst = !history.events.some(({ kind }) => kind === 'timeout')
-    if (hasViolation || !isFirst) return false
+    if (hasViolation) return
 
     history.add({ kind: 'timeout', quietMs, silent, details: await describeStall(silent) })
-    if (canRestart(rules) && gaps.some(({ isReleased }) => isReleased)) await this.#proveLoss()
+    this.#suspectsLoss = gaps.some(({ isReleased }) => isReleased)
+  }
+
+  /** Ends a stalled run. If committed records are missing, a restart may show that they are lost. */
+  async giveUp(quietMs: number, named: string | null = null): Promise<false> {
+    await this.recordStall(quietMs, named)
+    if (!this.#suspectsLoss || !canRestart(this.#options.rules)) return false
+
+    this.#suspectsLoss = false
+    await this.#proveLoss()
     return false
   }
 
