@@ -45,7 +45,7 @@ type When = Condition<Lag>
 
 const fetchedOffsetOf = ({ fetches }: Lag): number => (fetches?.at(-1)?.to ?? -1) + 1
 const ongoingFetchOf = ({ ongoing }: Lag): LastRequestEntry | undefined =>
-  ongoing?.findLast(({ api }) => api === 'Fetch' || api === 'ShareFetch')
+  ongoing?.findLast(({ api, topic }) => (api === 'Fetch' && topic !== null) || api === 'ShareFetch')
 
 const hasCommittedAll: When = (lag) => (lag.committedOffset ?? 0) >= lag.endOffset
 const hasFetchedAll: When = (lag) => fetchedOffsetOf(lag) >= lag.endOffset

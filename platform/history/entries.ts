@@ -156,3 +156,26 @@ type InPartition = Pick<LastRequestEntry, 'topic' | 'partition'>
 export function isSamePartition(a: InPartition, b: InPartition): boolean {
   return a.topic === b.topic && a.partition === b.partition
 }
+
+export interface RecordPosition {
+  readonly topic: string
+  readonly partition: number
+  readonly offset: number
+}
+
+/** A journal's entries, among which a runner may keep its own. */
+export type Events = readonly { readonly kind: string; readonly atMs: number }[]
+
+export function entriesOf<Kind extends JournalEntry['kind']>(
+  events: Events,
+  kind: Kind,
+): readonly Extract<JournalEntry, { kind: Kind }>[] {
+  return events.filter((it): it is Extract<JournalEntry, { kind: Kind }> => it.kind === kind)
+}
+
+/** The responses that delivered a record. */
+export function fetchesOf(events: Events, record: RecordPosition): readonly FetchEntry[] {
+  return entriesOf(events, 'fetch')
+    .filter((entry) => isSamePartition(entry, record))
+    .filter(({ from, to }) => from <= record.offset && record.offset <= to)
+}

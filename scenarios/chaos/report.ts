@@ -1,5 +1,9 @@
 // The public types of a scenario's result. A report is plain data, and is also the JSON output.
 
+import type { LaggingPartition } from '../../platform/causes/stalled-application.ts'
+import type { RecordPosition } from '../../platform/history/entries.ts'
+import type { Cause } from '../../platform/causes/record-rule.ts'
+
 /**
  * `fail` is a violated expectation. `error` means that the run could not test the application.
  * `inconclusive` means that it found no violation, but tested too little for a pass.
@@ -170,49 +174,6 @@ export interface StallReport {
   } | null
 }
 
-/** Each offset is that of the next record, as in a commit. */
-export interface LaggingPartition {
-  readonly topic: string
-  readonly partition: number
-  readonly group: string | null
-  /** Null if no member has the partition, in a crash loop, and in a streams group. */
-  readonly owner: { readonly memberId: string; readonly clientId: string } | null
-  readonly committedOffset: number | null
-  readonly fetchedOffset: number | null
-  /** In a crash loop, this is the highest offset that the runner has seen. */
-  readonly endOffset: number
-  /** The request that fails in a loop, or else the last one for this partition. */
-  readonly lastRequest: LastRequest | null
-  readonly pattern: StallPattern
-}
-
-export interface LastRequest {
-  readonly api: string
-  readonly atMs: number
-  /** The offset of a Fetch request. */
-  readonly offset: number | null
-  /** The error of the last response, if it had one. */
-  readonly error: string | null
-  /** How many responses in a row had this result. */
-  readonly count: number
-  /** Whether the latest request has had no response. */
-  readonly isPending: boolean
-}
-
-export type StallPattern =
-  | 'not-assigned'
-  | 'rebalancing'
-  | 'not-fetched'
-  | 'request-loop'
-  | 'not-retried'
-  | 'refetching'
-  | 'empty-fetches'
-  | 'crashing-at-offset'
-  | 'crashing'
-  | 'fetched-not-processed'
-  | 'fetched-not-committed'
-  | 'committed-without-output'
-
 export interface CheckReport {
   readonly name: string
   readonly passed: boolean
@@ -229,45 +190,6 @@ export type ViolationKind =
   | 'stalled'
   | 'crashed'
   | 'check'
-
-/** The likely bug, as inferred from the application's requests. */
-export type Cause =
-  | 'commit-before-processing'
-  | 'unawaited-send'
-  | 'weak-acks'
-  | 'offset-reset'
-  | 'non-idempotent-retry'
-  | 'application-retry'
-  | 'offsets-outside-transaction'
-  | 'read-uncommitted'
-  | 'redelivery'
-  | 'concurrent-sends'
-  | 'ignored-send-error'
-  | 'ignored-dependency-error'
-  | 'out-of-order-commit'
-  | 'commit-on-shutdown'
-  | 'accepted-before-ack'
-  | 'zombie-not-fenced'
-  | 'consumer-stopped'
-  | 'sink-retry'
-  | 'key-not-preserved'
-  | 'dropped-on-rebalance'
-  | 'marked-before-processing'
-  | 'duplicate-input'
-  | 'undecodable-input'
-  | 'commit-before-flush'
-  | 'source-offset-ahead'
-  | 'source-ack-before-write'
-  | 'task-replay'
-  | 'reordered-retry'
-  | 'commit-on-timer'
-  | 'skipped-records'
-  | 'aborted-not-filtered'
-  | 'kafkajs-dropped-partition'
-  | 'state-not-restored'
-  | 'connector-config'
-  | 'task-failed'
-  | 'unknown'
 
 export interface Violation {
   readonly kind: ViolationKind
@@ -303,11 +225,8 @@ export interface ViolatingRecord {
   readonly outputs: readonly RecordPosition[]
 }
 
-export interface RecordPosition {
-  readonly topic: string
-  readonly partition: number
-  readonly offset: number
-}
+export type { Cause, LaggingPartition, RecordPosition }
+export type { LastRequest, StallPattern } from '../../platform/causes/stalled-application.ts'
 
 export interface TimelineEntry {
   readonly atMs: number

@@ -2,7 +2,7 @@
 import { expect, it } from 'vitest'
 import { startCluster } from '../../fixture/index.ts'
 import type { InjectorOptions } from '../../scenarios/chaos/faults/firing.ts'
-import { disconnectStaleLookups } from '../../scenarios/chaos/faults/known-defects.ts'
+import { disconnectStaleLookups } from '../../scenarios/chaos/faults/topic-faults.ts'
 import { eventsOf } from '../../scenarios/chaos/history/history.ts'
 import { Recorder } from '../../scenarios/chaos/history/recorder.ts'
 import { RunClock } from '../../scenarios/chaos/run-clock.ts'

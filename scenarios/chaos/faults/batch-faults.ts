@@ -22,8 +22,7 @@ import {
   whileLagging,
 } from './consumer-lag.ts'
 import { CODECS } from './fault-kinds.ts'
-import { TRIGGER_TIMEOUT_MS, type Firing, type InjectorOptions } from './firing.ts'
-import { warnOfDefect } from './known-defects.ts'
+import { TRIGGER_TIMEOUT_MS, warnOfDefect, type Firing, type InjectorOptions } from './firing.ts'
 import { restartApp } from './restart-app.ts'
 import { awaitDeletable, deleteThrough, findDeletionObstacle } from './topic-faults.ts'
 import { lacksGracefulStop, NO_SIGTERM } from './platform-limits.ts'

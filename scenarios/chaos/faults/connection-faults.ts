@@ -3,13 +3,18 @@
 import type { ObservedRequest } from '../../../fixture/index.ts'
 import { topicPartitionKey } from '../../../src/base/topic-partition.ts'
 import { formatMs } from '../format-ms.ts'
-import { libraryOf } from '../history/clients.ts'
+import { isLibrdkafka } from '../../../platform/causes/library-defects.ts'
 import { hasSasl } from '../scenario-fields.ts'
 import type { IdleDropFault } from '../scenario.ts'
 import { connectionOf } from './client-watch.ts'
 import { awaitDone } from './consumer-lag.ts'
-import { BURST_RECORDS, TRIGGER_TIMEOUT_MS, type Firing, type InjectorOptions } from './firing.ts'
-import { LIBRDKAFKA, warnOfDefect } from './known-defects.ts'
+import {
+  BURST_RECORDS,
+  TRIGGER_TIMEOUT_MS,
+  warnOfDefect,
+  type Firing,
+  type InjectorOptions,
+} from './firing.ts'
 import { SASL_SESSION_MS } from '../limits.ts'
 
 const IDLE_MS = 700
@@ -60,7 +65,7 @@ export async function dropIdle(
   }
 
   const isAlone = history.faults.every((each) => (each.fault.part ?? fault.part) === fault.part)
-  const isSlow = LIBRDKAFKA.test(libraryOf(history.events, producer.clientId))
+  const isSlow = isLibrdkafka({ events: history.events, clientId: producer.clientId })
   if (
     fault.lenient === true &&
     producer.timeoutMs > AFFORDABLE_MS[isAlone && !isSlow ? 'alone' : 'shared']

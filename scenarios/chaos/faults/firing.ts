@@ -1,4 +1,5 @@
 // What the injectors of all faults share.
+import { hasDefect, HAZARDS } from '../../../platform/causes/library-defects.ts'
 import { parseDurationMs } from '../../../src/base/duration.ts'
 import type { CatchUp } from '../watch/catch-up.ts'
 import type { Completion } from '../watch/completion.ts'
@@ -56,4 +57,17 @@ export type BrokerLog = (step: FaultStep, text: string) => void
 
 export function durationMs(fault: FaultTiming, defaultMs: number): number {
   return parseDurationMs(fault.for ?? defaultMs)
+}
+
+/** Returns whether one of these clients, by default the application's consumers, has the defect. */
+export async function warnOfDefect(
+  { environment, history }: InjectorOptions,
+  name: keyof typeof HAZARDS,
+  clients?: readonly { readonly clientId: string | null }[],
+): Promise<boolean> {
+  const suspects = clients ?? (await environment.members())
+
+  const isAffected = suspects.some(({ clientId }) => hasDefect(name, history.events, clientId))
+  if (isAffected) history.add({ kind: 'warning', message: HAZARDS[name] })
+  return isAffected
 }

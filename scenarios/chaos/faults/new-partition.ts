@@ -2,7 +2,7 @@
 // every ten minutes, so only a client that is known to have no such check must react without help.
 import { interpretRequest } from '../../../platform/history/interpreter/requests.ts'
 import { interpretResponse } from '../../../platform/history/interpreter/responses.ts'
-import { libraryOf } from '../history/clients.ts'
+import { hasDefect } from '../../../platform/causes/library-defects.ts'
 import { findTopicRoles } from '../history/topic-use.ts'
 import { inPartition } from '../input/input-records.ts'
 import { quote } from '../record-id.ts'
@@ -13,8 +13,6 @@ import { rotateLeaders } from './replica-sizes.ts'
 import { restartApp } from './restart-app.ts'
 import { lacksGracefulStop } from './platform-limits.ts'
 
-/** These libraries either rebalance when they receive the new metadata, or never do. */
-const WITHOUT_LATER_CHECK = /apache-kafka-java|aiokafka|kafkajs|segmentio|^kgo$/
 const NOTICE_MS = 3000
 
 /** Resolves when the fault has ended, with null or with the reason why it did not apply. */
@@ -75,7 +73,7 @@ export async function addPartition(
   const mustNotice = (): boolean =>
     members.every(
       ({ clientId }) =>
-        informed.has(clientId) && WITHOUT_LATER_CHECK.test(libraryOf(history.events, clientId)),
+        informed.has(clientId) && hasDefect('no-partition-recheck', history.events, clientId),
     )
   const isConsumed = (): boolean =>
     feed.items.some((item) => item.partition === added && options.progress.isProcessed(item))

@@ -1,6 +1,8 @@
 // The faults that remove records from the input topic. Each resolves when its fault has ended, with
 // null or with the reason why it did not apply. They remove only copies that the application has never
 // seen, and inputs that it has finished, so every input still needs its output.
+import { interpretRequest } from '../../../platform/history/interpreter/requests.ts'
+import { interpretResponse } from '../../../platform/history/interpreter/responses.ts'
 import type { InputLog } from '../input/input-log.ts'
 import { quote, type Item } from '../record-id.ts'
 import type { CompactionFault, RetentionFault } from '../scenario.ts'
@@ -12,8 +14,7 @@ import {
   shortenFetches,
   whileLagging,
 } from './consumer-lag.ts'
-import { TRIGGER_TIMEOUT_MS, type Firing, type InjectorOptions } from './firing.ts'
-import { disconnectStaleLookups, warnOfDefect } from './known-defects.ts'
+import { TRIGGER_TIMEOUT_MS, warnOfDefect, type Firing, type InjectorOptions } from './firing.ts'
 import { restartApp } from './restart-app.ts'
 import { TimeoutError } from '../../../src/base/errors.ts'
 import { describePosition } from '../verdict/delivery.ts'
@@ -32,6 +33,28 @@ export async function applyRetention(
   const missed = await passCommittedOffset(options, fault, firing)
   if (workaround !== null) await catchUpUnder(options, firing, workaround)
   return missed
+}
+
+/**
+ * A consumer can keep fetching from a former leader, so any earlier move can make its ListOffsets fail.
+ * A disconnect makes a client with that defect refresh its metadata. Returns null for other clients.
+ */
+export async function disconnectStaleLookups(
+  options: InjectorOptions,
+): Promise<{ remove(): void } | null> {
+  if (!(await warnOfDefect(options, 'list-offsets'))) return null
+
+  const { cluster, appIds: clientId } = options.environment
+  return cluster.observe({
+    api: 'ListOffsets',
+    clientId,
+    onResponse: ({ request, body }) => {
+      const isStale = interpretResponse(interpretRequest(request), body).some(
+        (fact) => fact.kind === 'rejected' && fact.error === 'NOT_LEADER_OR_FOLLOWER',
+      )
+      return isStale ? 'drop' : undefined
+    },
+  })
 }
 
 export async function passCommittedOffset(

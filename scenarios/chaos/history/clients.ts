@@ -1,8 +1,7 @@
 // What the requests show about the application's client libraries.
 import type { ClientSoftware } from '../report.ts'
 import type { Evidence } from './evidence.ts'
-import type { ProduceEntry, UnsupportedEntry } from '../../../platform/history/entries.ts'
-import { identifyLibrary } from '../../../platform/history/client-libraries.ts'
+import type { UnsupportedEntry } from '../../../platform/history/entries.ts'
 
 export function listClients(events: readonly Evidence[]): readonly ClientSoftware[] {
   return distinctClients(
@@ -16,23 +15,6 @@ export function distinctClients(clients: readonly ClientSoftware[]): readonly Cl
 
 export function describeClient({ name, version }: ClientSoftware): string {
   return `${name} ${version}`
-}
-
-export function libraryOf(events: readonly Evidence[], clientId: string | null): string {
-  const entries = events
-    .filter((entry) => entry.kind === 'client')
-    .filter((entry) => entry.clientId === clientId)
-
-  return identifyLibrary({
-    clientId,
-    software: listClients(entries)[0]?.name ?? null,
-    hasSent: (api, version) =>
-      entries.some((each) => each.api === api && each.requestVersion === version),
-  })
-}
-
-export function isFromKafkajs(events: readonly Evidence[], send: ProduceEntry): boolean {
-  return libraryOf(events, send.clientId ?? null) === 'kafkajs'
 }
 
 export function describeUnsupported({ reason }: UnsupportedEntry): string {

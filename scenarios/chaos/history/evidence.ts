@@ -1,5 +1,5 @@
 // The events of a history.
-import type { FetchEntry, JournalEntry } from '../../../platform/history/entries.ts'
+import { fetchesOf, type JournalEntry } from '../../../platform/history/entries.ts'
 import type { RecordPosition } from '../report.ts'
 import type { Reading } from './reading.ts'
 import type { RunState } from './run-state.ts'
@@ -87,17 +87,6 @@ export type Evidence =
   /** The runner had to end the application, and could only kill it. */
   | { readonly kind: 'forced-stop'; readonly atMs: number }
   | { readonly kind: 'state'; readonly atMs: number; readonly state: RunState }
-
-/** The responses that delivered a record. */
-export function fetchesOf(
-  evidence: readonly Evidence[],
-  { topic, partition, offset }: RecordPosition,
-): readonly FetchEntry[] {
-  return evidence
-    .filter((entry) => entry.kind === 'fetch')
-    .filter((entry) => entry.topic === topic && entry.partition === partition)
-    .filter(({ from, to }) => from <= offset && offset <= to)
-}
 
 export function wasReadUncommitted(evidence: readonly Evidence[], record: RecordPosition): boolean {
   return fetchesOf(evidence, record).some(({ isReadCommitted }) => !isReadCommitted)

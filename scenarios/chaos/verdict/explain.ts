@@ -2,26 +2,21 @@
 import {
   definiteViolation,
   describePosition,
-  findReordered,
   type Delivered,
   type Delivery,
   type Missing,
 } from './delivery.ts'
-import {
-  diagnoseAborted,
-  diagnoseConnectorLoss,
-  diagnoseDuplicate,
-  diagnoseLoss,
-  diagnoseReordering,
-  type Diagnosis,
-  type RecordHistory,
-} from './diagnose.ts'
-import { fetchesOf } from '../history/evidence.ts'
+import { ABORTED_RECORD, DUPLICATED_RECORD } from '../../../platform/causes/extra-record.ts'
+import { LOST_RECORD, OUTAGES } from '../../../platform/causes/lost-record.ts'
+import { diagnose, type Diagnosis } from '../../../platform/causes/record-rule.ts'
+import { REORDERED_RECORD } from '../../../platform/causes/reordered-record.ts'
+import { fetchesOf } from '../../../platform/history/entries.ts'
 import type { ExtraRecord } from '../history/history.ts'
+import { hasFired, reportOf } from '../history/fault-record.ts'
 import { blameLibrary } from '../history/clients.ts'
-import { LossCircumstances } from './loss-circumstances.ts'
-import type { RunEvidence } from './run-evidence.ts'
-import { EvidenceIndex } from './record-history.ts'
+import { circumstancesOf, findOvertakenMs, SAMPLE_RECORDS } from './loss-circumstances.ts'
+import type { Run } from './rules.ts'
+import { EvidenceIndex, type RecordHistory } from './record-history.ts'
 import { REMEDIES, SHARE_REMEDIES } from './remedies.ts'
 import { FaultHistory, shorten, type TimelineOptions } from './timeline.ts'
 import { findWrongStep } from './wrong-step.ts'
@@ -31,7 +26,6 @@ import type { Cause, RecordPosition, Violation, ViolationKind } from '../report.
 const FILTER_HINT = 'If the application drops records on purpose, use a baseline.'
 const RARE_FILTER_HINT =
   'If the application drops rare records on purpose, the baseline may have missed them; feed it with --records.'
-const SAMPLE_RECORDS = 100
 const EXTRA_CAUSES = new Set<Cause>(['read-uncommitted', 'aborted-not-filtered', 'duplicate-input'])
 /** With these causes, the application no longer had the record when it committed. */
 const DISCARDING_CAUSES = new Set<Cause>([
@@ -42,7 +36,7 @@ const DISCARDING_CAUSES = new Set<Cause>([
 ])
 
 /** Returns null if the delivery meets its guarantee. */
-export function explainDelivery(delivery: Delivery, run: RunEvidence): Violation | null {
+export function explainDelivery(delivery: Delivery, run: Run): Violation | null {
   const kind = definiteViolation(delivery) ?? (delivery.lost.length > 0 ? 'lost' : null)
   if (kind === null && delivery.wrong.length === 0) return null
   return new Explanation(delivery, run).of(kind ?? 'wrong-value')
@@ -52,7 +46,7 @@ export function explainDelivery(delivery: Delivery, run: RunEvidence): Violation
 export function plainViolation(
   kind: ViolationKind,
   summary: string,
-  run: RunEvidence,
+  run: Run,
   cause: Cause = 'unknown',
 ): Violation {
   return { kind, summary, record: null, count: 0, ...actionsOf(run), ...causesOf([cause], run) }
@@ -60,20 +54,15 @@ export function plainViolation(
 
 class Explanation {
   readonly #delivery: Delivery
-  readonly #run: RunEvidence
+  readonly #run: Run
   readonly #index: EvidenceIndex
   readonly #faults: FaultHistory
-  readonly #circumstances: LossCircumstances
-  readonly #histories = new Map<Delivered, RecordHistory>()
 
-  constructor(delivery: Delivery, run: RunEvidence) {
+  constructor(delivery: Delivery, run: Run) {
     this.#delivery = delivery
     this.#run = run
-    this.#faults = new FaultHistory(run.evidence, run.faults)
-    this.#index = new EvidenceIndex(run.evidence, delivery.target)
-    this.#circumstances = new LossCircumstances(delivery, run, this.#faults, (record) =>
-      this.#historyOf(record),
-    )
+    this.#faults = new FaultHistory(run.events, run.faults)
+    this.#index = new EvidenceIndex(run.events, delivery.target)
   }
 
   of(kind: ViolationKind): Violation {
@@ -82,25 +71,22 @@ class Explanation {
     if (kind === 'duplicated' && duplicate !== undefined) {
       const places = duplicate.outputs.slice(0, 3).map(describePosition).join(' and ')
       const problem = `is in the output ${duplicate.outputs.length} times: ${places}`
-      return this.#explain(kind, [duplicate], problem, duplicated.length, [
-        this.#whyTwice(duplicate),
-      ])
+      return this.#explain(kind, [duplicate], problem, duplicated.length, this.#whyTwice(duplicate))
     }
     if (kind === 'aborted' && ghost !== undefined) {
       const problem = 'was written in a transaction that aborted, but it has an output'
-      const fetches = fetchesOf(this.#run.evidence, this.#extraOf(ghost.input)?.item ?? ghost.input)
-      return this.#explain(kind, [ghost], problem, aborted.length, [diagnoseAborted(fetches)])
+      const fetches = fetchesOf(this.#run.events, this.#extraOf(ghost.input)?.item ?? ghost.input)
+      const diagnosis = diagnose(ABORTED_RECORD, { abortedFetches: fetches })
+      return this.#explain(kind, [ghost], problem, aborted.length, diagnosis)
     }
     if (kind === 'reordered' && late !== undefined) return this.#explainReordering(late)
     if (kind === 'wrong-value' && bad !== undefined) {
       if (bad.record === null) return { ...this.#explainFinal(bad.problem), count: wrong.length }
       const problem = `has a wrong output: ${bad.problem}`
       const { fetches, commits } = this.#historyOf(bad.record)
-      const hadErrors = this.#faults.wasActive(
-        this.#run.dependencyFaults,
-        fetches[0]?.atMs ?? Infinity,
-        commits.at(-1)?.atMs ?? Infinity,
-      )
+      const hadErrors = this.#faults
+        .namesDuring(fetches[0]?.atMs ?? Infinity, commits.at(-1)?.atMs ?? Infinity)
+        .some((name) => OUTAGES.includes(name))
       return this.#explain(kind, [bad.record], problem, wrong.length, [
         hadErrors ? 'ignored-dependency-error' : 'unknown',
       ])
@@ -115,17 +101,18 @@ class Explanation {
     count: number,
     diagnosis: Diagnosis,
   ): Violation {
-    const { hasRequests, isConnect = false } = this.#run
+    const { hasRequests, contents } = this.#run
+    const isConnect = this.#run.app === 'connectors'
     const { id, input, outputs } = record
     const histories = new Map([record, ...others].map((each) => [each.id, this.#historyOf(each)]))
-    const acceptedMs = this.#run.acceptedMs?.get(id)
+    const acceptedMs = contents.acceptedMs.get(id)
     const text = `${isConnect ? 'The source system' : 'The service'} accepts record ${quote(id)}`
     const found = this.#faults.timelineOf(this.#index.describe(histories), {
       culprit: EXTRA_CAUSES.has(diagnosis[0]) ? this.#extraOf(input)?.fault : undefined,
       accepted: acceptedMs === undefined ? undefined : { atMs: acceptedMs, text },
       ...(kind === 'lost' && {
         heldIn: holderOf(diagnosis),
-        overtakenMs: this.#circumstances.overtakenMs(record),
+        overtakenMs: findOvertakenMs(record, this.#delivery.target, this.#run),
       }),
     })
 
@@ -141,13 +128,13 @@ class Explanation {
     }
   }
 
-  #whyTwice(record: Delivered): Cause {
-    if (this.#extraOf(record.input)?.isAborted === false) return 'duplicate-input'
-    const history = this.#historyOf(record)
-    const cause = diagnoseDuplicate(history)
-    if (this.#run.isConnect === true && cause !== 'non-idempotent-retry') return 'task-replay'
-    if (cause !== 'unknown' || !this.#delivery.target.isSink) return cause
-    return history.fetches.length > 1 ? 'redelivery' : 'sink-retry'
+  #whyTwice(record: Delivered): Diagnosis {
+    return diagnose(DUPLICATED_RECORD, {
+      ...this.#historyOf(record),
+      app: this.#run.app === 'connectors' ? 'connector' : 'service',
+      destination: this.#delivery.target.isSink ? 'sink' : 'topic',
+      inputCopies: this.#extraOf(record.input)?.isAborted === false ? 2 : 1,
+    })
   }
 
   #explainReordering(late: Delivery['reordered'][number]): Violation {
@@ -159,37 +146,30 @@ class Explanation {
       return this.#explain('reordered', records, problem, length, ['key-not-preserved'])
     }
 
-    const sends = this.#run.evidence.filter((entry) => entry.kind === 'produce')
-    const diagnosis = diagnoseReordering(
-      this.#historyOf(late),
-      this.#historyOf(late.overtakenBy),
-      sends,
-    )
+    const diagnosis = diagnose(REORDERED_RECORD, {
+      late: this.#historyOf(late),
+      early: this.#historyOf(late.overtakenBy),
+      sends: this.#run.events.filter((entry) => entry.kind === 'produce'),
+    })
     const problem = `was written after ${other}, which follows it in the input`
     return this.#explain('reordered', records, problem, length, diagnosis)
   }
 
   #explainFinal(problem: string): Violation {
-    const { history, targets = [], hasRequests } = this.#run
+    const run = this.#run
     const { target } = this.#delivery
-    const evidence = this.#run.evidence.filter(
-      (each) => each.kind === 'action' && each.fault !== null,
-    )
-    const plain = plainViolation('wrong-value', problem, { ...this.#run, evidence })
-    if (history === undefined || !hasRequests) return plain
+    const events = run.events.filter((each) => each.kind === 'action' && each.fault !== null)
+    const plain = plainViolation('wrong-value', problem, { ...run, events })
 
-    const found = findWrongStep(
-      history,
-      target,
-      history.contents.outputs[targets.indexOf(target)] ?? [],
-    )
+    const outputs = run.contents.outputs[run.targets.indexOf(target)] ?? []
+    const found = run.hasRequests ? findWrongStep(run, target, outputs) : null
     if (found === null) return plain
 
     const { step, suspects, timeline } = found
     const [cause = 'unknown', ...others] = found.causes
     const faults = this.#run.faults
       .filter(({ number }) => suspects.includes(number))
-      .map(({ number, description }) => `fault ${number}: ${description}`)
+      .map((each) => `fault ${each.number}: ${reportOf(each).description}`)
     const lead = step.isCertain
       ? 'The values went wrong'
       : 'The requests suggest that the values went wrong'
@@ -222,36 +202,14 @@ class Explanation {
   }
 
   #explainLoss(): Violation {
-    const { lost, delivered, target } = this.#delivery
-    const isLost = new Set(lost.map(({ id }) => id))
-    const sample = (topic: string | undefined): readonly RecordHistory[] =>
-      delivered
-        .filter(
-          ({ id, outputs }) => !isLost.has(id) && outputs.some((each) => each.topic === topic),
-        )
-        .slice(0, SAMPLE_RECORDS)
-        .map((each) => this.#historyOf(each))
-    // Without their keys, the inputs also show workers that keep the order of each key.
-    const unkeyed = delivered
-      .filter(({ id }) => this.#index.wasSentOnce(id))
-      .map((each) => ({
-        ...each,
-        input: { ...positionOf(each.input), keyBytes: null, bytes: null, headers: {} },
-      }))
-    const isConcurrent = findReordered(target, unkeyed).length > 0
-    const samples = new Map<string | undefined, readonly RecordHistory[]>()
-    const diagnose = (record: Missing): Diagnosis => {
-      const [topic] = record.missing
-      samples.set(topic, samples.get(topic) ?? sample(topic))
-      const history = this.#historyOf(record)
-      const context = this.#circumstances.contextOf(record, history, samples.get(topic) ?? [])
-      const diagnoser = this.#run.isConnect === true ? diagnoseConnectorLoss : diagnoseLoss
-      return diagnoser(history, { ...context, isConcurrent })
-    }
+    const { lost, target } = this.#delivery
+    const whyLost = (record: Missing): Diagnosis =>
+      diagnose(LOST_RECORD, circumstancesOf(record, this.#delivery, this.#run, this.#index))
+
     // A record that reached a broker says more about the cause than those that were queued behind it.
     // If its cause is unknown, though, it may have been acknowledged after the output was read.
     const sent = lost.filter(({ id }) => this.#index.wasSent(id)).slice(0, SAMPLE_RECORDS)
-    const record = (sent.find((each) => diagnose(each)[0] !== 'unknown') ??
+    const record = (sent.find((each) => whyLost(each)[0] !== 'unknown') ??
       lost.find(({ id }) => !this.#index.wasSent(id)) ??
       lost[0]) as Missing
     const [topic = ''] = record.missing
@@ -260,13 +218,13 @@ class Explanation {
       record.outputs.length === 0
         ? `was lost: it is not in ${place}`
         : `lost ${record.missing.length} of the outputs that it had in the baseline, in ${place}`
-    const violation = this.#explain('lost', [record], problem, lost.length, diagnose(record))
+    const violation = this.#explain('lost', [record], problem, lost.length, whyLost(record))
     const mayBeFiltered =
       violation.cause !== 'offset-reset' &&
       !this.#index.wasSent(record.id) &&
       target.model?.hasSeen?.(record.id) !== true &&
       (target.model === null || lost.length === 1)
-    if (violation.remedy === null || !mayBeFiltered || this.#run.isConnect === true)
+    if (violation.remedy === null || !mayBeFiltered || this.#run.app === 'connectors')
       return violation
     const hint = target.model === null ? FILTER_HINT : RARE_FILTER_HINT
     return { ...violation, remedy: `${violation.remedy} ${hint}` }
@@ -274,15 +232,11 @@ class Explanation {
 
   #historyOf(record: Delivered): RecordHistory {
     const extra = this.#extraOf(record.input)
-    const history =
-      this.#histories.get(record) ??
-      this.#index.historyOf(record, extra?.isAborted === true ? extra.item : undefined)
-    this.#histories.set(record, history)
-    return history
+    return this.#index.historyOf(record, extra?.isAborted === true ? extra.item : undefined)
   }
 
   #extraOf({ partition, offset }: RecordPosition): ExtraRecord | undefined {
-    return this.#run.extras?.find(({ original, item }) => {
+    return this.#run.contents.extras.find(({ original, item }) => {
       const position = original ?? item
       return position.partition === partition && position.offset === offset
     })
@@ -296,24 +250,24 @@ function holderOf(diagnosis: Diagnosis): TimelineOptions['heldIn'] {
 
 function causesOf(
   [cause, ...others]: Diagnosis,
-  { evidence }: RunEvidence,
+  { events }: Run,
   isCertain = true,
 ): Pick<Violation, 'cause' | 'otherCauses' | 'remedy' | 'pointsAtLibrary'> {
-  const isShare = evidence.some((entry) => entry.kind === 'fetch' && entry.isShare === true)
+  const isShare = events.some((entry) => entry.kind === 'fetch' && entry.isShare === true)
   const remedy = (isShare ? SHARE_REMEDIES[cause] : undefined) ?? REMEDIES[cause]
   const causes = { cause, ...(others.length > 0 && { otherCauses: others }), remedy }
 
   if (cause === 'kafkajs-dropped-partition') return { ...causes, pointsAtLibrary: true }
   return isCertain && cause === 'aborted-not-filtered'
-    ? { ...causes, remedy: `${remedy} ${blameLibrary(evidence)}`, pointsAtLibrary: true }
+    ? { ...causes, remedy: `${remedy} ${blameLibrary(events)}`, pointsAtLibrary: true }
     : causes
 }
 
-function actionsOf({ evidence, faults }: RunEvidence): Pick<Violation, 'timeline' | 'suspects'> {
-  const actions = evidence.filter((entry) => entry.kind === 'action')
+function actionsOf({ events, faults }: Run): Pick<Violation, 'timeline' | 'suspects'> {
+  const actions = events.filter((entry) => entry.kind === 'action')
   return {
     timeline: shorten(actions.map(({ atMs, text }) => ({ atMs, text }))),
-    suspects: faults.filter(({ firedMs }) => firedMs !== null).map(({ number }) => number),
+    suspects: faults.filter(hasFired).map(({ number }) => number),
   }
 }
 

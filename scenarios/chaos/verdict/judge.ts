@@ -16,7 +16,6 @@ import { ENDED_EARLY, findIncomplete } from './completeness.ts'
 import { allowHint, findMissedFault, findUntested, listIdleFaults } from './coverage.ts'
 import { addTallies, tallyOf, type Tally } from './tally.ts'
 import { explainDelivery, plainViolation } from './explain.ts'
-import { evidenceOf } from './run-evidence.ts'
 import { Findings } from './findings.ts'
 import { findRiskySettings } from './risky-settings.ts'
 import type { Rules } from './rules.ts'
@@ -134,7 +133,7 @@ function doubtOf(reason: string | null | undefined): Conclusion | null {
 }
 
 function judgeComparisons(history: History, rules: Rules, findings: Findings): Comparisons {
-  const evidence = evidenceOf(history, rules)
+  const run = { ...history, ...rules }
   const diversions: string[] = []
 
   const results = findings.proven.map((delivery) => {
@@ -144,7 +143,7 @@ function judgeComparisons(history: History, rules: Rules, findings: Findings): C
       if (topic !== undefined) diversions.push(describeDiversion(id, topic))
       return topic === undefined
     })
-    return { delivery, violation: explainDelivery({ ...delivery, lost }, evidence) }
+    return { delivery, violation: explainDelivery({ ...delivery, lost }, run) }
   })
   const doubt =
     diversions[0] ??
@@ -173,9 +172,10 @@ function judgeEvent(
   if (entry.kind === 'timeout') return judgeTimeout(entry, history, rules, findings)
 
   if (entry.kind === 'crash-loop') {
-    const stall = diagnoseStall(history, rules, entry)
+    const run = { ...history, ...rules }
+    const stall = diagnoseStall(run, entry)
     return hadFault(history, rules)
-      ? { verdict: 'fail', violation: explainCrashLoop(history, rules, entry, stall), stall }
+      ? { verdict: 'fail', violation: explainCrashLoop(run, entry, stall), stall }
       : { verdict: 'error', reason: describeStall(entry.message, stall, []), stall }
   }
 
@@ -185,7 +185,7 @@ function judgeEvent(
   const summary = `Check ${quote(entry.name)} failed: ${entry.detail}`
   return {
     verdict: 'fail',
-    violation: plainViolation('check', summary, evidenceOf(history, rules)),
+    violation: plainViolation('check', summary, { ...history, ...rules }),
   }
 }
 
@@ -211,11 +211,12 @@ function judgeTimeout(
   }
 
   const missing = gaps.map(({ record }) => record.input)
-  const stall = diagnoseStall(history, rules, timeout, missing)
+  const run = { ...history, ...rules }
+  const stall = diagnoseStall(run, timeout, missing)
 
   // Without a fault, a consumer that still fetches may be a filter that does not commit.
   if (hadFault(history, rules) || (rules.hasRequests && hasStoppedFetching(history, timeout))) {
-    return { verdict: 'fail', violation: explainStall(history, rules, timeout, stall), stall }
+    return { verdict: 'fail', violation: explainStall(run, timeout, stall), stall }
   }
 
   const text = `without any fault, the application made no progress for ${formatMs(timeout.quietMs)}, although input remained`

@@ -1,6 +1,7 @@
 // Selects the evidence that involves one record, and describes it.
-import { fetchesOf, type Evidence } from '../history/evidence.ts'
+import type { EffectEntry, Evidence } from '../history/evidence.ts'
 import {
+  fetchesOf,
   isSamePartition,
   type Outcome,
   type ProduceEntry,
@@ -9,15 +10,21 @@ import {
 } from '../../../platform/history/entries.ts'
 import { quote } from '../record-id.ts'
 import type { RecordPosition } from '../report.ts'
-import type { Delivered } from './delivery.ts'
-import type { RecordHistory } from './diagnose.ts'
+import type { Delivered, Missing } from './delivery.ts'
+import type { RecordRequests } from '../../../platform/causes/record-rule.ts'
 import type { Target } from './target.ts'
+
+export interface RecordHistory extends RecordRequests {
+  /** In a simulation, the statements, file writes and HTTP calls that have its ID. */
+  readonly effects: readonly EffectEntry[]
+}
 
 /** An index of a run's evidence for one target. */
 export class EvidenceIndex {
   readonly #evidence: readonly Evidence[]
   readonly #target: Target
   readonly #produces = new Map<string, ProduceEntry[]>()
+  readonly #histories = new Map<Delivered, RecordHistory>()
 
   constructor(evidence: readonly Evidence[], target: Target) {
     this.#evidence = evidence
@@ -46,11 +53,13 @@ export class EvidenceIndex {
   }
 
   /** For a record that has only some of its outputs, `missing` lists the topics of the others. */
-  historyOf(
-    record: Delivered & { readonly missing?: readonly string[] },
-    aborted?: RecordPosition,
-  ): RecordHistory {
-    const { id, input, outputs, missing } = record
+  historyOf(record: Delivered & Partial<Missing>, aborted?: RecordPosition): RecordHistory {
+    const history = this.#histories.get(record) ?? this.#select(record)
+    this.#histories.set(record, history)
+    return aborted ? { ...history, abortedFetches: fetchesOf(this.#evidence, aborted) } : history
+  }
+
+  #select({ id, input, outputs, missing }: Delivered & Partial<Missing>): RecordHistory {
     const evidence = this.#evidence
     const isStored = ({ topic, partition, baseOffset, records }: ProduceEntry): boolean =>
       outputs.some(
@@ -103,7 +112,7 @@ export class EvidenceIndex {
     const shown = commits.filter((each, index) => final === -1 || index <= final || own.has(each))
     return {
       fetches: fetches.slice(first),
-      abortedFetches: aborted === undefined ? [] : fetchesOf(evidence, aborted),
+      abortedFetches: [],
       produces,
       commits: shown.filter(({ atMs }, index) => atMs >= sinceMs || index === final),
       transactionEnds,
@@ -137,7 +146,7 @@ export class EvidenceIndex {
         if (!texts.has(entry))
           texts.set(entry, this.#describe(entry, `record ${quote(id)}`, id) + site)
       }
-      for (const entry of history.effects ?? []) texts.set(entry, entry.description)
+      for (const entry of history.effects) texts.set(entry, entry.description)
     }
     return texts
   }

@@ -71,6 +71,8 @@ export const REMEDIES: Readonly<Record<Cause, string | null>> = {
     "A setting of the connector causes the violation. The report's remedy names it.",
   'task-failed':
     'Connect does not restart a failed task. If something in production does, pass --restart-failed-tasks.',
+  'fetch-loop':
+    'The client keeps fetching offsets that hold no input record, such as a gap that compaction has left. It must continue after the last offset of the batch. Try a later release, or another client.',
   unknown: null,
 }
 

@@ -1,3 +1,4 @@
+import type { History } from '../history/history.ts'
 import type { Scenario } from '../scenario.ts'
 import type { Target } from './target.ts'
 
@@ -15,6 +16,9 @@ export interface Rules {
   readonly allowUntested: NonNullable<Scenario['allowUntested']>
   readonly ignoreTopics: readonly string[]
 }
+
+/** A history with the rules by which it is judged. */
+export type Run = History & Rules
 
 /** No marker could show when an application has rebuilt an aggregate, so it is only stopped. */
 export function canRestart(rules: Rules): boolean {

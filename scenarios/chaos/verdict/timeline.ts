@@ -1,7 +1,8 @@
 // Selects the faults and cluster events that belong beside a record's requests.
 import type { ActionEntry, Evidence } from '../history/evidence.ts'
+import type { FaultRecord } from '../history/fault-record.ts'
 import { isSamePartition } from '../../../platform/history/entries.ts'
-import type { FaultReport, TimelineEntry, Violation } from '../report.ts'
+import type { TimelineEntry, Violation } from '../report.ts'
 
 const MAX_LINES = 24
 
@@ -10,6 +11,7 @@ export type Timeline = Pick<Violation, 'timeline' | 'suspects'>
 /** One firing of a fault. A fault such as `kill-if-ahead` fires several times, far apart. */
 interface Episode {
   readonly fault: number
+  readonly name: string
   readonly fromMs: number
   readonly toMs: number
   readonly actions: readonly ActionEntry[]
@@ -29,7 +31,7 @@ export class FaultHistory {
   readonly #events: readonly Evidence[]
   readonly #episodes: readonly Episode[]
 
-  constructor(events: readonly Evidence[], faults: readonly FaultReport[]) {
+  constructor(events: readonly Evidence[], faults: readonly FaultRecord[]) {
     const actions = events.filter((entry) => entry.kind === 'action')
     this.#events = events
     this.#episodes = faults.flatMap((fault) => episodesOf(fault, actions))
@@ -39,8 +41,8 @@ export class FaultHistory {
     return this.#during(atMs, atMs).length > 0
   }
 
-  wasActive(numbers: readonly number[] | undefined, fromMs: number, toMs: number): boolean {
-    return this.#during(fromMs, this.#loggedBy(toMs)).some(({ fault }) => numbers?.includes(fault))
+  namesDuring(fromMs: number, toMs: number): readonly string[] {
+    return this.#during(fromMs, this.#loggedBy(toMs)).map(({ name }) => name)
   }
 
   /** `texts` describes the record's own events. */
@@ -139,11 +141,12 @@ export class FaultHistory {
 }
 
 function episodesOf(
-  { number, firedMs, endedMs }: FaultReport,
+  { number, outcome, fault: { fault: name } }: FaultRecord,
   all: readonly ActionEntry[],
 ): readonly Episode[] {
-  if (firedMs === null) return []
+  if (outcome.state !== 'fired') return []
 
+  const { firedMs, endedMs } = outcome
   const groups: ActionEntry[][] = [[]]
   for (const action of all.filter(({ fault }) => fault === number)) {
     if (groups.at(-1)?.at(-1)?.isUndo === true && action.isUndo !== true) groups.push([])
@@ -152,6 +155,7 @@ function episodesOf(
 
   return groups.map((actions, index) => ({
     fault: number,
+    name: String(name),
     fromMs: index === 0 ? firedMs : (actions[0]?.atMs ?? firedMs),
     toMs: (index === groups.length - 1 ? endedMs : actions.at(-1)?.atMs) ?? Infinity,
     actions,

@@ -1,12 +1,13 @@
 // Finds the step of the schedule at which an aggregate went wrong, and what happened in it.
 import { topicPartitionKey } from '../../../src/base/topic-partition.ts'
-import { fetchesOf, type Evidence } from '../history/evidence.ts'
-import { isSamePartition, type FetchEntry } from '../../../platform/history/entries.ts'
+import type { Evidence } from '../history/evidence.ts'
+import { fetchesOf, isSamePartition, type FetchEntry } from '../../../platform/history/entries.ts'
 import { eventsOf, type History } from '../history/history.ts'
 import { groupsOf, hasCommitted } from '../history/reading.ts'
 import { idOf, type Item } from '../record-id.ts'
 import type { Cause, RecordPosition, TimelineEntry, WrongStep } from '../report.ts'
-import { diagnoseAborted, isFatal } from './diagnose.ts'
+import { ABORTED_RECORD } from '../../../platform/causes/extra-record.ts'
+import { diagnose, isFatal } from '../../../platform/causes/record-rule.ts'
 import { fieldsOf } from './record-fields.ts'
 import { describeReset } from './record-history.ts'
 import type { Target } from './target.ts'
@@ -190,7 +191,7 @@ function signsOf(
     if (isAborted)
       add(
         'ahead',
-        diagnoseAborted(fetches),
+        diagnose(ABORTED_RECORD, { abortedFetches: fetches })[0],
         first,
         `Fetch returns an aborted record from ${nameOf(item)}`,
       )
@@ -222,7 +223,7 @@ function signsOf(
     )
     if (truncation !== undefined && send.acks >= 0)
       add('behind', 'weak-acks', truncation, truncation.text)
-    if (isFatal(send.error ?? 'NONE') && repeated.length === 0) {
+    if (isFatal(send.error) && repeated.length === 0) {
       add(
         'behind',
         'ignored-send-error',

@@ -12,6 +12,7 @@ import { findUnaccounted } from '../../../../scenarios/chaos/verdict/accounting.
 import { explainDelivery } from '../../../../scenarios/chaos/verdict/explain.ts'
 import { externalItem, type Item } from '../../../../scenarios/chaos/record-id.ts'
 import { findIds, Target, type OutputModel } from '../../../../scenarios/chaos/verdict/target.ts'
+import { runOf } from './relay-history.ts'
 
 type Content = readonly [topic: string, key: string | number | null, value: unknown]
 /** Returns the outputs of one input. */
@@ -63,7 +64,7 @@ function judge(...args: Parameters<typeof compare>) {
   const history = { events: [], faults: [], contents: NO_CONTENTS }
   const rules = { targets: [delivery.target], allowUntested: [] } as never
   return {
-    violation: explainDelivery(delivery, { evidence: [], faults: [], hasRequests: false }),
+    violation: explainDelivery(delivery, runOf(history, { hasRequests: false })),
     doubt: findUnaccounted(history, rules, [delivery]),
   }
 }

@@ -7,6 +7,7 @@ import { explainDelivery } from '../../../../scenarios/chaos/verdict/explain.ts'
 import { idOf } from '../../../../scenarios/chaos/record-id.ts'
 import { Target } from '../../../../scenarios/chaos/verdict/target.ts'
 import type { Guarantee, RecordMatch } from '../../../../scenarios/chaos/index.ts'
+import { historyOf, runOf } from './relay-history.ts'
 
 /** Each string is a partition, and each of its letters is the key of a record. */
 function topic(name: string, ...partitions: string[]) {
@@ -33,7 +34,7 @@ function violationOf(
   const [original] = topic('in', ...input)
   const item = { topic: 'in', partition: 0, offset: 9 } as never
   const extras = [{ item, original: original!, isAborted: true, fault: 1 }]
-  return explainDelivery(delivery, { evidence, faults: [], hasRequests: true, extras })
+  return explainDelivery(delivery, runOf(historyOf(0, [], { extras }), { events: evidence }))
 }
 
 it.each([

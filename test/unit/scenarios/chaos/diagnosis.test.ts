@@ -7,11 +7,10 @@ import { redactFindings } from '../../../../scenarios/chaos/scenario-secrets.ts'
 import { finalsOf } from '../../../../scenarios/chaos/verdict/baseline-model.ts'
 import { compareContents } from '../../../../scenarios/chaos/verdict/compare-contents.ts'
 import { explainDelivery } from '../../../../scenarios/chaos/verdict/explain.ts'
-import { evidenceOf } from '../../../../scenarios/chaos/verdict/run-evidence.ts'
 import { diagnoseStall, explainStall } from '../../../../scenarios/chaos/verdict/stall.ts'
 import { Target } from '../../../../scenarios/chaos/verdict/target.ts'
 import { Redactor } from '../../../../src/base/redaction.ts'
-import { libraryOf } from '../../../../scenarios/chaos/history/clients.ts'
+import { libraryOf } from '../../../../platform/history/client-libraries.ts'
 import {
   commit,
   exit,
@@ -33,10 +32,7 @@ import {
 
 function explain(history: History, target = RELAY) {
   const rules = rulesOf(target)
-  const violation = explainDelivery(
-    compareContents(history, rules)[0]!,
-    evidenceOf(history, rules),
-  )!
+  const violation = explainDelivery(compareContents(history, rules)[0]!, { ...history, ...rules })!
   const causes = [violation.cause, ...(violation.otherCauses ?? [])].join(' or ')
   return { ...violation, causes, lines: violation.timeline.map(({ text }) => text) }
 }
@@ -229,12 +225,11 @@ describe('a stall', () => {
     const history = historyOf(5, [fetch(0, 1), ...steps, timeout, fetch(2, 4), reading(5)])
     const end = history.events.at(-3) as TimeoutEntry
     const stall = diagnoseStall(
-      history,
-      rulesOf(RELAY),
+      { ...history, ...rulesOf(RELAY) },
       end,
       missing.map((offset) => ({ ...IN, offset })),
     )
-    return { stall, violation: explainStall(history, rulesOf(RELAY), end, stall) }
+    return { stall, violation: explainStall({ ...history, ...rulesOf(RELAY) }, end, stall) }
   }
 
   it.each<[string, object[], number[]?]>([

@@ -7,7 +7,7 @@ import {
   type History,
 } from '../../../../scenarios/chaos/history/history.ts'
 import type { Item } from '../../../../scenarios/chaos/record-id.ts'
-import type { Rules } from '../../../../scenarios/chaos/verdict/rules.ts'
+import type { Rules, Run } from '../../../../scenarios/chaos/verdict/rules.ts'
 import { Target } from '../../../../scenarios/chaos/verdict/target.ts'
 import { topicPartitionKey } from '../../../../src/base/topic-partition.ts'
 
@@ -114,4 +114,8 @@ export function rulesOf(target: Target): Rules {
     allowUntested: [],
     ignoreTopics: [],
   }
+}
+
+export function runOf(history = historyOf(0, []), more: Partial<Run> = {}): Run {
+  return { ...history, ...rulesOf(RELAY), ...more }
 }

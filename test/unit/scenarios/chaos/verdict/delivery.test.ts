@@ -5,7 +5,7 @@ import { finalsOf } from '../../../../../scenarios/chaos/verdict/baseline-model.
 import { compareDelivery } from '../../../../../scenarios/chaos/verdict/delivery.ts'
 import { explainDelivery } from '../../../../../scenarios/chaos/verdict/explain.ts'
 import { Target } from '../../../../../scenarios/chaos/verdict/target.ts'
-import { IN, item, OUT, RELAY } from '../relay-history.ts'
+import { IN, item, OUT, RELAY, runOf } from '../relay-history.ts'
 
 const INPUTS = [item(IN, 0, 5)]
 const AUDIT = { topic: 'audit', partition: 0 }
@@ -76,11 +76,7 @@ describe('two inputs with one key', () => {
 
   it('must stay in one partition, unlike inputs without a key', () => {
     const explain = (from: Item[]) =>
-      explainDelivery(compareDelivery(target({ match: 'value' }), from, unkeyed(split)), {
-        evidence: [],
-        faults: [],
-        hasRequests: true,
-      })
+      explainDelivery(compareDelivery(target({ match: 'value' }), from, unkeyed(split)), runOf())
 
     expect(explain(inputs)?.cause).toBe('key-not-preserved')
     expect(explain(unkeyed(inputs))).toBeNull()

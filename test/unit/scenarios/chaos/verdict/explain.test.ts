@@ -1,10 +1,7 @@
 import { expect, it } from 'vitest'
 import { compareDelivery } from '../../../../../scenarios/chaos/verdict/delivery.ts'
 import { explainDelivery } from '../../../../../scenarios/chaos/verdict/explain.ts'
-import {
-  evidenceOf,
-  type RunEvidence,
-} from '../../../../../scenarios/chaos/verdict/run-evidence.ts'
+import type { Run } from '../../../../../scenarios/chaos/verdict/rules.ts'
 import { Target } from '../../../../../scenarios/chaos/verdict/target.ts'
 import {
   commit,
@@ -18,6 +15,7 @@ import {
   RELAY,
   restart,
   rulesOf,
+  runOf,
   send,
 } from '../relay-history.ts'
 
@@ -31,18 +29,13 @@ const learned = (hasSeen: boolean) =>
   )
 
 /** The input has the records 0 and 1. By default, the outputs follow from the steps. */
-function explain(
-  steps: object[],
-  target = RELAY,
-  run: Partial<RunEvidence> = {},
-  outputIds?: number[],
-) {
+function explain(steps: object[], target = RELAY, run: Partial<Run> = {}, outputIds?: number[]) {
   const history = historyOf(2, steps)
   const outputs =
     outputIds?.map((id, offset) => item(OUT, offset, id)) ?? history.contents.outputs[0]!
   const delivery = compareDelivery(target, history.contents.inputs, outputs)
 
-  return explainDelivery(delivery, { ...evidenceOf(history, rulesOf(target)), ...run })!
+  return explainDelivery(delivery, { ...history, ...rulesOf(target), ...run })!
 }
 
 it('reports a loss, and not the duplicates that the guarantee allows', () => {
@@ -58,9 +51,7 @@ it.each([
   const found = [{ ...record, overtakenBy: record, record, problem: 'it differs' }]
   const delivery = { ...compareDelivery(RELAY, [], []), reordered: found, [list]: found }
 
-  expect(
-    explainDelivery(delivery, { evidence: [], faults: [], hasRequests: true })?.summary,
-  ).toContain(text)
+  expect(explainDelivery(delivery, runOf())?.summary).toContain(text)
 })
 
 it('names no cause if the requests are missing, or their IDs are unreadable', () => {
@@ -75,7 +66,7 @@ it.each<[string, boolean, Parameters<typeof explain>]>([
   ['no baseline', true, [SKIPPED]],
   ['an offset reset', false, [[commit(2)]]],
   ['a record that was sent', false, [[send(0, PENDING), SKIPPED]]],
-  ['connectors', false, [SKIPPED, RELAY, { isConnect: true }]],
+  ['connectors', false, [SKIPPED, RELAY, { app: 'connectors' }]],
   ['one record that the baseline lacks', true, [[SKIPPED, send(1)], learned(false)]],
   ['one record that the baseline has', false, [[SKIPPED, send(1)], learned(true)]],
   ['several records that the baseline lacks', false, [SKIPPED, learned(false)]],
@@ -89,7 +80,7 @@ it.each([
 ])(
   "a connector's duplicate after an acknowledgement (%s) is attributed to %s",
   (isDelivered, cause) => {
-    expect(explain([send(0, { isDelivered }), send(0)], EXACT, { isConnect: true }).cause).toBe(
+    expect(explain([send(0, { isDelivered }), send(0)], EXACT, { app: 'connectors' }).cause).toBe(
       cause,
     )
   },
@@ -114,7 +105,7 @@ it.each([
     const extras = [
       { item: item(IN, 9, 0), original: { ...IN, partition, offset }, isAborted: false, fault: 1 },
     ]
-    expect(explain([FETCH], EXACT, { extras }, [0, 0]).cause).toBe(cause)
+    expect(explain([FETCH], EXACT, historyOf(2, [FETCH], { extras }), [0, 0]).cause).toBe(cause)
   },
 )
 
@@ -149,7 +140,7 @@ it('does not blame the library for an aggregate if the step is uncertain', () =>
   const aggregate = new Target({ output: 'out', guarantee: 'final-value' })
   const steps = [restart(1), fetch(9, 9), send(0)]
   const extras = [{ item: item(IN, 9, 9), original: null, isAborted: true, fault: 1 }]
-  const violation = explain(steps, aggregate, { history: historyOf(2, steps, { extras }) })
+  const violation = explain(steps, aggregate, historyOf(2, steps, { extras }))
 
   expect(violation.cause).toBe('aborted-not-filtered')
   expect(violation).not.toHaveProperty('pointsAtLibrary')

@@ -1,11 +1,10 @@
 import { describe, expect, it } from 'vitest'
+import * as conditions from '../../../../../platform/causes/lost-record.ts'
 import type { Contents } from '../../../../../scenarios/chaos/history/history.ts'
 import { compareContents } from '../../../../../scenarios/chaos/verdict/compare-contents.ts'
-import { LossCircumstances } from '../../../../../scenarios/chaos/verdict/loss-circumstances.ts'
+import { circumstancesOf } from '../../../../../scenarios/chaos/verdict/loss-circumstances.ts'
 import { EvidenceIndex } from '../../../../../scenarios/chaos/verdict/record-history.ts'
-import { evidenceOf } from '../../../../../scenarios/chaos/verdict/run-evidence.ts'
 import { Target } from '../../../../../scenarios/chaos/verdict/target.ts'
-import { FaultHistory } from '../../../../../scenarios/chaos/verdict/timeline.ts'
 import {
   commit,
   exit,
@@ -33,16 +32,21 @@ const STOPPING = { ...exit(), change: 'stopping' }
 /** Record 1 of four is lost. */
 function contextOf(steps: object[], contents: Partial<Contents> = {}, target = RELAY) {
   const history = historyOf(4, steps, contents)
-  const run = evidenceOf(history, rulesOf(target))
+  const run = { ...history, ...rulesOf(target) }
   const delivery = compareContents(history, rulesOf(target))[0]!
   const index = new EvidenceIndex(history.events, target)
-  const faults = new FaultHistory(history.events, run.faults)
 
-  const circumstances = new LossCircumstances(delivery, run, faults, (each) =>
-    index.historyOf(each),
-  )
   const lost = delivery.lost.find(({ id }) => id === '1')!
-  return circumstances.contextOf(lost, index.historyOf(lost), [])
+  const loss = circumstancesOf(lost, delivery, run, index)
+  return {
+    hadElection: conditions.hadElection(loss),
+    hadWriteErrors: conditions.hadWriteErrors(loss),
+    wasOvertaken: conditions.wasOvertaken(loss),
+    isSink: conditions.isSink(loss),
+    hadShutdown: conditions.hadShutdown(loss),
+    wasCurrent: conditions.wasCurrent(loss),
+    hadValidOffset: conditions.hadValidOffset(loss),
+  }
 }
 
 it.each([
@@ -97,7 +101,7 @@ it.each<Case>([
   ],
   ['of an overtaken record during a fault', true, [reading(3), restart(1, STOPPING, commit(2))]],
 ])('a commit %s is blamed on the shutdown: %s', (_, expected, steps) => {
-  expect(contextOf([FETCH, ...steps]).isShutdown).toBe(expected)
+  expect(contextOf([FETCH, ...steps]).hadShutdown).toBe(expected)
 })
 
 describe('a lost record was still being processed', () => {

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest'
 import type { TimeoutEntry } from '../../../../../scenarios/chaos/history/evidence.ts'
 import type { LaggingPartition, StallPattern } from '../../../../../scenarios/chaos/report.ts'
 import { describeStall, explainStall } from '../../../../../scenarios/chaos/verdict/stall.ts'
-import { historyOf, IN, NOT_LEADER, range, RELAY, restart, rulesOf } from '../relay-history.ts'
+import { historyOf, IN, NOT_LEADER, range, restart, runOf } from '../relay-history.ts'
 
 const TIMEOUT = { kind: 'timeout', quietMs: 10, silent: null, details: [] }
 
@@ -34,7 +34,7 @@ function explain(
   hasUndecodable = false,
 ) {
   const timeout = history.events.at(-1) as TimeoutEntry
-  return explainStall(history, { ...rulesOf(RELAY), hasUndecodable }, timeout, {
+  return explainStall(runOf(history, { hasUndecodable }), timeout, {
     partitions,
     lastCrash: null,
   })

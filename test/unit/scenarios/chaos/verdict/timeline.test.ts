@@ -1,5 +1,4 @@
 import { expect, it } from 'vitest'
-import { reportOf } from '../../../../../scenarios/chaos/history/fault-record.ts'
 import {
   FaultHistory,
   shorten,
@@ -109,12 +108,12 @@ it.each<[name: string, steps: object[], lines: string, options?: TimelineOptions
   const own = events.filter(({ kind }) => kind === 'fetch' || kind === 'produce')
   const texts = new Map(own.map((entry) => [entry, entry.kind]))
 
-  const { timeline } = new FaultHistory(events, faults.map(reportOf)).timelineOf(texts, options)
+  const { timeline } = new FaultHistory(events, faults).timelineOf(texts, options)
   expect(timeline.map(({ text }) => text).join(', ')).toBe(lines)
 })
 
 it('ignores a fault that never fired', () => {
-  const fault = reportOf({ ...historyOf(0, restart(1)).faults[0]!, outcome: { state: 'pending' } })
+  const fault = { ...historyOf(0, restart(1)).faults[0]!, outcome: { state: 'pending' } } as const
   expect(new FaultHistory([], [fault]).hasFaultAt(10)).toBe(false)
 })
 

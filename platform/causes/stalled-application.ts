@@ -1,0 +1,130 @@
+// Why an application has stopped making progress, given the patterns of its lagging partitions.
+import { entriesOf, isSamePartition } from '../history/entries.ts'
+import type { Events, RecordPosition } from '../history/entries.ts'
+import { hasDefect, HAZARDS } from './library-defects.ts'
+import { isFatal, type Cause } from './record-rule.ts'
+import type { Condition, Rule } from './rule.ts'
+
+/** A client recovers from these errors by itself, by refreshing its metadata. */
+const STALE_METADATA = ['NOT_LEADER_OR_FOLLOWER', 'FENCED_LEADER_EPOCH', 'NOT_COORDINATOR']
+
+/** Each offset is that of the next record, as in a commit. */
+export interface LaggingPartition {
+  readonly topic: string
+  readonly partition: number
+  readonly group: string | null
+  /** Null if no member has the partition, in a crash loop, and in a streams group. */
+  readonly owner: { readonly memberId: string; readonly clientId: string } | null
+  readonly committedOffset: number | null
+  readonly fetchedOffset: number | null
+  /** In a crash loop, this is the highest offset that the runner has seen. */
+  readonly endOffset: number
+  /** The request that fails in a loop, or else the last one for this partition. */
+  readonly lastRequest: LastRequest | null
+  readonly pattern: StallPattern
+}
+
+export interface LastRequest {
+  readonly api: string
+  readonly atMs: number
+  /** The offset of a Fetch request. */
+  readonly offset: number | null
+  /** The error of the last response, if it had one. */
+  readonly error: string | null
+  /** How many responses in a row had this result. */
+  readonly count: number
+  /** Whether the latest request has had no response. */
+  readonly isPending: boolean
+}
+
+export type StallPattern =
+  | 'not-assigned'
+  | 'rebalancing'
+  | 'not-fetched'
+  | 'request-loop'
+  | 'not-retried'
+  | 'refetching'
+  | 'empty-fetches'
+  | 'crashing-at-offset'
+  | 'crashing'
+  | 'fetched-not-processed'
+  | 'fetched-not-committed'
+  | 'committed-without-output'
+
+export interface Stall {
+  readonly events: Events
+  readonly partitions: readonly LaggingPartition[]
+  /** The instance whose consumer has stopped sending requests. */
+  readonly silent: string | null
+  /** The records in the input topic, and whether one of them cannot be decoded. */
+  readonly inputs: readonly RecordPosition[]
+  readonly hasUndecodable: boolean
+  /** The names of the faults that have fired. */
+  readonly faults: readonly string[]
+}
+
+type When = Condition<Stall>
+
+const having = ({ partitions }: Stall, ...patterns: StallPattern[]): readonly LaggingPartition[] =>
+  partitions.filter(({ pattern }) => patterns.includes(pattern))
+
+const isSilent: When = ({ silent }) => silent !== null
+const hasUndecodable: When = (stall) => stall.hasUndecodable
+const hadFault: When = ({ faults }) => faults.length > 0
+const wasCompacted: When = ({ faults }) => faults.includes('compaction')
+
+const hangsInHeartbeat: When = ({ events }) =>
+  entriesOf(events, 'last-request')
+    .filter(({ isPending }) => isPending)
+    .some(({ clientId }) => hasDefect('heartbeat-hang', events, clientId))
+
+const stallsOnGaps: When = ({ partitions, events }) =>
+  partitions.some(({ owner }) => hasDefect('trailing-gaps', events, owner?.clientId))
+
+const mayHoldRecord: When = ({ partitions }) =>
+  partitions.length === 0 ||
+  partitions
+    .filter(({ pattern }) => pattern !== 'request-loop')
+    .some(({ fetchedOffset, committedOffset }) => (fetchedOffset ?? 0) > (committedOffset ?? 0))
+
+/** A response without a record never reaches the handler. */
+const refetchesGap: When = (stall) =>
+  having(stall, 'refetching').some(({ lastRequest, fetchedOffset, ...place }) => {
+    const from = lastRequest?.offset ?? 0
+    const unread = stall.inputs.filter((it) => isSamePartition(it, place) && it.offset >= from)
+    return unread.length > 0 && unread.every(({ offset }) => offset >= (fetchedOffset ?? 0))
+  })
+
+/** The application's own code takes no part in finding a leader or validating a position. */
+const isStuckInLookup: When = (stall) =>
+  having(stall, 'not-retried', 'not-fetched', 'request-loop').some(({ pattern, lastRequest }) => {
+    if (pattern === 'not-retried') return !isFatal(lastRequest?.error)
+    if (lastRequest?.api === 'OffsetForLeaderEpoch') return true
+    return pattern === 'request-loop' && STALE_METADATA.includes(lastRequest?.error ?? '')
+  })
+
+export interface StallRule extends Rule<Stall, Cause> {
+  readonly pointsAtLibrary?: true
+  readonly remedy?: string
+}
+
+export const STALLED_APPLICATION: readonly StallRule[] = [
+  {
+    cause: 'consumer-stopped',
+    needs: [isSilent, hangsInHeartbeat],
+    pointsAtLibrary: true,
+    remedy:
+      'The requests match a defect of kafkajs 2.2.4: if a connection closes during a Heartbeat request, the consumer can hang without a CRASH event. Exit the process when its HEARTBEAT events stop.',
+  },
+  { cause: 'consumer-stopped', needs: [isSilent] },
+  { cause: 'undecodable-input', needs: [hasUndecodable, mayHoldRecord], refutedBy: [hadFault] },
+  {
+    cause: 'fetch-loop',
+    needs: [refetchesGap, wasCompacted, stallsOnGaps],
+    refutedBy: [isSilent],
+    pointsAtLibrary: true,
+    remedy: `The Fetch loop matches a known defect: ${HAZARDS['trailing-gaps']}. Use another client for a compacted topic.`,
+  },
+  { cause: 'fetch-loop', needs: [refetchesGap], refutedBy: [isSilent], pointsAtLibrary: true },
+  { cause: 'unknown', needs: [isStuckInLookup], refutedBy: [isSilent], pointsAtLibrary: true },
+]

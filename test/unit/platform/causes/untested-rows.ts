@@ -1,0 +1,10 @@
+import { fits, type Rule } from '../../../../platform/causes/rule.ts'
+
+/** Names the rows that are not the first to fit any of the subjects. */
+export function untestedRows<Subject>(
+  rows: readonly Rule<Subject>[],
+  subjects: readonly Subject[],
+): string[] {
+  const chosen = subjects.map((subject) => rows.find((row) => fits(row, subject)))
+  return rows.flatMap((row, index) => (chosen.includes(row) ? [] : `row ${index}: ${row.cause}`))
+}
