@@ -122,6 +122,7 @@ function reportGuesses(
   for (const { name, schema } of fields) {
     const { kind, precision } = sampleTypeOf(schema)
     if (kind === 'json' && schema.type !== 'STRING') assume(`${name} is a JSON column`)
+    if (kind === 'array') assume(`${name} is an array column, or JSON outside PostgreSQL`)
     if (precision !== undefined && schema.parameters?.['connect.decimal.precision'] === undefined)
       assume(`${name} has the precision ${precision}`)
   }

@@ -58,6 +58,7 @@ it.each<[string, object, Settings]>([
   ['tags is a JSON column', { id: 7, tags: {} }, JDBC],
   ['of type TIMESTAMP NOT NULL', { at: 5 }, TIMED],
   ['the primary key has the column id', { id: 7 }, POSTGRES],
+  ['tags is an array column', { id: 7, tags: [1] }, POSTGRES],
   ['REPLICA IDENTITY DEFAULT', { id: 7 }, POSTGRES],
   ['"before" is null', { op: 'c', after: { id: 7 } }, POSTGRES],
   ["_id is that of the sample's key", { key: 7, value: {} }, MONGO],
