@@ -288,6 +288,11 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   'platform/monitor': [...CORE, 'src/client'],
   'platform/monitor/http': [...CORE, 'src/real', 'platform/monitor'],
   'platform/history': CORE,
+  'platform/history/records/record-decoder.ts': [
+    'src/base',
+    'platform/registry/client/wire-format.ts',
+    'platform/registry/formats/schema-format.ts',
+  ],
   'platform/causes': ['src/base', 'src/wire/error-codes.ts', 'platform/history'],
   'dashboard/model': MODEL,
   'dashboard/frames': ['src/base', 'src/ports', 'broker/index.ts', ...FRAMES],

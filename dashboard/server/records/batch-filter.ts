@@ -2,7 +2,7 @@
 import { PREFIX_BYTES } from '../../../platform/registry/client/wire-format.ts'
 import { Reader } from '../../../src/wire/reader.ts'
 import { BATCH_HEADER_BYTES } from '../../../src/wire/record-batch.ts'
-import type { RecordDecoder } from '../../../fixture/client/record-decoder.ts'
+import type { RecordDecoder } from '../../../platform/history/records/record-decoder.ts'
 import { MAX_SEARCH_LENGTH } from '../../model/record-search.ts'
 
 /** ASCII that JSON may escape or space differently, letters with a third case, and U+FFFD. */

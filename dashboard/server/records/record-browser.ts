@@ -3,7 +3,7 @@ import type { Reservation } from '../../../src/real/memory-budget.ts'
 import { monotonicMs } from '../../../src/real/system-timers.ts'
 import { BatchDecoder } from '../../../src/wire/batch-records.ts'
 import type { DecodedRecord } from '../../../src/wire/record-batch.ts'
-import type { RecordDecoder } from '../../../fixture/client/record-decoder.ts'
+import type { RecordDecoder } from '../../../platform/history/records/record-decoder.ts'
 import {
   PAGE_RECORDS,
   type FullRecord,

@@ -1,6 +1,6 @@
 import { ConfigError } from '../../../src/base/errors.ts'
 import type { DecodedRecord } from '../../../src/wire/record-batch.ts'
-import type { RecordDecoder } from '../../../fixture/client/record-decoder.ts'
+import type { RecordDecoder } from '../../../platform/history/records/record-decoder.ts'
 import { compileSearch, findMatch, MAX_SEARCH_LENGTH } from '../../model/record-search.ts'
 import type { RecordMatch } from '../../model/records.ts'
 import { compileWordFilter, mayDecodeTo } from './batch-filter.ts'

@@ -2,7 +2,7 @@
 import { isUtf8 } from 'node:buffer'
 import { observeLoss } from '../../../src/base/data-loss.ts'
 import type { DecodedRecord } from '../../../src/wire/record-batch.ts'
-import type { RecordDecoder } from '../../../fixture/client/record-decoder.ts'
+import type { RecordDecoder } from '../../../platform/history/records/record-decoder.ts'
 import {
   findEnvelopePayload,
   findMember,
