@@ -3,21 +3,20 @@ import { closeSync, existsSync, openSync, readdirSync, readSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Disk } from '../../src/ports/disk.ts'
 import { peekFile } from '../../src/ports/peek-file.ts'
-import { BatchDecoder, type DecodedRecord } from '../../src/wire/batch-records.ts'
-import { ControlType, controlTypeOf } from '../../src/wire/control-record.ts'
 import {
-  BATCH_HEADER_BYTES,
-  isBatchCrcValid,
-  readBatchHeader,
-  type BatchHeader,
-} from '../../src/wire/record-batch.ts'
+  isIntact,
+  readSegmentBackwards,
+  recordsOf,
+  type BatchRecord,
+  type ReadSegment,
+} from '../../platform/history/records/batches.ts'
 import type { RecordRow } from '../model/records.ts'
 import { segmentNames } from './segment-files.ts'
 import type { TracedCluster } from './traced-cluster.ts'
 
 const MAX_BATCH_BYTES = 64 * 1024 * 1024
 
-export interface LogRecord extends DecodedRecord, Pick<RecordRow, 'transaction' | 'marker'> {
+export interface LogRecord extends BatchRecord, Pick<RecordRow, 'transaction'> {
   readonly leaderEpoch: number
   /** The offset of the marker that ended its transaction. */
   readonly markerOffset?: number
@@ -32,29 +31,28 @@ export interface LogRange {
   readonly end: number
 }
 
-type ReadSegment = (position: number, length: number) => Buffer
-
 /** Yields the newest record first. Throws if the log is missing or corrupt. */
 export function* readBackwards(cluster: TracedCluster, range: LogRange): Generator<LogRecord> {
   const outcomes = new Map<number, Pick<LogRecord, 'transaction' | 'markerOffset'>>()
 
   for (const read of findSegments(cluster, range).toReversed()) {
-    for (const position of findBatches(read, range).toReversed()) {
-      const { header, records } = readBatch(read, position)
-      for (const decoded of records.toReversed()) {
+    for (const batch of readSegmentBackwards(read, range.end, MAX_BATCH_BYTES)) {
+      const { header } = batch
+      if (!isIntact(batch)) {
+        throw new Error(`the batch at offset ${header.baseOffset} is corrupt or too large`)
+      }
+
+      for (const decoded of [...recordsOf(batch, MAX_BATCH_BYTES)].reverse()) {
         const record = { ...decoded, leaderEpoch: header.partitionLeaderEpoch }
         if (record.offset < range.start) return
 
         if (header.isControl) {
-          const isAbort = controlTypeOf(record) === ControlType.ABORT
-          const transaction = isAbort ? 'aborted' : 'committed'
+          const transaction = record.marker === 'commit' ? 'committed' : 'aborted'
           outcomes.set(header.producerId, { transaction, markerOffset: record.offset })
-          yield { ...record, key: null, value: null, marker: isAbort ? 'abort' : 'commit' }
-        } else if (header.isTransactional) {
-          yield { ...record, transaction: 'open', ...outcomes.get(header.producerId) }
-        } else {
-          yield record
         }
+
+        if (header.isControl || !header.isTransactional) yield record
+        else yield { ...record, transaction: 'open', ...outcomes.get(header.producerId) }
       }
     }
   }
@@ -93,33 +91,4 @@ function readAt(path: string, position: number, length: number): Buffer {
   } finally {
     closeSync(file)
   }
-}
-
-function findBatches(read: ReadSegment, { end }: LogRange): readonly number[] {
-  const positions: number[] = []
-  for (let position = 0; ;) {
-    const bytes = read(position, BATCH_HEADER_BYTES)
-    if (bytes.length < BATCH_HEADER_BYTES) return positions
-
-    const { baseOffset, sizeBytes } = readBatchHeader(bytes, 0)
-    if (baseOffset >= end || sizeBytes < BATCH_HEADER_BYTES) return positions
-    positions.push(position)
-    position += sizeBytes
-  }
-}
-
-function readBatch(
-  read: ReadSegment,
-  position: number,
-): { readonly header: BatchHeader; readonly records: readonly DecodedRecord[] } {
-  const header = readBatchHeader(read(position, BATCH_HEADER_BYTES), 0)
-  const bytes = read(position, Math.min(header.sizeBytes, MAX_BATCH_BYTES))
-  if (bytes.length < header.sizeBytes || !isBatchCrcValid(bytes, 0)) {
-    throw new Error(`the batch at offset ${header.baseOffset} is corrupt or too large`)
-  }
-
-  const decoder = new BatchDecoder(bytes, 0, header, MAX_BATCH_BYTES)
-  const records: DecodedRecord[] = []
-  while (decoder.hasNext) records.push(decoder.next())
-  return { header, records }
 }

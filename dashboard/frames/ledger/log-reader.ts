@@ -1,12 +1,12 @@
 import type { NodeView } from '../../../broker/index.ts'
 import { peekFile } from '../../../src/ports/peek-file.ts'
-import type { DecodedRecord } from '../../../src/wire/batch-records.ts'
 import {
-  forEachBatch,
-  isBatchCrcValid,
-  readRecords,
-  type BatchHeader,
-} from '../../../src/wire/record-batch.ts'
+  isIntact,
+  readBatches,
+  recordsOf,
+  type Batch,
+  type BatchRecord,
+} from '../../../platform/history/records/batches.ts'
 import { textOf } from '../client-records.ts'
 import { attempt } from '../../../platform/history/records/attempt.ts'
 import type { RecordCell } from '../../../platform/history/traffic.ts'
@@ -18,8 +18,8 @@ type LogName = Pick<Replica, 'topic' | 'topicId' | 'partition'>
 /** Returns the ledger's ID of a record in a log, or null if the record is not counted. */
 export type Identify = (
   partition: LogName,
-  record: DecodedRecord,
-  batch: BatchHeader,
+  record: BatchRecord,
+  batch: Batch['header'],
 ) => number | null
 
 export interface LoggedRecord extends RecordCell {
@@ -56,23 +56,23 @@ export class LogReader {
       // A corrupt header ends the segment.
       attempt(() => {
         const bytes = peekFile(disk, file.path, this.#position, sizeBytes - this.#position)
-        forEachBatch(bytes, (batch, position) => this.#decode(bytes, position, batch, records))
+        for (const batch of readBatches(bytes)) this.#decode(batch, records)
       })
     }
     return records
   }
 
-  #decode(bytes: Buffer, position: number, batch: BatchHeader, records: LoggedRecord[]): void {
-    this.#position += batch.sizeBytes
-    this.#nextOffset = batch.lastOffset + 1
-    if (batch.isControl || !isBatchCrcValid(bytes, position)) return
+  #decode(batch: Batch, records: LoggedRecord[]): void {
+    const { sizeBytes, lastOffset, isControl, isTransactional } = batch.header
+    this.#position += sizeBytes
+    this.#nextOffset = lastOffset + 1
+    if (isControl || !isIntact(batch)) return
 
-    const { isTransactional } = batch
-    for (const record of readRecords(bytes, position)) {
+    for (const record of recordsOf(batch)) {
       const { offset } = record
       if (offset < this.log.logStartOffset) continue
 
-      const id = this.#identify(this.#partition, record, batch)
+      const id = this.#identify(this.#partition, record, batch.header)
       if (id !== null) records.push({ id, offset, ...textOf(record), isTransactional })
     }
   }

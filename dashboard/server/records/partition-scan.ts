@@ -1,12 +1,15 @@
 import { present } from '../../../src/base/assert.ts'
-import { BatchDecoder } from '../../../src/wire/batch-records.ts'
-import { decompress } from '../../../src/wire/compression/index.ts'
-import { BATCH_HEADER_BYTES, type DecodedRecord } from '../../../src/wire/record-batch.ts'
+import {
+  decompressBatch,
+  recordsOf,
+  type Batch,
+  type BatchRecord,
+} from '../../../platform/history/records/batches.ts'
 import type { RecordDecoder } from '../../../platform/history/records/record-decoder.ts'
 import { PAGE_RECORDS, type RecordMatch, type RecordRow } from '../../model/records.ts'
 import type { RecordMatcher } from './record-matcher.ts'
 import { recordRowOf } from './record-rows.ts'
-import { MAX_FETCH_BYTES, type Batch, type TopicReader } from './topic-reader.ts'
+import { MAX_FETCH_BYTES, type TopicReader } from './topic-reader.ts'
 
 const MIN_FETCH_BYTES = 4096
 const MAX_WINDOW_OFFSETS = 16_384
@@ -175,16 +178,15 @@ export class PartitionScan {
 
   async #readBatch(batch: Batch, window: Window, limit: number): Promise<void> {
     const { reader, decoder, matcher, isCommittedOnly, showsTransactions } = this.#options
-    const { header, marker, transaction } = batch
+    const { header, transaction } = batch
     if (header.isControl && (matcher !== null || !showsTransactions)) return
     if (isCommittedOnly && transaction === 'aborted') return
 
-    for (const { item, index, match } of await this.#findHits(batch, window, limit)) {
-      const record = header.isControl ? { ...item, key: null, value: null } : item
+    for (const { item: record, index, match } of await this.#findHits(batch, window, limit)) {
       await decoder?.load([record])
       const row = {
         ...recordRowOf(this.partition, record, { decoder }),
-        ...(showsTransactions && { marker, transaction }),
+        ...(showsTransactions && { marker: record.marker, transaction }),
         // An excerpt is a slice, which would keep the text of the whole record in memory.
         ...(match && { match: structuredClone(match) }),
       }
@@ -197,7 +199,7 @@ export class PartitionScan {
     batch: Batch,
     window: Window,
     limit: number,
-  ): Promise<readonly Hit<DecodedRecord>[]> {
+  ): Promise<readonly Hit<BatchRecord>[]> {
     const { reader, decoder, matcher, isBackward } = this.#options
     const { bytes, header } = decompressBatch(batch)
     const isInside = window.from <= header.baseOffset && header.lastOffset < window.to
@@ -207,12 +209,12 @@ export class PartitionScan {
       return []
     }
 
-    const records = new BatchDecoder(bytes, 0, header)
-    const hits: Hit<DecodedRecord>[] = []
+    const hits: Hit<BatchRecord>[] = []
+    let count = 0
 
-    for (let count = 0; records.hasNext; count += 1) {
+    for (const record of recordsOf({ bytes, header })) {
       if (count % CLOCK_INTERVAL_RECORDS === 0 && reader.slices.isOver) await reader.yield()
-      const record = records.next()
+      count += 1
       if (record.offset < window.from) continue
       if (record.offset >= window.to) break
 
@@ -227,14 +229,6 @@ export class PartitionScan {
     }
     return hits
   }
-}
-
-function decompressBatch({ bytes, header }: Batch): Batch {
-  if (header.codec === 0) return { bytes, header }
-
-  const records = decompress(header.codec, bytes.subarray(BATCH_HEADER_BYTES))
-  const plain = Buffer.concat([bytes.subarray(0, BATCH_HEADER_BYTES), records])
-  return { bytes: plain, header: { ...header, codec: 0, sizeBytes: plain.length } }
 }
 
 /** Ends a window before the hit that comes last in the direction of the scan. */

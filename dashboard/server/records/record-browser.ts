@@ -1,8 +1,12 @@
 import { ConfigError, hasErrorCode } from '../../../src/base/errors.ts'
 import type { Reservation } from '../../../src/real/memory-budget.ts'
 import { monotonicMs } from '../../../src/real/system-timers.ts'
-import { BatchDecoder } from '../../../src/wire/batch-records.ts'
-import type { DecodedRecord } from '../../../src/wire/record-batch.ts'
+import {
+  CODEC_NAMES,
+  recordsOf,
+  type Batch,
+  type BatchRecord,
+} from '../../../platform/history/records/batches.ts'
 import type { RecordDecoder } from '../../../platform/history/records/record-decoder.ts'
 import {
   PAGE_RECORDS,
@@ -14,13 +18,12 @@ import {
 import { PartitionScan, type Range } from './partition-scan.ts'
 import { RecordMatcher } from './record-matcher.ts'
 import { recordRowOf } from './record-rows.ts'
-import { EARLIEST, LATEST, type Batch, type TopicReader } from './topic-reader.ts'
+import { EARLIEST, LATEST, type TopicReader } from './topic-reader.ts'
 
 /** After this time, a request returns the rows that it has, and the positions to continue from. */
 const BROWSE_MS = 2000
 /** A search returns sooner, because each response updates the page's progress bar. */
 const SEARCH_MS = 400
-const CODECS = ['none', 'gzip', 'snappy', 'lz4', 'zstd']
 const FULL_RECORD_COST = { perByte: 8, perHeader: 256 }
 
 /** Merges the partitions by timestamp, and keeps the records of each in the order of its log. */
@@ -88,28 +91,23 @@ export async function readFullRecord(
 
   await memory.admit(costOf(record), { subject: 'The record', remedy: 'use a Kafka client' })
   await decoder?.load([record])
-  const { header, marker } = batch
+  const { header } = batch
   return {
     ...recordRowOf(partition, record, { decoder, isFull: true }),
-    marker,
+    marker: record.marker,
     timestampType: header.timestampType === 1 ? 'LogAppendTime' : 'CreateTime',
-    compression: CODECS[header.codec] ?? 'unknown',
+    compression: CODEC_NAMES[header.codec] ?? 'unknown',
     leaderEpoch: header.partitionLeaderEpoch,
     producerId: header.producerId,
   }
 }
 
-function findRecord({ bytes, header }: Batch, offset: number): DecodedRecord | undefined {
-  const records = new BatchDecoder(bytes, 0, header)
-  while (records.hasNext) {
-    const record = records.next()
-    if (record.offset === offset)
-      return header.isControl ? { ...record, key: null, value: null } : record
-  }
+function findRecord(batch: Batch, offset: number): BatchRecord | undefined {
+  for (const record of recordsOf(batch)) if (record.offset === offset) return record
   return undefined
 }
 
-function costOf(record: DecodedRecord): number {
+function costOf(record: BatchRecord): number {
   const { perByte, perHeader } = FULL_RECORD_COST
   return [record, ...record.headers].reduce(
     (sum, { key, value }) =>

@@ -1,5 +1,5 @@
 import { ConfigError } from '../../../src/base/errors.ts'
-import type { DecodedRecord } from '../../../src/wire/record-batch.ts'
+import type { BatchRecord } from '../../../platform/history/records/batches.ts'
 import type { RecordDecoder } from '../../../platform/history/records/record-decoder.ts'
 import { compileSearch, findMatch, MAX_SEARCH_LENGTH } from '../../model/record-search.ts'
 import type { RecordMatch } from '../../model/records.ts'
@@ -48,7 +48,7 @@ export class RecordMatcher {
   }
 
   /** The decoder must have loaded the record's schemas. */
-  match({ key, value, headers }: DecodedRecord): RecordMatch | null {
+  match({ key, value, headers }: BatchRecord): RecordMatch | null {
     if (this.#scope === 'exactKey') return key && this.#matchExactKey(key)
 
     const found = this.#matchPart('key', key) ?? this.#matchPart('value', value)

@@ -1,7 +1,7 @@
 // Records as the page shows them.
 import { isUtf8 } from 'node:buffer'
 import { observeLoss } from '../../../src/base/data-loss.ts'
-import type { DecodedRecord } from '../../../src/wire/record-batch.ts'
+import type { BatchRecord } from '../../../platform/history/records/batches.ts'
 import type { RecordDecoder } from '../../../platform/history/records/record-decoder.ts'
 import {
   findEnvelopePayload,
@@ -33,7 +33,7 @@ interface RowOptions {
 
 export function recordRowOf(
   partition: number,
-  record: DecodedRecord,
+  record: BatchRecord,
   options: RowOptions,
 ): RecordRow {
   const { offset, timestampMs, key, value, headers } = record

@@ -1,18 +1,15 @@
 // A consumer would hide the markers, the batch headers and the outcomes of transactions.
+import { ERROR_CODES } from '../../../broker/index.ts'
 import { ConfigError, messageOf, WireError } from '../../../src/base/errors.ts'
 import { topicPartitionKey } from '../../../src/base/topic-partition.ts'
 import { KafkaError, type Admin, type TopicDescription } from '../../../src/client/index.ts'
 import { TimeSlices } from '../../../src/real/time-slices.ts'
-import { ControlType, controlTypeOf } from '../../../src/wire/control-record.ts'
-import { ErrorCode } from '../../../src/wire/error-codes.ts'
 import {
-  BATCH_HEADER_BYTES,
-  batchSizeBytes,
-  isBatchCrcValid,
-  readBatchHeader,
-  readRecords,
-  type BatchHeader,
-} from '../../../src/wire/record-batch.ts'
+  isIntact,
+  readBatches,
+  recordsOf,
+  type Batch,
+} from '../../../platform/history/records/batches.ts'
 import type { RecordRow } from '../../model/records.ts'
 
 export const LATEST = -1
@@ -22,11 +19,6 @@ const TIMEOUT_MS = 5000
 /** A client's request may take several turns of the event loop, and waits for a slice in each. */
 const SLICE_MS = 2
 const MAX_MARKER_FETCHES = 16
-
-export interface Batch extends Pick<RecordRow, 'transaction' | 'marker'> {
-  readonly header: BatchHeader
-  readonly bytes: Buffer
-}
 
 type Fetched = Awaited<ReturnType<Admin['records']['fetch']>>
 
@@ -98,13 +90,11 @@ export class TopicReader {
   /** Returns at least one batch, unless the log has none at or after the offset. */
   async fetch(partition: number, offset: number, maxBytes: number): Promise<readonly Batch[]> {
     const stable = await this.#request(partition, offset, maxBytes, true)
-    const batches = splitBatches(stable)
+    const batches = intactBatches(stable, stable.abortedTransactions ?? [])
     if (batches.length > 0 || stable.lastStableOffset >= stable.highWatermark) return batches
 
     // Beyond the last stable offset, only a later marker tells how a transaction ended.
-    return splitBatches(await this.#request(partition, offset, maxBytes, false)).map((batch) =>
-      batch.transaction === undefined ? batch : { ...batch, transaction: 'unknown' },
-    )
+    return intactBatches(await this.#request(partition, offset, maxBytes, false), null)
   }
 
   /** Looks for the markers of the rows whose outcome is unknown. */
@@ -128,13 +118,15 @@ export class TopicReader {
 
     for (let count = 0; count < MAX_MARKER_FETCHES; count += 1) {
       const fetched = await this.#request(partition, offset, MAX_FETCH_BYTES, false)
-      for (const { header, marker } of splitBatches(fetched)) {
+      for (const batch of intactBatches(fetched, null)) {
+        const { header } = batch
+        const [control] = header.isControl ? recordsOf(batch) : []
         offset = header.lastOffset + 1
         for (const row of rows) {
           if (header.baseOffset <= row.offset && row.offset < offset) {
             producers.set(row, header.producerId)
-          } else if (marker !== undefined && producers.get(row) === header.producerId) {
-            outcomes.set(row, marker === 'commit' ? 'committed' : 'aborted')
+          } else if (control !== undefined && producers.get(row) === header.producerId) {
+            outcomes.set(row, control.marker === 'commit' ? 'committed' : 'aborted')
             producers.delete(row)
           }
         }
@@ -165,48 +157,25 @@ export class TopicReader {
         this.#brokerErrors.set(leader, error)
         throw error
       })
-    if (fetched.errorCode !== ErrorCode.NONE) throw new KafkaError(fetched.errorCode)
+    if (fetched.errorCode !== 0) throw new KafkaError(fetched.errorCode)
     return fetched
   }
 }
 
 function noLeader(): KafkaError {
-  return new KafkaError(ErrorCode.LEADER_NOT_AVAILABLE, 'there is no leader')
+  return new KafkaError(ERROR_CODES.LEADER_NOT_AVAILABLE, 'there is no leader')
 }
 
-/** The complete batches, up to a corrupt one. The outcomes hold only for `read_committed`. */
-function splitBatches({ records, abortedTransactions }: Fetched): readonly Batch[] {
+/** The batches up to a corrupt one. Throws if that is the first. */
+function intactBatches({ records }: Fetched, aborted: Fetched['abortedTransactions']): Batch[] {
   const batches: Batch[] = []
-  const aborts = Map.groupBy(
-    (abortedTransactions ?? []).toSorted((a, b) => a.firstOffset - b.firstOffset),
-    ({ producerId }) => producerId,
-  )
-
-  let rest = records ?? Buffer.alloc(0)
-  while (rest.length >= BATCH_HEADER_BYTES && rest.length >= batchSizeBytes(rest, 0)) {
-    if (!isBatchCrcValid(rest, 0)) {
-      if (batches.length > 0) break
-      throw new WireError('a batch has a wrong CRC')
+  try {
+    for (const batch of records === null ? [] : readBatches(records, aborted)) {
+      if (!isIntact(batch)) throw new WireError('a batch has a wrong CRC')
+      batches.push(batch)
     }
-    const header = readBatchHeader(rest, 0)
-    const bytes = rest.subarray(0, header.sizeBytes)
-    rest = rest.subarray(header.sizeBytes)
-
-    const ownAborts = aborts.get(header.producerId)
-    const isAborted = (ownAborts?.[0]?.firstOffset ?? Infinity) <= header.lastOffset
-    if (header.isControl) {
-      if (isAborted) ownAborts?.shift()
-      batches.push({ header, bytes, marker: markerOf(bytes) })
-    } else if (header.isTransactional) {
-      batches.push({ header, bytes, transaction: isAborted ? 'aborted' : 'committed' })
-    } else {
-      batches.push({ header, bytes })
-    }
+  } catch (error) {
+    if (batches.length === 0) throw error
   }
   return batches
-}
-
-function markerOf(batch: Buffer): RecordRow['marker'] {
-  const [record] = readRecords(batch, 0)
-  return record && (controlTypeOf(record) === ControlType.COMMIT ? 'commit' : 'abort')
 }

@@ -1,6 +1,5 @@
 // Renders a message for the inspector.
-import type { DecodedRecord } from '../../../src/wire/batch-records.ts'
-import { ControlType, controlTypeOf } from '../../../src/wire/control-record.ts'
+import { ControlType } from '../../../src/wire/control-record.ts'
 import { errorName } from '../../../src/wire/error-codes.ts'
 import { ERROR_CODE } from '../../../src/wire/error-response.ts'
 import { isDefault, isInVersions, type Field } from '../../../src/wire/field.ts'
@@ -19,9 +18,10 @@ import {
   METADATA_TOPIC_ID,
 } from '../service-topics.ts'
 import type { MessageDetail } from '../traffic.ts'
-import { countRecords, HIDDEN, visitRecords, type Container } from './carried-records.ts'
-import { readBody, type Decoded, type Header } from './decode.ts'
 import { attempt } from '../records/attempt.ts'
+import { CODEC_NAMES, walkRecords, type BatchRecord, type Container } from '../records/batches.ts'
+import { countRecords, HIDDEN } from './carried-records.ts'
+import { readBody, type Decoded, type Header } from './decode.ts'
 import { purposeOf } from './purposes.ts'
 import type { Summary } from './summary.ts'
 
@@ -32,7 +32,6 @@ const MAX_TEXT_LENGTH = 200
 const SECRET_CONFIG = /password|secret|credential|token|jaas|keystore|\.key$/i
 /** As in Kafka, any config of a broker may be a secret, because plugins define their own. */
 const BROKER_RESOURCE = 4
-const CODECS = ['none', 'gzip', 'snappy', 'lz4', 'zstd']
 const CONTROL_TYPES = Object.keys(ControlType)
 /** The embedded messages of the classic consumer protocol. */
 const EMBEDDED: Readonly<Record<string, MessageSchema<unknown>>> = {
@@ -156,11 +155,12 @@ class Renderer {
   #records(bytes: Buffer, topic: string): unknown {
     const batches = new Map<Container, unknown[]>()
     let shown = 0
-    visitRecords(bytes, (record, batch) => {
-      if (shown === this.#limit) return false
-      batches.set(batch, [...(batches.get(batch) ?? []), this.#record(record, batch, topic)])
-      shown += 1
-      return shown < this.#limit
+    attempt(() => {
+      for (const [record, batch] of walkRecords(bytes)) {
+        if (shown === this.#limit) break
+        batches.set(batch, [...(batches.get(batch) ?? []), this.#record(record, topic)])
+        shown += 1
+      }
     })
     const rendered = [...batches].map(([batch, records]) => ({ ...batchFields(batch), records }))
     const omitted = countRecords(bytes) - shown
@@ -168,12 +168,12 @@ class Renderer {
     return shown === 0 && bytes.length > 0 ? `(${bytes.length} bytes)` : rendered
   }
 
-  #record(record: DecodedRecord, { isControl }: Container, topic: string): Struct {
-    const { key, value, headers } = record
+  #record(record: BatchRecord, topic: string): Struct {
+    const { key, value, headers, controlType } = record
     // A producer numbers the records from 0, and the leader assigns the offsets.
     const position = { [this.#decoded.isResponse ? 'offset' : 'offsetDelta']: record.offset }
-    if (isControl)
-      return { ...position, control: CONTROL_TYPES[controlTypeOf(record)] ?? 'unknown' }
+    if (controlType !== undefined)
+      return { ...position, control: CONTROL_TYPES[controlType] ?? 'unknown' }
     if (topic === METADATA_TOPIC && value !== null) {
       const { type, version, data } = decodeMetadataRecord(value)
       const { fields } = metadataRecordSchemas[type]
@@ -186,8 +186,8 @@ class Renderer {
   }
 }
 
-function batchFields(batch: Container): Struct {
-  const compression = batch.codec !== 0 && { compression: CODECS[batch.codec] }
+function batchFields({ header: batch }: Container): Struct {
+  const compression = batch.codec !== 0 && { compression: CODEC_NAMES[batch.codec] }
   if (!('baseOffset' in batch)) return { magic: batch.magic, ...compression }
 
   const { baseOffset, partitionLeaderEpoch, producerId, producerEpoch, baseSequence } = batch

@@ -1,7 +1,7 @@
 // Reads logs and groups from the memory of simulated brokers, which costs no events.
 import type { GroupView, NodeView } from '../../../../broker/index.ts'
 import { topicPartitionKey, type TopicPartition } from '../../../../src/base/topic-partition.ts'
-import { forEachBatch, readRecords } from '../../../../src/wire/record-batch.ts'
+import { readBatches, recordsOf } from '../../../../platform/history/records/batches.ts'
 import { activeController } from '../../../simulator/cluster/cluster-metadata.ts'
 import type { SimCluster } from '../../../simulator/cluster/sim-cluster.ts'
 import type { GroupReading } from '../../history/reading.ts'
@@ -105,18 +105,11 @@ export class ClusterReader {
       })
       if (records.length === 0) break
 
-      const aborted = log.abortedTransactions(from, endOffset)
-      forEachBatch(records, ({ producerId, lastOffset, isControl }, position) => {
-        prefix.nextOffset = lastOffset + 1
-        const isAborted = aborted.some(
-          (each) =>
-            each.producerId === producerId &&
-            each.firstOffset <= lastOffset &&
-            lastOffset <= each.lastOffset,
-        )
-        if (isControl || isAborted) return
+      for (const batch of readBatches(records, log.abortedTransactions(from, endOffset))) {
+        prefix.nextOffset = batch.header.lastOffset + 1
+        if (batch.header.isControl || batch.transaction === 'aborted') continue
 
-        for (const { offset, key, value, headers } of readRecords(records, position)) {
+        for (const { offset, key, value, headers } of recordsOf(batch)) {
           prefix.items.push({
             topic,
             partition,
@@ -126,7 +119,7 @@ export class ClusterReader {
             headers: headerTexts(headers),
           })
         }
-      })
+      }
     }
 
     return prefix.items.filter(({ offset }) => offset >= log.logStartOffset)

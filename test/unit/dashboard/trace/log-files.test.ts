@@ -42,6 +42,18 @@ it('ignores a partial header at the end of a segment', () => {
   expect(read(copied(batchAt(0), rest))).toMatchObject([{ offset: 0 }])
 })
 
+it('reads the batches before a zero-filled tail', () => {
+  const log = copied(batchAt(0), batchAt(1), Buffer.alloc(4096))
+  expect(read(log)).toMatchObject([{ offset: 1 }, { offset: 0 }])
+})
+
+it('ignores garbage after the range, but not within it', () => {
+  const log = copied(batchAt(0), Buffer.alloc(100, 0xff))
+
+  expect(read(log, 0, 1)).toMatchObject([{ offset: 0 }])
+  expect(() => read(log, 0, 2)).toThrow('magic')
+})
+
 it.each([
   ['is torn', batchAt(0).subarray(0, -1)],
   ['has a wrong CRC', batchAt(0).fill(0, 17, 21)],
