@@ -22,6 +22,10 @@ export interface Application {
 export interface Flow extends FlowCount {
   /** Records per second. */
   readonly rate: number
+  /** Up to 5 s late. Absent if no request had records. */
+  readonly firstRecordMs?: number
+  /** Empty for a producer or a share consumer. */
+  readonly fetchedByPartition?: readonly (readonly [partition: number, records: number])[]
 }
 
 export interface MappedConnector {

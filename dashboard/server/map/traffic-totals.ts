@@ -1,7 +1,7 @@
 import { setBounded } from '../../../src/base/bounded-map.ts'
 import { topicPartitionKey } from '../../../src/base/topic-partition.ts'
-import type { ClientError, FlowCount, GroupLink } from '../../../platform/history/traffic-counts.ts'
-import type { Application } from '../../model/application.ts'
+import type { ClientError, GroupLink } from '../../../platform/history/traffic-counts.ts'
+import type { Application, Flow } from '../../model/application.ts'
 import {
   errorKey,
   flowKey,
@@ -18,6 +18,7 @@ const ERROR_RETENTION_MS = 600_000
 /** Of flows, of group links and of errors. The least recently used are dropped. */
 const MAX_ITEMS = 2000
 
+type PartitionCounts = NonNullable<Flow['fetchedByPartition']>
 type Totals = Pick<
   Application,
   'flows' | 'groupLinks' | 'errors' | 'partitionRates' | 'isIncomplete'
@@ -25,7 +26,7 @@ type Totals = Pick<
 
 /** Adds up the reports of a cluster's brokers, so that the counts survive a broker's exit. */
 export class TrafficTotals {
-  readonly #flows = new Map<string, FlowCount>()
+  readonly #flows = new Map<string, Omit<Flow, 'rate'>>()
   readonly #groupLinks = new Map<string, GroupLink>()
   readonly #errors = new Map<string, ClientError>()
   readonly #recentByBroker = new Map<number, readonly TrafficReport[]>()
@@ -43,12 +44,14 @@ export class TrafficTotals {
     this.#recentByBroker.set(broker, recentReports(reports, report.untilMs))
     this.#isIncomplete ||= report.isIncomplete
 
-    for (const { partitions: _, ...flow } of flows) {
+    for (const { partitions, ...flow } of flows) {
       this.#update(this.#flows, flowKey(flow), (known) => ({
         ...flow,
         records: flow.records + (known?.records ?? 0),
         lastRequestMs: Math.max(flow.lastRequestMs, known?.lastRequestMs ?? 0),
         lastRecordMs: Math.max(flow.lastRecordMs, known?.lastRecordMs ?? 0),
+        firstRecordMs: known?.firstRecordMs ?? (flow.lastRecordMs || undefined),
+        fetchedByPartition: flow.kind === 'fetch' ? addCounts(partitions, known) : [],
       }))
     }
     for (const link of report.groupLinks) {
@@ -74,7 +77,7 @@ export class TrafficTotals {
 
       for (const flow of reports.flatMap(({ flows }) => flows)) {
         increase(flowRates, flowKey(flow), flow.records / seconds)
-        for (const [partition, records] of flow.partitions) {
+        for (const [partition, records] of flow.kind === 'produce' ? flow.partitions : []) {
           increase(partitionRates, topicPartitionKey(flow.topic, partition), records / seconds)
         }
       }
@@ -120,6 +123,12 @@ function recentReports(reports: readonly TrafficReport[], nowMs: number): Traffi
   )
 }
 
-function increase(sums: Map<string, number>, key: string, amount: number): void {
+function addCounts(added: PartitionCounts, known?: Omit<Flow, 'rate'>): PartitionCounts {
+  const sums = new Map(known?.fetchedByPartition)
+  for (const [partition, records] of added) increase(sums, partition, records)
+  return [...sums]
+}
+
+function increase<Key>(sums: Map<Key, number>, key: Key, amount: number): void {
   sums.set(key, (sums.get(key) ?? 0) + amount)
 }

@@ -2,6 +2,7 @@ import type { ClientError } from '../../../../platform/history/traffic-counts.ts
 import type { Application, Flow } from '../../../model/application.ts'
 import type { Frame, GroupState, PartitionState } from '../../../model/frame.ts'
 import { connectorService, ServiceIndex, topicOf, type Service } from './services.ts'
+import { countUncommitted, isCommitOverdue } from './uncommitted.ts'
 
 /** A connection is idle after this long without a record. An error is shown at least this long. */
 const RECENT_MS = 30_000
@@ -57,10 +58,13 @@ export interface Edge {
   lag: number | null
   /** Whether the lag omits partitions that have records, because their offsets are unknown. */
   isLagPartial: boolean
+  /** Records fetched from partitions without an offset; null if they may be another group's. */
+  uncommitted: number | null
+  isCommitOverdue: boolean
   readonly errors: ClientError[]
 }
 
-type ClusterState = Pick<Frame, 'topics' | 'partitions' | 'groups'>
+type ClusterState = Pick<Frame, 'atMs' | 'topics' | 'partitions' | 'groups'>
 
 export function buildGraph(application: Application, cluster: ClusterState): Graph {
   return new GraphBuilder(application, cluster).build()
@@ -166,12 +170,30 @@ class GraphBuilder {
     } else if (scope !== null) {
       this.#count(flow, this.#index.ofGroup(scope))
     } else {
-      const { current, isShared } = this.#index.readersOf(flow)
+      const { current, isShared, groups } = this.#index.readersOf(flow)
       for (const service of current) {
         const edge = this.#count(flow, service)
         edge.isRateShared ||= current.length > 1
         if (isShared) edge.records = null
+        this.#addUncommitted(edge, flow, groups)
       }
+    }
+  }
+
+  #addUncommitted(edge: Edge, flow: Flow, readers: ReadonlySet<string>): void {
+    const { groupStates, connector } = edge.service
+    const now = { wallMs: this.#application.atMs, frameMs: this.#cluster.atMs }
+
+    for (const group of groupStates.filter(({ id }) => readers.has(id))) {
+      const records = countUncommitted(flow, group, edge.topic.partitions)
+      if (records === 0) continue
+
+      if (readers.size > 1) edge.uncommitted = null
+      if (edge.uncommitted === null) return
+
+      edge.uncommitted += records
+      // A sink may commit only when it has filled a file, which can take hours.
+      edge.isCommitOverdue ||= connector === undefined && isCommitOverdue(flow, group, now)
     }
   }
 
@@ -266,6 +288,8 @@ class GraphBuilder {
       lastRecordMs: 0,
       lag: null,
       isLagPartial: false,
+      uncommitted: 0,
+      isCommitOverdue: false,
       errors: [],
     }
     this.#edges.set(id, edge)

@@ -50,7 +50,7 @@ export function ownErrorOf(node: MapNode): string | undefined {
 
 /** The lines on an edge. */
 export function edgeLabel(edge: Edge): readonly Status[] {
-  const { rate, lag, records } = edge
+  const { rate, lag, records, uncommitted } = edge
   const lines: Status[] = []
 
   if (edge.kind === 'dead-letter' && records !== null && records > 0) {
@@ -70,6 +70,13 @@ export function edgeLabel(edge: Edge): readonly Status[] {
     })
   }
 
+  const tone = edge.isCommitOverdue ? 'warn' : 'idle'
+  if (uncommitted !== null && uncommitted > 0) {
+    lines.push({ text: `${abbreviate(uncommitted)} read,`, tone }, { text: 'no commit', tone })
+  } else if (uncommitted === null && lag === null) {
+    lines.push({ text: 'no commit', tone })
+  }
+
   const [error, ...others] = [...new Set(edge.errors.map((each) => each.error))].sort()
   if (error !== undefined) {
     lines.push({ text: others.length > 0 ? `${error} +${others.length}` : error, tone: 'bad' })
@@ -77,9 +84,9 @@ export function edgeLabel(edge: Edge): readonly Status[] {
   return lines
 }
 
-export function edgeTone({ errors, kind, isActive }: Edge): Status['tone'] {
+export function edgeTone({ errors, kind, isActive, isCommitOverdue }: Edge): Status['tone'] {
   if (errors.length > 0) return 'bad'
-  if (kind === 'dead-letter') return 'warn'
+  if (kind === 'dead-letter' || isCommitOverdue) return 'warn'
   return isActive ? 'normal' : 'idle'
 }
 
@@ -117,6 +124,7 @@ function serviceStatus(service: ServiceNode): Status {
     const count = errors.reduce((sum, error) => sum + error.count, 0)
     return { text: formatCount(count, 'error'), tone: 'bad' }
   }
+  if (edges.some((edge) => edge.isCommitOverdue)) return { text: 'never committed', tone: 'warn' }
   if (hasNoMembers(service)) {
     return { text: 'no members', tone: edges.some(({ lag }) => (lag ?? 0) > 0) ? 'warn' : 'idle' }
   }

@@ -32,6 +32,8 @@ export interface Readers {
   readonly current: readonly Service[]
   /** Whether several services have used the client ID for the topic, now or earlier. */
   readonly isShared: boolean
+  /** The groups that have used the client ID for the topic. */
+  readonly groups: ReadonlySet<string>
 }
 
 /** Its keys have the forms `client:ID`, `group:ID`, `streams:INSTANCE` and `transaction:ID`. */
@@ -108,7 +110,7 @@ export class ServiceIndex {
     )
     const current = grouped.length > 0 ? distinct(grouped) : [this.ofClient(clientId, 'consumers')]
     const all = distinct([...current, ...links.map(({ group }) => this.ofGroup(group))])
-    return { current, isShared: all.length > 1 }
+    return { current, isShared: all.length > 1, groups: new Set(links.map(({ group }) => group)) }
   }
 
   isDefault(clientId: string): boolean {

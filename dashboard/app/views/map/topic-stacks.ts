@@ -53,12 +53,18 @@ function addEdges(a: Edge, b: Edge): Edge {
     ...a,
     rate: addKnown(a.rate, b.rate),
     isRateShared: a.isRateShared || b.isRateShared,
-    records: a.records === null || b.records === null ? null : a.records + b.records,
+    records: addExact(a.records, b.records),
     isActive: a.isActive || b.isActive,
     lastRecordMs: Math.max(a.lastRecordMs, b.lastRecordMs),
     lag: addKnown(a.lag, b.lag),
     isLagPartial: a.isLagPartial || b.isLagPartial || (a.lag === null) !== (b.lag === null),
+    uncommitted: addExact(a.uncommitted, b.uncommitted),
+    isCommitOverdue: a.isCommitOverdue || b.isCommitOverdue,
   }
+}
+
+function addExact(a: number | null, b: number | null): number | null {
+  return a === null || b === null ? null : a + b
 }
 
 function addKnown(a: number | null, b: number | null): number | null {

@@ -67,7 +67,7 @@ function graphOf(evidence: Partial<Application>, groups: GroupState[] = [], stal
 
   return buildGraph(
     { atMs: NOW_MS, isIncomplete: false, ...lists, ...cluster, ...evidence },
-    { topics: TOPICS.map((id) => ({ id, isInternal: false })), partitions, groups },
+    { atMs: NOW_MS, topics: TOPICS.map((id) => ({ id, isInternal: false })), partitions, groups },
   )
 }
 
@@ -77,6 +77,71 @@ const edgesOf = (graph: Graph, filter: Partial<MapFilter> = {}) =>
     .sort()
 const statusIn = ({ nodes }: Graph, id: string) =>
   statusOf(nodes.find((node) => node.id === id)!).text
+
+describe('a group without committed offsets', () => {
+  const COUNTED = 'billing reads orders: 2/s 3,000 read, no commit'
+  const FETCHED: Flow = {
+    ...reads('billing'),
+    firstRecordMs: LONG_AGO_MS,
+    fetchedByPartition: [
+      [0, 2000],
+      [1, 1000],
+    ],
+  }
+  const rebalancedAgo = (ms: number) => ({ rebalances: [{ atMs: NOW_MS - ms, text: '' }] })
+
+  function shown(flow: Partial<Flow>, state: Partial<GroupState> = {}, ...others: GroupState[]) {
+    const groups = [group('g', ['billing'], state), ...others]
+    const graph = graphOf({ flows: [{ ...FETCHED, ...flow }] }, groups)
+    return [...edgesOf(graph), statusIn(graph, 'client:billing')]
+  }
+
+  it('shows what it has fetched, and a warning', () => {
+    expect(shown({}, rebalancedAgo(100_000))).toEqual([COUNTED, 'never committed'])
+  })
+
+  it.each([
+    ['before its first automatic commit', { firstRecordMs: NOW_MS - 5000 }, {}],
+    ['during its first transaction', { firstRecordMs: NOW_MS - 60_000 }, {}],
+    ['soon after a rebalance', {}, rebalancedAgo(5000)],
+  ])('has no warning %s', (_, flow, state) => {
+    expect(shown(flow, state)).toEqual([COUNTED, '1 member'])
+  })
+
+  it('has no warning for the fetches of earlier members', () => {
+    expect(shown({ lastRecordMs: LONG_AGO_MS }, rebalancedAgo(80_000))[1]).toBe('idle')
+  })
+
+  it('counts only the partitions that lack an offset', () => {
+    expect(shown({}, { offsets: [['orders-0', 2]], lags: [7] })).toEqual([
+      'billing reads orders: 2/s lag 7+ 1,000 read, no commit',
+      '1 member',
+    ])
+  })
+
+  it('shows only the lag between two commits', () => {
+    const offsets = [0, 1].map((partition) => [`orders-${partition}`, 2] as const)
+    expect(shown({}, { offsets, lags: [7, 7] })).toEqual([
+      'billing reads orders: 2/s lag 14',
+      '1 member',
+    ])
+  })
+
+  it.each([
+    ['has fetched nothing', { fetchedByPartition: [] }, {}],
+    ['is a share group', {}, { type: 'share' }],
+    ['has offsets that the frame omits', {}, { omittedOffsets: 2 }],
+  ] as const)('shows nothing if it %s', (_, flow, state) => {
+    expect(shown(flow, state)).toEqual(['billing reads orders: 2/s', '1 member'])
+  })
+
+  it('is not blamed for the fetches of a group with the same client ID', () => {
+    expect(shown({}, {}, group('other', ['billing']))).toEqual([
+      'billing reads orders: 2/s no commit',
+      '2 members',
+    ])
+  })
+})
 
 describe('a service', () => {
   it('has the producers and consumers of one client ID', () => {
