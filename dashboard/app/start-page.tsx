@@ -10,6 +10,7 @@ import { Shell, type ShellProps } from './shell.tsx'
 import { useStream } from './state/stream.ts'
 import type { MessageDetail } from '../../platform/history/traffic.ts'
 import { useInspector } from './messages/use-inspector.tsx'
+import { useLocation } from './state/location.ts'
 import { request } from './state/requests.ts'
 import { liveActions } from './views/flow/actions/live-actions.ts'
 
@@ -44,7 +45,8 @@ export async function showDashboard(page: PageData, layout: Layout = Shell): Pro
 
 /** The page of a running cluster. */
 function LiveApp({ page, Layout }: LiveAppProps): JSX.Element {
-  const { connection, ...state } = useStream()
+  const showsMap = (useLocation().view || 'map') === 'map' && page.features?.hasMap === true
+  const { connection, ...state } = useStream(showsMap)
   const inspection = useInspector(state.frame, fetchDetail)
   const status = {
     connecting: <Badge>Connecting</Badge>,

@@ -56,9 +56,9 @@ async function serve(k: Cluster, setup: DashboardSetup): Promise<ControlServer> 
   const map = features.hasMap ? new ApplicationSource(components) : null
   const lag = new LagStatuses(components.client)
   // The first viewer starts the monitor, which needs a history by the time the groups are shown.
-  const frame = async (): Promise<Frame> => {
+  const frame = async (isOverview?: boolean): Promise<Frame> => {
     lag.start()
-    const sampled = markServiceTopics(components, await source.frame())
+    const sampled = markServiceTopics(components, await source.frame(isOverview))
     return (lessons ?? samples)?.amend(sampled) ?? sampled
   }
   const close = async (): Promise<void> => {

@@ -43,9 +43,10 @@ export class ClusterSource implements FrameSource {
   readonly #unfollow: readonly ((() => void) | undefined)[]
   /** A broker that is starting has no state to report yet. */
   readonly #statuses = new NodeReader(STATUS_TIMEOUT_MS, (broker: Broker) =>
-    broker.detailedStatus(this.#viewed).catch(() => null),
+    broker.detailedStatus(this.#isOverview ? null : this.#viewed).catch(() => null),
   )
   #viewed: readonly string[] = []
+  #isOverview = false
   #faults: readonly FaultState[] = []
   #faultsCheckedMs = -Infinity
   #viewerActions = 0
@@ -64,7 +65,8 @@ export class ClusterSource implements FrameSource {
     return systemMonotonicMs() - this.#startMs
   }
 
-  async frame(): Promise<Frame> {
+  async frame(isOverview = false): Promise<Frame> {
+    this.#isOverview = isOverview
     const { fleet, clock, cuts } = this.#cluster
     // Read first, so that the logs already have the records of these messages.
     await this.messages.collect()

@@ -74,7 +74,7 @@ function addPageHeaders(reply: FastifyReply): FastifyReply {
 }
 
 function addStream(app: FastifyInstance, stream: FrameStream): void {
-  app.get('/api/stream', { exposeHeadRoute: false }, (_, reply) => {
+  app.get('/api/stream', { exposeHeadRoute: false }, ({ query }, reply) => {
     if (stream.size >= MAX_STREAMS) {
       throw new KafketteError(
         'TOO_MANY_VIEWERS',
@@ -83,7 +83,7 @@ function addStream(app: FastifyInstance, stream: FrameStream): void {
     }
     reply.hijack()
     reply.raw.writeHead(200, { 'content-type': 'text/event-stream' })
-    stream.subscribe(reply.raw)
+    stream.subscribe(reply.raw, 'overview' in (query as object))
   })
 }
 

@@ -17,8 +17,11 @@ const BUSY_INTERVAL_MS = 2000
 /** What a dashboard shows. */
 export interface FrameSource {
   readonly feed: EventFeed
-  /** Samples the cluster. It must not reject, and must not wait long for an unresponsive node. */
-  frame(): Promise<Frame>
+  /**
+   * Samples the cluster. It must not reject, and must not wait long for an unresponsive node. An
+   * overview may omit the messages and the tails of the logs.
+   */
+  frame(isOverview?: boolean): Promise<Frame>
   /** Decodes a message of a frame. Null if it is no longer kept. */
   inspect?(message: number): MessageDetail | null
 }
@@ -40,6 +43,7 @@ const START: Position = { frame: EMPTY_FRAME, feedVersion: 0, isBusy: false }
 export class FrameStream {
   readonly #source: FrameSource
   readonly #subscribers = new Map<Writable, Position>()
+  readonly #overviews = new WeakSet<Writable>()
   #timer: ReturnType<typeof setTimeout> | undefined
   #isSampling = false
   #latest = START
@@ -55,7 +59,8 @@ export class FrameStream {
   }
 
   /** Sends the first frame at once. The subscription ends when `output` closes. */
-  subscribe(output: Writable): void {
+  subscribe(output: Writable, isOverview = false): void {
+    if (isOverview) this.#overviews.add(output)
     this.#subscribers.set(output, START)
     this.#busyUntilMs = 0
     output.once('close', () => {
@@ -71,9 +76,10 @@ export class FrameStream {
     const startMs = systemMonotonicMs()
     const hasEvents = this.#source.feed.version > this.#latest.feedVersion
     const isDue = hasEvents || startMs >= this.#busyUntilMs
-    if (isDue && [...this.#subscribers.keys()].some(isReady)) {
+    const outputs = [...this.#subscribers.keys()]
+    if (isDue && outputs.some(isReady)) {
       this.#isSampling = true
-      const frame = await this.#source.frame()
+      const frame = await this.#source.frame(outputs.every((each) => this.#overviews.has(each)))
       this.#isSampling = false
 
       const isBusy = growsFast(this.#latest.frame, frame)

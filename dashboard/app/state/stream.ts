@@ -13,9 +13,9 @@ interface StreamState extends Pick<Dashboard, 'frame' | 'feed' | 'lagHistory' | 
 
 /**
  * Follows the server's stream while the page is visible. Hidden tabs would cost the cluster CPU
- * time, and would use up the browser's six connections per host.
+ * time, and would use up the browser's six connections per host. An overview has no records.
  */
-export function useStream(): StreamState {
+export function useStream(isOverview: boolean): StreamState {
   const [state, setState] = useState<StreamState>(() => ({
     connection: 'connecting',
     frame: EMPTY_FRAME,
@@ -36,7 +36,7 @@ export function useStream(): StreamState {
 
       let frame = EMPTY_FRAME
       let feed: readonly FeedItem[] = []
-      source = new EventSource('api/stream')
+      source = new EventSource(isOverview ? 'api/stream?overview' : 'api/stream')
       source.onmessage = ({ data }: MessageEvent<string>) => {
         const message = JSON.parse(data) as StreamMessage
         frame = applyPatch(frame, message.patch)
@@ -57,7 +57,7 @@ export function useStream(): StreamState {
       document.removeEventListener('visibilitychange', connect)
       disconnect()
     }
-  }, [lagHistory])
+  }, [lagHistory, isOverview])
   return state
 }
 

@@ -104,9 +104,10 @@ function nodeSize(node: MapNode, isVertical: boolean): Size {
   }
 }
 
-function labelSize({ kind, errors, isRateShared }: Edge): Size {
+function labelSize({ kind, errors, isRateShared, uncommitted }: Edge): Size {
   const lines = { lookup: 0, produce: 1, fetch: 2, 'dead-letter': 3 }[kind] + Number(isRateShared)
-  return errors.length > 0 ? { width: 8, height: lines + 3 } : { width: 3.6, height: lines }
+  const size = uncommitted === 0 ? { width: 3.6, height: lines } : { width: 6, height: lines + 2 }
+  return errors.length > 0 ? { width: 8, height: size.height + 3 } : size
 }
 
 function splitShape(shape: Shape): Shape[] {

@@ -15,10 +15,13 @@ import { NodeDetails } from './node-details.tsx'
 import { hasProblem, NO_FILTER, visibleGraph, type MapFilter } from './visible-graph.ts'
 
 const LISTED_UNCONNECTED = 100
+/** Under load, a repaint takes CPU time from the brokers. */
+const BUSY_POLL_MS = 2000
 
 export function MapView(): JSX.Element {
-  const { frame } = useDashboard()
-  const { value: application, error } = usePolling<Application>('api/application')
+  const { frame, isBusy } = useDashboard()
+  const pollMs = isBusy === true ? BUSY_POLL_MS : undefined
+  const { value: application, error } = usePolling<Application>('api/application', pollMs)
   const hasFrame = frame.nodes.length > 0
 
   // Frames arrive more often than the traffic, but only the traffic renders the map again.
