@@ -322,9 +322,9 @@ function countFetched(
   if (counter === undefined || isDisconnected?.() === true) return
 
   let index = 0
-  for (const { topic, error, records } of results) {
+  for (const result of results) {
     const fetchOffset = requested[index]?.entry.fetchOffset ?? 0
-    if (error === ErrorCode.NONE) counter.onFetched(clientId ?? '', topic, records, fetchOffset)
+    if (result.error === ErrorCode.NONE) counter.onFetched(clientId ?? '', result, fetchOffset)
     index += 1
   }
 }

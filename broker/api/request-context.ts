@@ -152,7 +152,11 @@ export interface RequestContext {
 export interface RecordCounter {
   onAppended(clientId: string, request: ProduceRequest, results: readonly AppendResult[]): void
   /** Called for each partition that a consumer has read without an error. */
-  onFetched(clientId: string, topic: string, records: Buffer, fetchOffset: number): void
+  onFetched(
+    clientId: string,
+    result: { readonly topic: string; readonly partition: number; readonly records: Buffer },
+    fetchOffset: number,
+  ): void
 }
 
 /** Call once. Null sends no response (acks=0), and `close` closes the connection instead. */

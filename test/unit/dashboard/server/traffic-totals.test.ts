@@ -5,7 +5,7 @@ import { batch, marker } from '../../../support/broker/log-world.ts'
 
 function reportOf(count: number, sinceMs: number, untilMs: number) {
   const counter = new TrafficCounter()
-  counter.onFetched('billing', 'orders', batch({ count }), 0)
+  counter.onFetched('billing', { topic: 'orders', partition: 0, records: batch({ count }) }, 0)
   return { ...counter.takeReport(), sinceMs, untilMs }
 }
 
@@ -19,7 +19,11 @@ it('counts only the records that a consumer takes from a response', () => {
   for (const [index, offset] of [0n, 5n, 6n, 10n].entries()) batches[index]!.writeBigInt64BE(offset)
 
   const counter = new TrafficCounter()
-  counter.onFetched('billing', 'orders', Buffer.concat(batches).subarray(0, -1), 3)
+  counter.onFetched(
+    'billing',
+    { topic: 'orders', partition: 0, records: Buffer.concat(batches).subarray(0, -1) },
+    3,
+  )
   expect(counter.takeReport().flows).toMatchObject([{ records: 2 + 4 }])
   expect(counter.takeReport().flows).toEqual([])
 })
@@ -33,6 +37,18 @@ it("adds the brokers' recent rates, and keeps the total when they fall silent", 
 
   expect(totals.read(62_000, 0).flows).toMatchObject([{ records: 560, rate: 25 }])
   expect(totals.read(70_000, 0).flows).toMatchObject([{ records: 560, rate: 0 }])
+})
+
+it('totals the fetches of a partition across its leaders, apart from its write rate', () => {
+  const totals = new TrafficTotals()
+  const first = reportOf(3, 0, 1000)
+  totals.add(1, { ...first, flows: [{ ...first.flows[0]!, lastRecordMs: 7 }] })
+  totals.add(2, reportOf(4, 0, 1000))
+
+  expect(totals.read(1000, 0)).toMatchObject({
+    flows: [{ fetchedByPartition: [[0, 7]], firstRecordMs: 7 }],
+    partitionRates: [],
+  })
 })
 
 it('forgets a deleted topic, even if its traffic is reported later', () => {
@@ -49,7 +65,7 @@ it('bounds the number of flows, and says so', () => {
   const counter = new TrafficCounter()
   const records = batch()
   for (let index = 0; index < 6000; index += 1)
-    counter.onFetched(`job-${index}`, 'orders', records, 0)
+    counter.onFetched(`job-${index}`, { topic: 'orders', partition: 0, records }, 0)
   const report = counter.takeReport()
   const totals = new TrafficTotals()
   totals.add(1, report)
