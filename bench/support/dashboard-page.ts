@@ -80,7 +80,7 @@ export async function measurePage(
 
 /**
  * Returns a function that opens a view, or no page. Its result tells whether the view has drawn the
- * load, and a sampled Produce message has reached the page.
+ * load, and the sender of a sampled Produce request has reached the page.
  */
 export async function viewWatcher(
   page: Page,
@@ -89,7 +89,7 @@ export async function viewWatcher(
   await page.addInitScript(`window.hasProduce = false; window.EventSource = class extends EventSource {
     constructor(url) {
       super(url)
-      this.addEventListener('message', ({ data }) => (hasProduce ||= data.includes('"api":"Produce"')))
+      this.addEventListener('message', ({ data }) => (hasProduce ||= data.includes('"produces":["load"]')))
     }
   }`)
   return async (url) => {

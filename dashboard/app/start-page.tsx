@@ -45,8 +45,9 @@ export async function showDashboard(page: PageData, layout: Layout = Shell): Pro
 
 /** The page of a running cluster. */
 function LiveApp({ page, Layout }: LiveAppProps): JSX.Element {
-  const showsMap = (useLocation().view || 'map') === 'map' && page.features?.hasMap === true
-  const { connection, ...state } = useStream(showsMap)
+  const { view, id } = useLocation()
+  const showsMap = (view || 'map') === 'map' && page.features?.hasMap === true
+  const { connection, ...state } = useStream(showsMap && id === null)
   const inspection = useInspector(state.frame, fetchDetail)
   const status = {
     connecting: <Badge>Connecting</Badge>,

@@ -85,6 +85,10 @@ export interface PartitionState {
   readonly election?: { readonly leader: number; readonly isUnclean: boolean }
 }
 
+export function hasRecords({ replicas }: PartitionState): boolean {
+  return replicas.some(({ log }) => log !== null && log.end > log.start)
+}
+
 export interface ReplicaState {
   readonly broker: number
   /** Set unless the broker is running. Without a controller, it can stay the leader meanwhile. */

@@ -69,7 +69,7 @@ export class ClusterSource implements FrameSource {
     this.#isOverview = isOverview
     const { fleet, clock, cuts } = this.#cluster
     // Read first, so that the logs already have the records of these messages.
-    await this.messages.collect()
+    await this.messages.collect(isOverview)
     const nodes = await Promise.all(
       fleet.visibleNodes.map(async (broker) => ({
         id: broker.id,

@@ -2,7 +2,7 @@ import type { Writable } from 'node:stream'
 import { clearTimeout, setTimeout, systemMonotonicMs } from '../../src/real/system-timers.ts'
 import type { EventFeed } from '../frames/event-feed.ts'
 import { diffFrames, EMPTY_FRAME } from '../model/frame-patch.ts'
-import type { Frame } from '../model/frame.ts'
+import { hasRecords, type Frame } from '../model/frame.ts'
 import type { StreamMessage } from '../model/page-data.ts'
 import type { MessageDetail } from '../../platform/history/traffic.ts'
 
@@ -79,7 +79,8 @@ export class FrameStream {
     const outputs = [...this.#subscribers.keys()]
     if (isDue && outputs.some(isReady)) {
       this.#isSampling = true
-      const frame = await this.#source.frame(outputs.every((each) => this.#overviews.has(each)))
+      const isOverview = outputs.every((each) => this.#overviews.has(each))
+      const frame = await this.#source.frame(isOverview)
       this.#isSampling = false
 
       const isBusy = growsFast(this.#latest.frame, frame)
@@ -98,6 +99,14 @@ export class FrameStream {
     const messages = new Map<Position, string>()
     for (const [output, position] of this.#subscribers) {
       if (!isReady(output)) continue
+
+      if (latest.isBusy && this.#overviews.has(output)) {
+        const next = { ...latest, frame: keepOffsets(position.frame, latest.frame) }
+        output.write(this.#encode(position, next))
+        this.#subscribers.set(output, next)
+        continue
+      }
+
       const text = messages.get(position) ?? this.#encode(position, latest)
       messages.set(position, text)
       output.write(text)
@@ -113,6 +122,22 @@ export class FrameStream {
     }
     return `data: ${JSON.stringify(message)}\n\n`
   }
+}
+
+/** Under load every log changes in every frame, but an overview shows only whether it is empty. */
+function keepOffsets(sent: Frame, frame: Frame): Frame {
+  const partitions = frame.partitions.map((partition, index) => {
+    const old = sent.partitions[index]
+    const isSame =
+      old?.id === partition.id &&
+      old.leader === partition.leader &&
+      old.stall === partition.stall &&
+      old.isr.length === partition.isr.length &&
+      old.replicas.length === partition.replicas.length &&
+      hasRecords(old) === hasRecords(partition)
+    return isSame ? old : partition
+  })
+  return { ...frame, partitions }
 }
 
 function growsFast(before: Frame, after: Frame): boolean {

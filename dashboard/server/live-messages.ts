@@ -28,7 +28,7 @@ const MAX_CLIENTS = 200
 
 export interface SamplingNode {
   /** See `RequestTap.sampledMessages`. Null if the node cannot report. */
-  sampledMessages?(sinceMs: number): Promise<MessageSamples | null>
+  sampledMessages?(sinceMs: number, isOverview?: boolean): Promise<MessageSamples | null>
 }
 
 /** The parts of a frame that decide whether a response could arrive. */
@@ -47,6 +47,7 @@ export class LiveMessages {
   #shown: readonly { readonly sinceMs: number; readonly state: MessageState }[] = []
   #before: Obstacles = { nodes: [], cuts: [] }
   #lastId = 0
+  #isOverview = false
 
   /** `ignored` has the client IDs of a harness. The fixture's own client is never sampled. */
   constructor(nodes: () => readonly SamplingNode[], ignored: readonly Endpoint[] = []) {
@@ -55,7 +56,8 @@ export class LiveMessages {
   }
 
   /** Fetches the new samples. It does not wait long for an unresponsive broker. */
-  async collect(): Promise<void> {
+  async collect(isOverview = false): Promise<void> {
+    this.#isOverview = isOverview
     await Promise.all(this.#nodes().map((broker) => this.#reader.read(broker)))
   }
 
@@ -118,7 +120,8 @@ export class LiveMessages {
 
   async #read(broker: SamplingNode): Promise<null> {
     const sinceMs = Math.max(this.#readUntilMs.get(broker) ?? 0, systemMonotonicMs() - MAX_AGE_MS)
-    const samples = (await broker.sampledMessages?.(sinceMs).catch(() => null)) ?? null
+    const samples =
+      (await broker.sampledMessages?.(sinceMs, this.#isOverview).catch(() => null)) ?? null
     this.#failures.set(broker, samples?.failures ?? [])
     if (samples === null) return null
 

@@ -13,7 +13,8 @@ interface StreamState extends Pick<Dashboard, 'frame' | 'feed' | 'lagHistory' | 
 
 /**
  * Follows the server's stream while the page is visible. Hidden tabs would cost the cluster CPU
- * time, and would use up the browser's six connections per host. An overview has no records.
+ * time, and would use up the browser's six connections per host. An overview has no records
+ * or messages, and under load the offsets of its logs are out of date.
  */
 export function useStream(isOverview: boolean): StreamState {
   const [state, setState] = useState<StreamState>(() => ({

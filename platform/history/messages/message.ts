@@ -19,6 +19,8 @@ export interface MessageOptions {
   /** If set, the message is interpreted at once. Returns the partitions about which it has news. */
   readonly findChanges?: (facts: readonly Fact[], request: InterpretedRequest) => readonly string[]
   readonly topicNames: TopicNames
+  /** If false, a frame that is too large to keep is only summarized. */
+  readonly wantsDetail: boolean
 }
 
 /** The fields of a `MessageState` that its bytes do not determine. */
@@ -38,7 +40,7 @@ export class Message {
   #summary: Summary | null = null
   #detail: MessageDetail | null = null
 
-  constructor({ header, frame, request, findChanges, topicNames }: MessageOptions) {
+  constructor({ header, frame, request, findChanges, topicNames, wantsDetail }: MessageOptions) {
     this.header = header
     this.request = request
     this.#topicNames = topicNames
@@ -52,7 +54,8 @@ export class Message {
     }
     if (isKept) return
 
-    this.#detail = this.detail()
+    this.#summary = this.summary
+    if (wantsDetail) this.#detail = this.detail()
     const own = this.#interpreted
     this.#interpreted = own && { ...own, facts: own.facts.map(withoutBytes) }
     this.#frame = null
@@ -60,6 +63,10 @@ export class Message {
 
   get summary(): Summary {
     return (this.#summary ??= this.#summarize() ?? summarizeMalformed(this.header.api.name))
+  }
+
+  get hasDetail(): boolean {
+    return this.#detail !== null || this.#frame !== null
   }
 
   detail(): MessageDetail {

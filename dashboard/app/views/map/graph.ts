@@ -1,6 +1,11 @@
 import type { ClientError } from '../../../../platform/history/traffic-counts.ts'
 import type { Application, Flow } from '../../../model/application.ts'
-import type { Frame, GroupState, PartitionState } from '../../../model/frame.ts'
+import {
+  hasRecords,
+  type Frame,
+  type GroupState,
+  type PartitionState,
+} from '../../../model/frame.ts'
 import { connectorService, ServiceIndex, topicOf, type Service } from './services.ts'
 import { countUncommitted, isCommitOverdue } from './uncommitted.ts'
 
@@ -155,10 +160,9 @@ class GraphBuilder {
       if (!this.#exists(topic)) continue
 
       const edge = this.#addEdge('fetch', service, topic)
-      for (const { id, replicas } of edge.topic.partitions) {
-        edge.lag = (edge.lag ?? 0) + (lagOf.get(id) ?? 0)
-        edge.isLagPartial ||=
-          !lagOf.has(id) && replicas.some(({ log }) => log !== null && log.end > log.start)
+      for (const partition of edge.topic.partitions) {
+        edge.lag = (edge.lag ?? 0) + (lagOf.get(partition.id) ?? 0)
+        edge.isLagPartial ||= !lagOf.has(partition.id) && hasRecords(partition)
       }
     }
   }

@@ -55,6 +55,33 @@ it('queues nothing for a stalled browser, which catches up with one message', as
   await expect.poll(() => stream.size).toBe(0)
 })
 
+it('sends a busy overview the health of a partition, but not its moving offsets', async () => {
+  const feed = new EventFeed()
+  const states = [{ end: 10_000 }, { end: 20_000 }, { end: 30_000, stall: 'No leader' }]
+  const asked: unknown[] = []
+  const changed: unknown[] = []
+  const frame = async (isOverview?: boolean) => {
+    const { end, stall } = states[asked.push(isOverview) - 1]!
+    const replicas = [{ broker: 1, log: { start: 0, end } }]
+    const partitions = [{ id: 't-0', isr: [1], stall, replicas } as unknown as PartitionState]
+    return { ...EMPTY_FRAME, atMs: 1000 * asked.length, partitions }
+  }
+  const output = new Writable({
+    write(chunk: Buffer, _, done) {
+      const { patch } = JSON.parse(chunk.toString().slice('data: '.length)) as StreamMessage
+      changed.push(patch.lists.partitions?.changed[0])
+      feed.note(0, 'test', ['info', 'An event ends the pause of a busy stream'])
+      done()
+      if (changed.length === states.length) output.destroy()
+    },
+  })
+
+  new FrameStream({ feed, frame }).subscribe(output, true)
+  await once(output, 'close')
+  expect(asked).toEqual([true, true, true])
+  expect(changed).toMatchObject([{ id: 't-0' }, undefined, { stall: 'No leader' }])
+})
+
 it('says that the cluster is busy only while its logs grow fast', async () => {
   const feed = new EventFeed()
   const ends = [100, 10_000, 10_100]
