@@ -13,11 +13,13 @@
 // 1.5 s at the full rate. ROUNDS pairs alternate their order. The processes are replaced after three
 // pairs, and their first pair is also a warm-up.
 //
+// map: Runs only one comparison of `throughput`: the map, with 1,000 partitions.
+//
 // search: Searches 1,000,000 records in six partitions ROUNDS times, with the requests that the page
 // sends. They have UUID keys and values of 200 bytes, and only the oldest matches. Meanwhile a producer
 // times single writes to the same broker, and samples its resident memory without mapped files.
 //
-//   npm run bench dashboard [page|throughput|search] [ROUNDS]
+//   npm run bench dashboard [page|throughput|map|search] [ROUNDS]
 //
 // ROUNDS is 9 by default.
 import { fileURLToPath } from 'node:url'
@@ -30,8 +32,8 @@ import { positiveInteger } from './support/options.ts'
 import { comparePairs } from './support/paired-starts.ts'
 
 const [part, rounds = '9'] = process.argv.slice(3)
-if (part !== undefined && !['page', 'throughput', 'search'].includes(part)) {
-  throw new Error(`Expected "page", "throughput" or "search", not "${part}"`)
+if (part !== undefined && !['page', 'throughput', 'map', 'search'].includes(part)) {
+  throw new Error(`Expected "page", "throughput", "map" or "search", not "${part}"`)
 }
 const runs = (name: string): boolean => (part ?? name) === name
 
@@ -41,10 +43,14 @@ if (runs('search'))
 
 await using browser = await launchChromium()
 if (runs('page')) console.table(await measurePage(browser, positiveInteger(rounds)))
-for (const view of runs('throughput') ? (['map', 'flow'] as const) : []) {
+
+const method = { pairsPerStart: 3, slices: 1, ...(part === 'map' && { partitions: 1000 }) }
+for (const view of ['map', 'flow'] as const) {
+  if (!runs('throughput') && part !== view) continue
+
   console.log(`With the ${view} view open:`)
   await using page = await browser.newPage({ viewport: VIEWPORT })
   const watch = await viewWatcher(page, view)
   const sides = { plain: { flags: [], watch }, changed: { flags: ['--dashboard'], watch } }
-  console.table(await comparePairs(sides, positiveInteger(rounds), { pairsPerStart: 3, slices: 1 }))
+  console.table(await comparePairs(sides, positiveInteger(rounds), method))
 }

@@ -49,6 +49,8 @@ interface Method {
   readonly pairsPerStart: number
   /** The runs of a pair are interleaved in this many slices, so that a slow second affects both. */
   readonly slices: number
+  /** Runs only the cases with this many partitions. */
+  readonly partitions?: number
 }
 
 interface Server extends AsyncDisposable {
@@ -67,6 +69,8 @@ export async function comparePairs(
   await using generator = new Generator(new AbortController().signal)
   const table: Record<string, Figures> = {}
   for (const [name, load] of Object.entries(CASES)) {
+    if (load.partitions !== (method.partitions ?? load.partitions)) continue
+
     const runs: Pair[] = []
     for (let start = 0; runs.length < pairs; start += 1) {
       const pairsPerStart = Math.min(method.pairsPerStart, pairs - runs.length)
