@@ -1,10 +1,10 @@
 import { isMessageSet, readBatchHeader } from '../../../src/wire/batch-header.ts'
 import { upConvert } from '../../../src/wire/message-conversion.ts'
-import { readRecords } from '../../../src/wire/record-batch.ts'
 import { digestBatch, type BatchDigests } from '../../../src/wire/record-digests.ts'
 import type { RecordContent } from '../entries.ts'
 import type { BatchSummary, Sent, SentBatch } from '../facts.ts'
 import { attempt } from './attempt.ts'
+import { recordsOf } from './batches.ts'
 import { headerTexts } from './record-text.ts'
 
 /** Reads the header of a producer's batch. Null if it is malformed, so that a broker rejects it. */
@@ -28,9 +28,10 @@ export function readSentBatch(sent: Buffer): (BatchSummary & Pick<Sent, 'bytes' 
 
 /** Empty if they are malformed. */
 export function decodeSent(bytes: Buffer | null): readonly RecordContent[] {
-  const records = (bytes && attempt(() => readRecords(bytes, 0))) ?? []
+  const records =
+    bytes && attempt(() => [...recordsOf({ bytes, header: readBatchHeader(bytes, 0) })])
 
-  return records.map(({ key, value, headers }) => ({
+  return (records ?? []).map(({ key, value, headers }) => ({
     keyBytes: key,
     bytes: value,
     headers: headerTexts(headers),
