@@ -168,8 +168,8 @@ export interface TransactionFault extends Omit<FaultTiming, 'for'> {
 export interface CompactionFault extends Omit<FaultTiming, 'for'> {
   readonly fault: 'compaction'
   /**
-   * Omits the responses on which the client is known to crash or stall, unless the topic is already
-   * compacted. The run has a warning instead. Default false.
+   * Unless the topic is already compacted, skips an `optional` fault, and otherwise omits the responses
+   * on which the client is known to crash or stall. The report says so. Default false.
    */
   readonly lenient?: boolean
 }

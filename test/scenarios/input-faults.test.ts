@@ -1,4 +1,6 @@
 // Tests that the faults of schedule 3 reach the application, and that a correct one survives them.
+import { once } from 'node:events'
+import { Kafka } from 'kafkajs'
 import { describe, it } from 'vitest'
 import { realPorts } from '../../fixture/launch/real-ports.ts'
 import { productionFaults, runScenario } from '../../scenarios/chaos/index.ts'
@@ -139,6 +141,42 @@ describe.concurrent('a correct application', () => {
 })
 
 describe.concurrent('a consumer', () => {
+  it('gets no compaction by default if its input is not compacted', async ({ expect }) => {
+    const { verdict, faults } = await run([
+      { fault: 'compaction', lenient: true, optional: true },
+      { fault: 'backlog', records: 90 },
+    ])
+
+    expect(verdict).toBe('pass')
+    expect(faults[0]?.missed).toContain('the input is not compacted')
+  })
+
+  it('that stalls at a gap is reported with its Fetch loop', async ({ expect }) => {
+    const app: AppFunction = async ({ cluster, signal }) => {
+      const kafka = new Kafka({ brokers: cluster.bootstrapServers.split(','), logLevel: 0 })
+      const producer = kafka.producer()
+      const consumer = kafka.consumer({ groupId: 'billing', maxWaitTimeInMs: 50 })
+      await Promise.all([producer.connect(), consumer.connect()])
+      await consumer.subscribe({ topic: 'orders', fromBeginning: true })
+      await consumer.run({
+        eachMessage: async ({ message: { key, value } }) => {
+          await producer.send({ topic: 'invoices', messages: [{ key, value }] })
+        },
+      })
+
+      if (!signal.aborted) await once(signal, 'abort')
+      await consumer.disconnect()
+      await producer.disconnect()
+    }
+    const { violation, stall } = await run(only('compaction'), { app, timeout: '10s' })
+
+    expect(violation).toMatchObject({ cause: 'fetch-loop', pointsAtLibrary: true })
+    expect(stall?.partitions).toMatchObject([
+      { partition: 0, pattern: 'refetching' },
+      { partition: 2, pattern: 'refetching' },
+    ])
+  })
+
   it('with read_uncommitted gets no aborted records by default', async ({ expect }) => {
     const fault = 'transactional-input'
     const result = await run([{ fault }, { fault, aborts: true, lenient: true, optional: true }], {

@@ -99,7 +99,7 @@ export async function passCommittedOffset(
 
 export async function compactInput(
   options: InjectorOptions,
-  { lenient = false }: CompactionFault,
+  { lenient = false, optional = false }: CompactionFault,
   firing: Firing,
 ): Promise<string | null> {
   const { configs } = options.environment.cluster.admin
@@ -127,6 +127,7 @@ export async function compactInput(
   const isStrict = !lenient || wasCompacted
   const keepsEmpty = isStrict || !(await warnOfDefect(options, 'empty-batches'))
   const endsInGaps = isStrict || !(await warnOfDefect(options, 'trailing-gaps'))
+  if (!isStrict && optional) return 'the input is not compacted; --faults compaction tests it'
   if (!keepsEmpty || !endsInGaps) {
     const message =
       "the client's known defect with compaction, because the input is not compacted; --faults compaction tests it"
