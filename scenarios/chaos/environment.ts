@@ -16,7 +16,9 @@ import { ConfigError } from '../../src/base/errors.ts'
 import { topicPartitionKey } from '../../src/base/topic-partition.ts'
 import { ClientWatch } from './faults/client-watch.ts'
 import { SASL_SESSION_MS, wrapSeed } from './limits.ts'
-import type { Item } from './record-id.ts'
+import type { ProduceEntry } from '../../platform/history/entries.ts'
+import { loadSchemas } from './watch/record-decoding.ts'
+import type { Decode, Item } from './record-id.ts'
 import type { GroupReading, MemberReading } from './history/reading.ts'
 import type { Scenario, ScheduledFault } from './scenario.ts'
 import {
@@ -152,6 +154,14 @@ export class RunEnvironment {
     const cluster = alias === undefined ? this.cluster : this.clusterNamed(alias)
     const exists = (await cluster.admin.listTopics()).some(({ name }) => name === topic)
     return exists ? held.read(cluster, topic, timeoutMs) : []
+  }
+
+  /** Returns null without a registry. */
+  loadSchemas(topic: string, sends: readonly ProduceEntry[]): Promise<Decode> | null {
+    if (!('SCHEMA_REGISTRY_URL' in this.cluster.env)) return null
+
+    const records = sends.flatMap((send) => send.records)
+    return loadSchemas(this.cluster.registry, topic, records)
   }
 
   /** Whether all running brokers are registered and in sync, and all others are fenced. */

@@ -10,6 +10,9 @@ import type { RecordMatch } from './scenario.ts'
 /** An input or an output. Outside Kafka, `topic` names its source or sink, and `partition` is -1. */
 export interface Item extends RecordContent, RecordPosition {}
 
+/** Replaces the parts of a record that have a schema by their JSON. */
+export type Decode = <Content extends RecordContent>(record: Content) => Content
+
 const SHOWN_LENGTH = 60
 const SCHEMA_MAGIC_BYTE = 0
 

@@ -1,5 +1,5 @@
 // Everything that a run has observed. The verdict and the diagnosis are functions of this data.
-import type { Item } from '../record-id.ts'
+import type { Decode, Item } from '../record-id.ts'
 import type { RecordPosition } from '../report.ts'
 import type { Evidence } from './evidence.ts'
 import type { FaultRecord } from './fault-record.ts'
@@ -28,6 +28,8 @@ export interface Contents {
   readonly outputs: readonly (readonly Item[])[]
   /** What the application wrote to topics that no target covers. */
   readonly others: readonly Item[]
+  /** With a registry: by topic, the decoder for the records of the Produce requests. */
+  readonly decoders?: ReadonlyMap<string, Decode | null>
 }
 
 /** A record that a fault wrote in addition to the input. */

@@ -14,10 +14,11 @@ import { fetchesOf } from '../../../platform/history/entries.ts'
 import type { ExtraRecord } from '../history/history.ts'
 import { hasFired, reportOf } from '../history/fault-record.ts'
 import { blameLibrary } from '../history/clients.ts'
-import { circumstancesOf, findOvertakenMs, SAMPLE_RECORDS } from './loss-circumstances.ts'
+import { circumstancesOf, findOvertakenMs } from './loss-circumstances.ts'
 import type { Run } from './rules.ts'
-import { EvidenceIndex, type RecordHistory } from './record-history.ts'
+import { SAMPLE_RECORDS, type RecordHistory } from './record-history.ts'
 import { REMEDIES, SHARE_REMEDIES } from './remedies.ts'
+import { findStage, type Stage } from './stage.ts'
 import { FaultHistory, shorten, type TimelineOptions } from './timeline.ts'
 import { findWrongStep } from './wrong-step.ts'
 import { quote } from '../record-id.ts'
@@ -39,7 +40,9 @@ const DISCARDING_CAUSES = new Set<Cause>([
 export function explainDelivery(delivery: Delivery, run: Run): Violation | null {
   const kind = definiteViolation(delivery) ?? (delivery.lost.length > 0 ? 'lost' : null)
   if (kind === null && delivery.wrong.length === 0) return null
-  return new Explanation(delivery, run).of(kind ?? 'wrong-value')
+
+  const stage = findStage(kind ?? 'wrong-value', delivery, run)
+  return new Explanation(delivery, run, stage).of(kind ?? 'wrong-value')
 }
 
 /** A violation that concerns no single record. Its timeline lists the faults. */
@@ -55,14 +58,14 @@ export function plainViolation(
 class Explanation {
   readonly #delivery: Delivery
   readonly #run: Run
-  readonly #index: EvidenceIndex
+  readonly #stage: Stage
   readonly #faults: FaultHistory
 
-  constructor(delivery: Delivery, run: Run) {
+  constructor(delivery: Delivery, run: Run, stage: Stage) {
     this.#delivery = delivery
     this.#run = run
     this.#faults = new FaultHistory(run.events, run.faults)
-    this.#index = new EvidenceIndex(run.events, delivery.target)
+    this.#stage = stage
   }
 
   of(kind: ViolationKind): Violation {
@@ -105,9 +108,10 @@ class Explanation {
     const isConnect = this.#run.app === 'connectors'
     const { id, input, outputs } = record
     const histories = new Map([record, ...others].map((each) => [each.id, this.#historyOf(each)]))
-    const acceptedMs = contents.acceptedMs.get(id)
+    const staged = this.#inStage(record).input
+    const acceptedMs = staged === input ? contents.acceptedMs.get(id) : undefined
     const text = `${isConnect ? 'The source system' : 'The service'} accepts record ${quote(id)}`
-    const found = this.#faults.timelineOf(this.#index.describe(histories), {
+    const found = this.#faults.timelineOf(this.#stage.index.describe(histories), {
       culprit: EXTRA_CAUSES.has(diagnosis[0]) ? this.#extraOf(input)?.fault : undefined,
       accepted: acceptedMs === undefined ? undefined : { atMs: acceptedMs, text },
       ...(kind === 'lost' && {
@@ -118,13 +122,14 @@ class Explanation {
 
     const accepted = isConnect ? 'written to the source system' : 'accepted by the service'
     const origin = input.partition < 0 ? accepted : describePosition(input)
+    const stage = `\nThe timeline follows the stage that reads it from ${describePosition(staged)}`
     return {
       kind,
-      summary: `Record ${quote(id)} (${origin}) ${problem}`,
+      summary: `Record ${quote(id)} (${origin}) ${problem}${staged === input ? '' : stage}`,
       record: { id, input: positionOf(input), outputs: outputs.map(positionOf) },
       count,
       ...(found.timeline.length > 0 ? found : actionsOf(this.#run)),
-      ...causesOf(hasRequests && this.#index.isReadable ? diagnosis : ['unknown'], this.#run),
+      ...causesOf(hasRequests && this.#stage.index.isReadable ? diagnosis : ['unknown'], this.#run),
     }
   }
 
@@ -202,15 +207,20 @@ class Explanation {
   }
 
   #explainLoss(): Violation {
-    const { lost, target } = this.#delivery
-    const whyLost = (record: Missing): Diagnosis =>
-      diagnose(LOST_RECORD, circumstancesOf(record, this.#delivery, this.#run, this.#index))
+    const { lost: all, target } = this.#delivery
+    const ids = new Set(this.#stage.lost.map(({ id }) => id))
+    const lost = all.filter(({ id }) => ids.has(id))
+    const whyLost = (record: Missing): Diagnosis => {
+      const overtakenMs = findOvertakenMs(record, target, this.#run)
+      const loss = circumstancesOf(this.#inStage(record), this.#stage, this.#run, overtakenMs)
+      return diagnose(LOST_RECORD, loss)
+    }
 
     // A record that reached a broker says more about the cause than those that were queued behind it.
     // If its cause is unknown, though, it may have been acknowledged after the output was read.
-    const sent = lost.filter(({ id }) => this.#index.wasSent(id)).slice(0, SAMPLE_RECORDS)
+    const sent = lost.filter(({ id }) => this.#stage.index.wasSent(id)).slice(0, SAMPLE_RECORDS)
     const record = (sent.find((each) => whyLost(each)[0] !== 'unknown') ??
-      lost.find(({ id }) => !this.#index.wasSent(id)) ??
+      lost.find(({ id }) => !this.#stage.index.wasSent(id)) ??
       lost[0]) as Missing
     const [topic = ''] = record.missing
     const place = topic === target.place ? target.name : quote(topic)
@@ -218,12 +228,12 @@ class Explanation {
       record.outputs.length === 0
         ? `was lost: it is not in ${place}`
         : `lost ${record.missing.length} of the outputs that it had in the baseline, in ${place}`
-    const violation = this.#explain('lost', [record], problem, lost.length, whyLost(record))
+    const violation = this.#explain('lost', [record], problem, all.length, whyLost(record))
     const mayBeFiltered =
       violation.cause !== 'offset-reset' &&
-      !this.#index.wasSent(record.id) &&
+      !this.#stage.index.wasSent(record.id) &&
       target.model?.hasSeen?.(record.id) !== true &&
-      (target.model === null || lost.length === 1)
+      (target.model === null || all.length === 1)
     if (violation.remedy === null || !mayBeFiltered || this.#run.app === 'connectors')
       return violation
     const hint = target.model === null ? FILTER_HINT : RARE_FILTER_HINT
@@ -232,7 +242,13 @@ class Explanation {
 
   #historyOf(record: Delivered): RecordHistory {
     const extra = this.#extraOf(record.input)
-    return this.#index.historyOf(record, extra?.isAborted === true ? extra.item : undefined)
+    const aborted = extra?.isAborted === true ? extra.item : undefined
+    return this.#stage.index.historyOf(this.#inStage(record), aborted)
+  }
+
+  #inStage<Own extends Delivered>(record: Own): Own {
+    const records = 'missing' in record ? this.#stage.lost : this.#stage.delivered
+    return { ...record, ...records.find(({ id }) => id === record.id) }
   }
 
   #extraOf({ partition, offset }: RecordPosition): ExtraRecord | undefined {

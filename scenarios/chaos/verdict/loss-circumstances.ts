@@ -4,19 +4,19 @@ import type { Shutdown } from '../history/evidence.ts'
 import { listShutdowns } from '../history/processes.ts'
 import { routeKey } from './compare-contents.ts'
 import { findReordered, type Delivered, type Delivery, type Missing } from './delivery.ts'
-import type { EvidenceIndex } from './record-history.ts'
+import { SAMPLE_RECORDS } from './record-history.ts'
 import type { Run } from './rules.ts'
+import type { Stage } from './stage.ts'
 import { FaultHistory } from './timeline.ts'
 
-export const SAMPLE_RECORDS = 100
 /** How far from a lost record to look for others of the same `send` call. */
 const SIBLING_DISTANCE = 20
 
 export function circumstancesOf(
   record: Missing,
-  { target, delivered, lost }: Delivery,
+  { target, delivered, lost, index }: Stage,
   run: Run,
-  index: EvidenceIndex,
+  overtakenMs: number,
 ): Loss {
   const { events } = run
   const { input, missing } = record
@@ -37,7 +37,7 @@ export function circumstancesOf(
   const faults = new FaultHistory(events, run.faults)
   const isCulprit = (stop: Shutdown): boolean =>
     faults.hasFaultAt(stop.fromMs) ||
-    (findOvertakenMs(record, target, run) > stop.fromMs &&
+    (overtakenMs > stop.fromMs &&
       !history.produces.some(({ respondedMs = Infinity }) => respondedMs < stop.fromMs))
   const stops = listShutdowns(run).filter((it) => it.fromMs <= toMs && toMs <= it.toMs)
 
@@ -46,7 +46,7 @@ export function circumstancesOf(
   const lostIds = new Set(lost.map(({ id }) => id))
   // Without their keys, the inputs also show workers that keep the order of each key.
   const unkeyed = delivered
-    .filter(({ id }) => index.wasSentOnce(id))
+    .filter(({ id }) => index.copiesOf(id).length === 1)
     .map((each) => ({ ...each, input: { ...each.input, keyBytes: null } }))
 
   return {

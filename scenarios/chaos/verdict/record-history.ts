@@ -8,11 +8,18 @@ import {
   type RequestEntry,
   type ResetEntry,
 } from '../../../platform/history/entries.ts'
-import { quote } from '../record-id.ts'
+import type { History } from '../history/history.ts'
+import { quote, type Item } from '../record-id.ts'
 import type { RecordPosition } from '../report.ts'
 import type { Delivered, Missing } from './delivery.ts'
 import type { RecordRequests } from '../../../platform/causes/record-rule.ts'
 import type { Target } from './target.ts'
+
+/** How many records are examined to learn what the application usually does. */
+export const SAMPLE_RECORDS = 100
+
+/** A record in a Produce request. Its offset is valid only if the request has succeeded. */
+export type Copy = Item & { readonly send: ProduceEntry }
 
 export interface RecordHistory extends RecordRequests {
   /** In a simulation, the statements, file writes and HTTP calls that have its ID. */
@@ -22,34 +29,37 @@ export interface RecordHistory extends RecordRequests {
 /** An index of a run's evidence for one target. */
 export class EvidenceIndex {
   readonly #evidence: readonly Evidence[]
-  readonly #target: Target
-  readonly #produces = new Map<string, ProduceEntry[]>()
+  readonly #copies = new Map<string, Copy[]>()
   readonly #histories = new Map<Delivered, RecordHistory>()
+  /** False if the IDs cannot be read in the Produce requests, as with an unknown schema. */
+  readonly isReadable: boolean
 
-  constructor(evidence: readonly Evidence[], target: Target) {
-    this.#evidence = evidence
-    this.#target = target
-    for (const entry of evidence) {
-      if (entry.kind !== 'produce' || !target.covers(entry.topic)) continue
-      for (const id of entry.records.flatMap((record) => target.sentIds(record))) {
-        this.#produces.set(id, [...(this.#produces.get(id) ?? []), entry])
+  constructor(
+    { events, contents }: History,
+    target: Target,
+    isOwn = (send: ProduceEntry, _id: string): boolean => target.covers(send.topic),
+  ) {
+    const sends = events.filter((entry) => entry.kind === 'produce')
+    for (const send of sends) {
+      const { topic, partition, baseOffset, records } = send
+      for (const [index, sent] of records.entries()) {
+        const record = contents.decoders?.get(topic)?.(sent) ?? sent
+        const copy = { ...record, topic, partition, offset: baseOffset + index, send }
+        for (const id of target.sentIds(record).filter((each) => isOwn(send, each)))
+          this.#copies.set(id, [...this.copiesOf(id), copy])
       }
     }
+
+    this.#evidence = events
+    this.isReadable = this.#copies.size > 0 || !sends.some(({ topic }) => target.covers(topic))
   }
 
-  /** False if the IDs cannot be read in the Produce requests, as with a serialized field. */
-  get isReadable(): boolean {
-    const isOutput = (entry: Evidence): boolean =>
-      entry.kind === 'produce' && this.#target.covers(entry.topic)
-    return this.#produces.size > 0 || !this.#evidence.some(isOutput)
-  }
-
-  wasSentOnce(id: string): boolean {
-    return this.#produces.get(id)?.length === 1
+  copiesOf(id: string): readonly Copy[] {
+    return this.#copies.get(id) ?? []
   }
 
   wasSent(id: string): boolean {
-    return this.#produces.has(id)
+    return this.#copies.has(id)
   }
 
   /** For a record that has only some of its outputs, `missing` lists the topics of the others. */
@@ -69,7 +79,7 @@ export class EvidenceIndex {
           each.offset - baseOffset >= 0 &&
           each.offset - baseOffset < records.length,
       )
-    const produces = [...new Set(this.#produces.get(id))].filter(
+    const produces = [...new Set(this.copiesOf(id).map(({ send }) => send))].filter(
       (send) => missing === undefined || !isStored(send),
     )
     const commits = evidence
@@ -160,11 +170,11 @@ export class EvidenceIndex {
         return `Fetch returns ${record} from ${entry.topic}-${entry.partition} (${isolation})`
       }
       case 'produce': {
-        const index = entry.records.findIndex((each) => this.#target.sentIds(each).includes(id))
+        const copy = this.copiesOf(id).find(({ send }) => send === entry)
         const outcome =
           entry.acks === 0
             ? 'no response is expected'
-            : describeOutcome(entry, `appended at offset ${entry.baseOffset + index}`)
+            : describeOutcome(entry, `appended at offset ${copy?.offset}`)
         const target = `${entry.topic}-${entry.partition} on broker ${entry.broker}`
         return `Produce sends ${record} to ${target} (${producerSettings(entry)}): ${outcome}`
       }

@@ -6,7 +6,7 @@ import type { Recorder } from '../history/recorder.ts'
 import { findTopicRoles, matchesTopic } from '../history/topic-use.ts'
 import type { InputFeed } from '../input/input-feed.ts'
 import type { Source } from '../input/source.ts'
-import type { Item } from '../record-id.ts'
+import type { Decode, Item } from '../record-id.ts'
 import { compareContents, summarizeContents } from '../verdict/compare-contents.ts'
 import { describePosition } from '../verdict/delivery.ts'
 import { isCommitted, precedes } from '../verdict/findings.ts'
@@ -18,7 +18,7 @@ import type { Progress } from './progress.ts'
 import type { RunClock } from '../run-clock.ts'
 
 export interface ReaderOptions {
-  readonly environment: Pick<RunEnvironment, 'readGroups' | 'readOutput'>
+  readonly environment: Pick<RunEnvironment, 'readGroups' | 'readOutput' | 'loadSchemas'>
   readonly clock: RunClock
   readonly history: Recorder
   readonly rules: Rules
@@ -79,7 +79,7 @@ export class Reader {
     )
   }
 
-  async #readOutputs(): Promise<Pick<Contents, 'outputs' | 'others'>> {
+  async #readOutputs(): Promise<Pick<Contents, 'outputs' | 'others' | 'decoders'>> {
     const { environment, history, rules, outputs, source, timeoutMs } = this.#options
     const { targets, ignoreTopics, hasRequests } = rules
     const { written, internal, readBack } = findTopicRoles(history)
@@ -104,7 +104,12 @@ export class Reader {
       .filter((topic) => !readBack.has(topic) || targets.some((each) => each.isNew(topic)))
       .map((topic) => environment.readOutput(topic, undefined, timeoutMs, held))
 
-    return { outputs: compared, others: (await Promise.all(others)).flat() }
+    const read = { outputs: compared, others: (await Promise.all(others)).flat() }
+
+    const decoders = new Map<string, Decode | null>()
+    for (const [topic, sends] of Map.groupBy(eventsOf(history, 'produce'), (send) => send.topic))
+      decoders.set(topic, await environment.loadSchemas(topic, sends))
+    return { ...read, decoders }
   }
 
   /** A sink that the application itself serves ends with it, and keeps the rows that it last had. */

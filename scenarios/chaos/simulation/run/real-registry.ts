@@ -1,9 +1,10 @@
 import { startCluster, type Cluster, type ProduceOptions } from '../../../../fixture/index.ts'
-import { captureProduce, ReadRecord } from '../../../../fixture/internal.ts'
-import type { ConsumerRecord } from '../../../../src/client/index.ts'
+import { captureProduce } from '../../../../fixture/internal.ts'
+import type { RecordContent } from '../../../../platform/history/entries.ts'
 import type { InputRecord } from '../../input/input-records.ts'
-import { decodeItem, type Item } from '../../record-id.ts'
+import type { Decode } from '../../record-id.ts'
 import type { Scenario } from '../../scenario.ts'
+import { loadSchemas } from '../../watch/record-decoding.ts'
 
 const DEFAULT_PORT = 8081
 
@@ -46,27 +47,7 @@ export class RealRegistry {
     return captureProduce(this.#cluster, topic, records, schemas)()
   }
 
-  async decode(topic: string, items: readonly Item[]): Promise<readonly Item[]> {
-    const decoder = this.#cluster.registry.decoder(topic)
-    await decoder.load(items.map(recordOf))
-
-    return items.map((item) => ({
-      ...decodeItem(new ReadRecord(recordOf(item), decoder)),
-      headers: item.headers,
-    }))
-  }
-}
-
-function recordOf({ topic, partition, offset, keyBytes: key, bytes: value }: Item): ConsumerRecord {
-  return {
-    topic,
-    partition,
-    offset,
-    key,
-    value,
-    headers: [],
-    timestampMs: 0,
-    timestampType: 'CreateTime',
-    leaderEpoch: 0,
+  loadSchemas(topic: string, records: readonly RecordContent[]): Promise<Decode> {
+    return loadSchemas(this.#cluster.registry, topic, records)
   }
 }

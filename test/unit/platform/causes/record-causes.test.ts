@@ -377,7 +377,7 @@ describe('a reordering', () => {
 
   const pairOf = (steps: object[]) => {
     const history = historyOf(2, steps)
-    const index = new EvidenceIndex(history.events, RELAY)
+    const index = new EvidenceIndex(history, RELAY)
     const of = (id: number) =>
       index.historyOf({ id: `${id}`, input: history.contents.inputs[id]!, outputs: [] })
     return { late: of(0), early: of(1), sends: eventsOf(history, 'produce') }

@@ -2,7 +2,10 @@ import { describe, expect, it } from 'vitest'
 import * as conditions from '../../../../../platform/causes/lost-record.ts'
 import type { Contents } from '../../../../../scenarios/chaos/history/history.ts'
 import { compareContents } from '../../../../../scenarios/chaos/verdict/compare-contents.ts'
-import { circumstancesOf } from '../../../../../scenarios/chaos/verdict/loss-circumstances.ts'
+import {
+  circumstancesOf,
+  findOvertakenMs,
+} from '../../../../../scenarios/chaos/verdict/loss-circumstances.ts'
 import { EvidenceIndex } from '../../../../../scenarios/chaos/verdict/record-history.ts'
 import { Target } from '../../../../../scenarios/chaos/verdict/target.ts'
 import {
@@ -34,10 +37,15 @@ function contextOf(steps: object[], contents: Partial<Contents> = {}, target = R
   const history = historyOf(4, steps, contents)
   const run = { ...history, ...rulesOf(target) }
   const delivery = compareContents(history, rulesOf(target))[0]!
-  const index = new EvidenceIndex(history.events, target)
+  const index = new EvidenceIndex(history, target)
 
   const lost = delivery.lost.find(({ id }) => id === '1')!
-  const loss = circumstancesOf(lost, delivery, run, index)
+  const loss = circumstancesOf(
+    lost,
+    { ...delivery, index },
+    run,
+    findOvertakenMs(lost, target, run),
+  )
   return {
     hadElection: conditions.hadElection(loss),
     hadWriteErrors: conditions.hadWriteErrors(loss),

@@ -24,8 +24,9 @@ const RESET = { kind: 'reset', ...IN, offset: 1 }
 
 /** The indexes of the steps that are in the timeline of record 0. */
 function select(steps: object[], more = {}): number[] {
-  const { events } = historyOf(1, steps)
-  const index = new EvidenceIndex(events, RELAY)
+  const run = historyOf(1, steps)
+  const { events } = run
+  const index = new EvidenceIndex(run, RELAY)
   const history = index.historyOf({ id: '0', input: item(IN, 0, 0), outputs: [], ...more })
 
   const texts = index.describe(new Map([['0', history]]))
@@ -81,7 +82,7 @@ it.each<[string, boolean, object]>([
   ['a send to another topic', true, send([], { topic: 'audit' })],
   ['a fetch of the output', true, fetch(0, 0, OUT)],
 ])('requests with %s are readable: %s', (_, isReadable, step) => {
-  expect(new EvidenceIndex(historyOf(0, [step]).events, RELAY).isReadable).toBe(isReadable)
+  expect(new EvidenceIndex(historyOf(0, [step]), RELAY).isReadable).toBe(isReadable)
 })
 
 it.each<[string, object]>([
@@ -91,7 +92,7 @@ it.each<[string, object]>([
   ['rejected with NOT_LEADER_OR_FOLLOWER', send(0, NOT_LEADER)],
   ['but the response is lost', send(0, { isDelivered: false })],
 ])('describes a request with "%s"', (text, step) => {
-  const index = new EvidenceIndex(historyOf(1, [step]).events, RELAY)
+  const index = new EvidenceIndex(historyOf(1, [step]), RELAY)
   const history = index.historyOf({ id: '0', input: item(IN, 0, 0), outputs: [] })
 
   expect([...index.describe(new Map([['0', history]])).values()].join()).toContain(text)
