@@ -152,7 +152,7 @@ export class EvidenceIndex {
         texts.set(entry, this.#describe(entry, `the aborted copy of record ${quote(id)}`, id))
       }
       for (const entry of requests) {
-        const site = 'site' in entry ? ` [${entry.site}]` : ''
+        const site = entry.kind !== 'fetch' && entry.site !== undefined ? ` [${entry.site}]` : ''
         if (!texts.has(entry))
           texts.set(entry, this.#describe(entry, `record ${quote(id)}`, id) + site)
       }

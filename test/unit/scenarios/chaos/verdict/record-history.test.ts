@@ -97,3 +97,13 @@ it.each<[string, object]>([
 
   expect([...index.describe(new Map([['0', history]])).values()].join()).toContain(text)
 })
+
+it.each([
+  ['billing.ts:41', /offset 0 \[billing.ts:41\]$/],
+  [undefined, /offset 0$/],
+])('names the line of a request only if it is known: %s', (site, text) => {
+  const index = new EvidenceIndex(historyOf(1, [send(0, { site })]), RELAY)
+  const history = index.historyOf({ id: '0', input: item(IN, 0, 0), outputs: [] })
+
+  expect([...index.describe(new Map([['0', history]])).values()].join()).toMatch(text)
+})
