@@ -5,7 +5,8 @@ import { realPorts } from '../../fixture/launch/real-ports.ts'
 import { runScenario, type AppFunction } from '../../scenarios/chaos/index.ts'
 import { createClient } from '../../src/client/index.ts'
 
-const valueSchema = { type: 'record', name: 'Invoice', fields: [{ name: 'id', type: 'long' }] }
+const schema = { type: 'record', name: 'Invoice', fields: [{ name: 'id', type: 'long' }] }
+const valueSchema = { schema }
 
 const app: AppFunction = async ({ cluster, signal }) => {
   const client = createClient({ bootstrapServers: cluster.bootstrapServers, ports: realPorts() })

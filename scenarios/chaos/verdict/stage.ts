@@ -86,7 +86,7 @@ class Route {
   /** A broker can append a batch without saying so, and then append its retry too. */
   mayBeTwiceIn(id: string, topic: string): boolean {
     const unconfirmed = this.#sendsOf(id, topic)
-      .filter((send) => send.producerId < 0 && send.baseOffset < 0)
+      .filter((send) => send.producerId < 0 && !hasOffset(send))
       .filter((send) => mayBeAppended(send) && send.error !== 'NOT_LEADER_OR_FOLLOWER')
     return new Set(this.copiesOf(id, topic).map(describePosition)).size + unconfirmed.length > 1
   }
@@ -149,7 +149,7 @@ class Route {
   }
 
   #isStored(send: ProduceEntry): boolean {
-    const isStored = this.#stored.get(send) ?? (send.baseOffset >= 0 && !this.#wasUndone(send))
+    const isStored = this.#stored.get(send) ?? (hasOffset(send) && !this.#wasUndone(send))
     this.#stored.set(send, isStored)
     return isStored
   }
@@ -164,6 +164,11 @@ class Route {
 
     return eventsOf(later, 'produce')
       .filter((each) => isSamePartition(each, send))
-      .some(({ baseOffset }) => baseOffset >= 0 && baseOffset <= send.baseOffset)
+      .some((each) => hasOffset(each) && each.baseOffset <= send.baseOffset)
   }
+}
+
+/** The response with an injected error has the base offset 0. */
+function hasOffset({ error, baseOffset }: ProduceEntry): boolean {
+  return error === 'NONE' && baseOffset >= 0
 }

@@ -20,6 +20,7 @@ const chain = (id: number, ...topics: string[]) =>
 /** Each topic counts its own offsets. A send with `reuses` follows a truncation. */
 function explain(steps: object[], target = RELAY, inputs = 2) {
   const run = runOf(historyOf(inputs, steps))
+  for (const each of eventsOf(run, 'produce')) each.baseOffset = 0
   const sends = eventsOf(run, 'produce').filter(({ error }) => error === 'NONE')
   for (const inTopic of Map.groupBy(sends, ({ topic }) => topic).values())
     inTopic.forEach((each, index) => (each.baseOffset = index - Number('reuses' in each)))
