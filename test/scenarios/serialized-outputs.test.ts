@@ -37,7 +37,7 @@ it('explains the loss of an Avro output', async () => {
       app,
       input: 'orders',
       faults: [{ fault: 'error', api: 'Produce', error: 'INVALID_RECORD' }],
-      expect: { output: 'invoices', guarantee: 'at-least-once' },
+      expect: { output: 'invoices', guarantee: 'at-least-once', outputMatch: 'json:id' },
     },
     { shrink: 0 },
   )

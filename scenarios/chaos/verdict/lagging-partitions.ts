@@ -30,12 +30,26 @@ export interface StallEvidence {
 export function findLaggingPartitions(stall: StallEvidence): readonly LaggingPartition[] {
   const reading = eventsOf(stall, 'reading').at(-1)
 
-  return endsOf(stall).flatMap((end) => {
+  const lagging = endsOf(stall).flatMap((end) => {
     const groups = groupsOf(reading?.groups ?? [], end.topic)
     return (groups.length > 0 ? groups : [undefined]).flatMap(
       (group) => examine(stall, end, group) ?? [],
     )
   })
+
+  // The input continues during a stall, so a healthy partition may have records in flight too.
+  const stuck = lagging.filter((each) => !isAdvancing(stall, each))
+  return stuck.length > 0 ? stuck : lagging
+}
+
+/** Whether its committed offset has risen recently, and all the records before it have their outputs. */
+function isAdvancing(stall: StallEvidence, lag: LaggingPartition): boolean {
+  const committed = lag.committedOffset ?? 0
+  const isSkipped = stall.missing.some((it) => isSamePartition(it, lag) && it.offset < committed)
+  const first = eventsOf(stall, 'commit')
+    .filter((each) => isSamePartition(each, lag) && each.group === lag.group)
+    .find(({ offset }) => offset === committed)
+  return stall.crashes.length === 0 && !isSkipped && (first?.atMs ?? -Infinity) > stall.recentMs
 }
 
 /** The offset after the last record of each input partition and intermediate partition. */

@@ -105,6 +105,17 @@ it('lists partitions in order, without the input of a workload', () => {
   expect(find([{ ...LAG, ends }]).map(({ partition }) => partition)).toEqual([0, 1])
 })
 
+it('omits a partition that still advances while another is stuck', () => {
+  const steps = [fetch(0, 4), commit(2), commit(2)]
+  const both = [steps, { ...LAG, ends: new Map([...LAG.ends, [1, 5]]) }]
+  const listed = (...args: Parameters<typeof find>) => find(...args).map((each) => each.partition)
+
+  expect(listed(both)).toEqual([1])
+  expect(listed(both, { recentMs: 15 })).toEqual([0, 1])
+  expect(listed(both, { missing: [{ ...IN, offset: 1 }] })).toEqual([0, 1])
+  expect(listed([steps, LAG])).toEqual([0])
+})
+
 describe('in a crash loop', () => {
   it('the highest known offset is the end', () => {
     expect(
