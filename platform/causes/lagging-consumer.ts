@@ -4,9 +4,14 @@ import { fits, type Condition, type Rule } from './rule.ts'
 
 /** This many equal responses in a row are a loop. */
 export const LOOP = 3
-const REBALANCING = ['PreparingRebalance', 'CompletingRebalance', 'Assigning', 'Reconciling']
+const REBALANCING = new Set([
+  'PreparingRebalance',
+  'CompletingRebalance',
+  'Assigning',
+  'Reconciling',
+])
 /** A consumer cannot fetch until these have found its position. */
-const LOOKUPS = ['OffsetFetch', 'ListOffsets', 'OffsetForLeaderEpoch']
+const LOOKUPS = new Set(['OffsetFetch', 'ListOffsets', 'OffsetForLeaderEpoch'])
 
 export const LAG_PATTERNS = {
   'not-assigned': 'not assigned to any member',
@@ -51,13 +56,13 @@ const hasCommittedAll: When = (lag) => (lag.committedOffset ?? 0) >= lag.endOffs
 const hasFetchedAll: When = (lag) => fetchedOffsetOf(lag) >= lag.endOffset
 const keepsCrashing: When = ({ crashes }) => crashes !== undefined
 const hasRequestLoop: When = ({ ongoing = [] }) => ongoing.some(failsInLoop)
-const isRebalancing: When = ({ groupState = '' }) => REBALANCING.includes(groupState)
+const isRebalancing: When = ({ groupState = '' }) => REBALANCING.has(groupState)
 const isUnassigned: When = (lag) => lag.isUnassigned
 const isFetching: When = (lag) => ongoingFetchOf(lag) !== undefined
 const isRetrying: When = ({ lastRequest, ongoing = [] }) => ongoing.some((it) => it === lastRequest)
 
 const hasFailedLookup: When = ({ lastRequest: last }) =>
-  last?.isPending === false && LOOKUPS.includes(last.api) && (last.result ?? 'NONE') !== 'NONE'
+  last?.isPending === false && LOOKUPS.has(last.api) && (last.result ?? 'NONE') !== 'NONE'
 
 const hasUnprocessed: When = (lag) =>
   (lag.missing ?? []).some((at) => at >= (lag.committedOffset ?? 0) && at < fetchedOffsetOf(lag))

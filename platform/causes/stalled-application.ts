@@ -6,7 +6,7 @@ import { isFatal, type Cause } from './record-rule.ts'
 import type { Condition, Rule } from './rule.ts'
 
 /** A client recovers from these errors by itself, by refreshing its metadata. */
-const STALE_METADATA = ['NOT_LEADER_OR_FOLLOWER', 'FENCED_LEADER_EPOCH', 'NOT_COORDINATOR']
+const STALE_METADATA = new Set(['NOT_LEADER_OR_FOLLOWER', 'FENCED_LEADER_EPOCH', 'NOT_COORDINATOR'])
 
 /** Each offset is that of the next record, as in a commit. */
 export interface LaggingPartition {
@@ -100,7 +100,7 @@ const isStuckInLookup: When = (stall) =>
   having(stall, 'not-retried', 'not-fetched', 'request-loop').some(({ pattern, lastRequest }) => {
     if (pattern === 'not-retried') return !isFatal(lastRequest?.error)
     if (lastRequest?.api === 'OffsetForLeaderEpoch') return true
-    return pattern === 'request-loop' && STALE_METADATA.includes(lastRequest?.error ?? '')
+    return pattern === 'request-loop' && STALE_METADATA.has(lastRequest?.error ?? '')
   })
 
 export interface StallRule extends Rule<Stall, Cause> {

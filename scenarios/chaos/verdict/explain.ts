@@ -89,7 +89,7 @@ class Explanation {
       const { fetches, commits } = this.#historyOf(bad.record)
       const hadErrors = this.#faults
         .namesDuring(fetches[0]?.atMs ?? Infinity, commits.at(-1)?.atMs ?? Infinity)
-        .some((name) => OUTAGES.includes(name))
+        .some((name) => OUTAGES.has(name))
       return this.#explain(kind, [bad.record], problem, wrong.length, [
         hadErrors ? 'ignored-dependency-error' : 'unknown',
       ])

@@ -109,12 +109,12 @@ class Route {
     const viewAll = (records: readonly Delivered[]): Delivered[] =>
       records.flatMap(view).sort((a, b) => a.input.offset - b.input.offset)
 
-    const detours = this.topics.filter((topic) => !this.required.includes(topic))
+    const detours = new Set(this.topics.filter((topic) => !this.required.includes(topic)))
     const isOwn = (send: ProduceEntry, id: string): boolean => {
       const sends = this.#index.copiesOf(id).map((each) => each.send)
       const arrival = arrivalOf(id)?.send
       return (
-        (send.topic === to || detours.includes(send.topic) || target.isDeadLetter(send.topic)) &&
+        (send.topic === to || detours.has(send.topic) || target.isDeadLetter(send.topic)) &&
         (arrival === undefined || sends.indexOf(send) > sends.indexOf(arrival))
       )
     }

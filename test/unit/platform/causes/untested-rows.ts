@@ -5,6 +5,6 @@ export function untestedRows<Subject>(
   rows: readonly Rule<Subject>[],
   subjects: readonly Subject[],
 ): string[] {
-  const chosen = subjects.map((subject) => rows.find((row) => fits(row, subject)))
-  return rows.flatMap((row, index) => (chosen.includes(row) ? [] : `row ${index}: ${row.cause}`))
+  const chosen = new Set(subjects.map((subject) => rows.find((row) => fits(row, subject))))
+  return rows.flatMap((row, index) => (chosen.has(row) ? [] : `row ${index}: ${row.cause}`))
 }
