@@ -1,14 +1,15 @@
 // Lets a server that has no properties file configure itself as a container image would.
-import { lstatSync, writeFileSync } from 'node:fs'
+import { lstatSync } from 'node:fs'
 import { hostname } from 'node:os'
-import { Option } from 'commander'
 import { fileReaders } from '../fixture/compose/images/file-readers.ts'
 import { hasVariablesOf } from '../fixture/compose/images/identify.ts'
 import type { Environment, Note, ServiceDefinition } from '../fixture/compose/images/service.ts'
-import { messageOf } from '../src/base/errors.ts'
+import { ConfigError, messageOf } from '../src/base/errors.ts'
 import { colors } from '../src/real/colors.ts'
 import { printError } from './print-problem.ts'
 import { removeFile } from '../src/real/remove-files.ts'
+import { OutputOption } from './output-option.ts'
+import { writeOutput } from '../src/real/output-file.ts'
 
 export interface ReadyFlags {
   readonly readyFile?: string
@@ -30,8 +31,12 @@ export function printNotes(notes: readonly Note[], warn: (message: string) => vo
   }
 }
 
-export function readyFileOption(): Option {
-  return new Option('--ready-file <path>', 'create this file when ready, for a health check')
+export function readyFileOption(): OutputOption {
+  return new OutputOption(
+    '--ready-file <path>',
+    'create this file when ready, for a health check',
+    'ready',
+  )
 }
 
 /**
@@ -43,7 +48,7 @@ export function prepareReadyFile(path: string | null | undefined): () => void {
     try {
       if (typeof path === 'string') action(path)
     } catch (error) {
-      printError(`--ready-file: ${messageOf(error)}`)
+      printError(error instanceof ConfigError ? error.message : `--ready-file: ${messageOf(error)}`)
     }
   }
   // The path may be a pipe or a device.
@@ -53,7 +58,7 @@ export function prepareReadyFile(path: string | null | undefined): () => void {
   attempt(remove)
   return () =>
     attempt((file) => {
-      writeFileSync(file, '')
+      writeOutput('--ready-file', file, '')
       process.once('exit', () => attempt(remove))
     })
 }

@@ -6,6 +6,7 @@ import { VERSION } from './environment.ts'
 import { BriefHelpCommand } from './help/brief-help-command.ts'
 import { programHelp } from './help/brief-help.ts'
 import { HIDDEN, redactText } from '../src/base/redaction.ts'
+import { checkOutputFlags } from './output-option.ts'
 
 /** Commands that mirror Kafka's tools use Kafka's exit codes instead of these. */
 const FAILED = 1
@@ -44,6 +45,7 @@ export async function createProgram(wanted = ''): Promise<Command> {
     .showHelpAfterError('(run with --help for the options)')
     .exitOverride()
     .enablePositionalOptions()
+    .hook('preAction', (_, command) => checkOutputFlags(command))
   for (const [group, commands] of Object.entries(COMMANDS)) {
     for (const [name, load] of Object.entries(commands)) {
       if (isNeeded(name, wanted)) program.addCommand((await load()).helpGroup(group))

@@ -5,6 +5,7 @@ import { choiceOption, parseChoice } from '../log-flags.ts'
 import { setFileOption } from '../secret-input.ts'
 import { addSetting, duration, integer, list, size } from '../option-values.ts'
 import { collectFiles } from '../file-patterns.ts'
+import { OutputOption } from '../output-option.ts'
 
 const MIB = 1024 * 1024
 const MAX_BATCH_BYTES = 32 * MIB
@@ -37,7 +38,7 @@ export function commonOptions(runs: string): readonly Option[] {
     setFileOption().conflicts(EXTERNAL),
     option('--runs <count>', `measured runs per side (default: ${runs})`, integer(1, 1000)),
     new Option('--json', 'print JSON instead of tables'),
-    new Option('--html <file>', 'also write a page with charts'),
+    new OutputOption('--html <file>', 'also write a page with charts', 'page'),
     new Option(
       '--baseline <file...>',
       'exit with 1 if a figure is worse than in this output of --json, beyond the noise',

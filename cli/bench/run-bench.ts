@@ -1,5 +1,3 @@
-import { accessSync, constants, existsSync, statSync, writeFileSync } from 'node:fs'
-import { dirname } from 'node:path'
 import { Baseline } from '../../bench/baseline/baseline.ts'
 import {
   runFailoverBenchmark,
@@ -20,6 +18,7 @@ import { VERSION } from '../environment.ts'
 import { readSettings } from '../secret-input.ts'
 import { INTERRUPTED, listenForShutdown, REPEAT_GRACE_MS } from '../shutdown.ts'
 import { casesOf, type CaseFlags } from './cases.ts'
+import { checkWritable, writeOutput } from '../../src/real/output-file.ts'
 
 const EXIT_CODES = { pass: 0, regression: 1, inconclusive: 2 }
 
@@ -103,7 +102,7 @@ async function run(
   if (flags.kafkaHome !== undefined && flags.against === undefined) {
     throw new ConfigError('--kafka-home requires --against kafka')
   }
-  if (flags.html !== undefined) checkWritable(flags.html)
+  if (flags.html !== undefined) checkWritable('--html', flags.html)
   const baseline = baselineOf(flags)
   const runs = flags.runs ?? baseline?.runs ?? defaultRuns
   const progress = (line: string): void => void process.stderr.write(`${line}\n`)
@@ -170,21 +169,10 @@ function securityConfigs(flags: CommonFlags, warn: (line: string) => void): Prop
   return security
 }
 
-/** Fails before the benchmark rather than after it. */
-function checkWritable(file: string): void {
-  try {
-    const exists = existsSync(file)
-    if (file === '' || (exists && statSync(file).isDirectory())) throw new Error('it is not a file')
-    accessSync(exists ? file : `${dirname(file)}/`, constants.W_OK)
-  } catch (error) {
-    throw new ConfigError(`cannot write --html "${file}": ${messageOf(error)}`)
-  }
-}
-
 function writePage(file: string, page: string): void {
   try {
-    writeFileSync(file, page)
+    writeOutput('--html', file, page)
   } catch (error) {
-    throw new KafketteError('OUTPUT', `cannot write --html "${file}": ${messageOf(error)}`)
+    throw new KafketteError('OUTPUT', `cannot write ${messageOf(error)}`)
   }
 }

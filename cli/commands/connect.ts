@@ -3,6 +3,7 @@ import type { CheckFlags } from '../connect/run-check.ts'
 import { addSetting, collect, duration, single } from '../option-values.ts'
 import { javaPluginPathOption } from '../start/cluster-flags.ts'
 import { collectFiles } from '../file-patterns.ts'
+import { OutputOption } from '../output-option.ts'
 
 export function connectCommand(): Command {
   const check = new Command('check')
@@ -54,7 +55,11 @@ export function connectCommand(): Command {
       collect,
     )
     .option('--json', 'print the report as JSON')
-    .option('--junit <file>', 'also write the report as JUnit XML', single('--junit'))
+    .addOption(
+      new OutputOption('--junit <file>', 'also write the report as JUnit XML', 'junit').argParser(
+        single('--junit'),
+      ),
+    )
     .addHelpText('after', EXAMPLES)
     .exitOverride()
     .action(async (files: readonly string[], flags: CheckFlags) => {

@@ -1,9 +1,10 @@
-import { Command, InvalidArgumentError, Option } from 'commander'
+import { Command, InvalidArgumentError } from 'commander'
 import { DEFAULT_HTTP_HOST } from '../../src/base/http-options.ts'
 import type { DemoFlags } from '../demo/run-demo.ts'
 import { allowedHostOption, parseHost, parsePort } from '../http-flags.ts'
 import { tokenFileOption } from '../secret-input.ts'
 import { collectFiles } from '../file-patterns.ts'
+import { OutputOption } from '../output-option.ts'
 
 export function demoCommand(): Command {
   return new Command('demo')
@@ -15,7 +16,11 @@ export function demoCommand(): Command {
     )
     .option('--list', 'list the lessons')
     .addOption(
-      new Option('--html <file>', 'write a page that runs its own cluster in the browser, and exit')
+      new OutputOption(
+        '--html <file>',
+        'write a page that runs its own cluster in the browser, and exit',
+        'page',
+      )
         .argParser(parsePagePath)
         .conflicts(['list', 'port', 'host', 'allowedHost', 'tokenFile']),
     )

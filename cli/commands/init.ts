@@ -7,6 +7,7 @@ import {
   VARIABLES_HELP,
 } from '../scenario/app-flags.ts'
 import type { InitFlags } from '../scenario/run-init.ts'
+import { listInputs } from '../output-option.ts'
 
 const DEFAULT_FILE = 'kafkette.scenario.mjs'
 
@@ -31,7 +32,8 @@ export function initCommand(): Command {
       throw new ConfigError(`unexpected argument "${extra}"; put the command after "--"`)
     }
     // Imported lazily to keep --help and usage errors fast.
-    await (await import('../scenario/run-init.ts')).runInit(file, words, command.opts<InitFlags>())
+    const { runInit } = await import('../scenario/run-init.ts')
+    await runInit(file, words, command.opts<InitFlags>(), listInputs(command, words))
   })
 }
 

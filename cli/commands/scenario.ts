@@ -4,6 +4,7 @@ import { ConfigError, messageOf } from '../../src/base/errors.ts'
 import { setCallerLanguage } from '../../fixture/base/caller-language.ts'
 import { ignoreWarnings, KAFKAJS_WARNING } from '../ignore-warnings.ts'
 import { parseSeed, runOptions, viewOptions, type RunFlags } from '../scenario/run-flags.ts'
+import { OutputOption } from '../output-option.ts'
 
 type Flags = BuiltinFlags & Omit<RunFlags, 'seed'>
 
@@ -38,7 +39,13 @@ export function scenarioCommand(): Command {
       '--bootstrap-server <host:port>',
       'run the workload against an existing cluster, without broker faults',
     )
-    .option('--out <directory>', 'write verdict.json, history.jsonl and story.md to this directory')
+    .addOption(
+      new OutputOption(
+        '--out <directory>',
+        'write verdict.json, history.jsonl and story.md to this directory',
+        { 'verdict.json': 'verdict', 'history.jsonl': 'history', 'story.md': 'timeline' },
+      ),
+    )
     .option('--records <n>', 'number of records to copy (exactly-once-transfer with --mode real)')
     .optionsGroup('Scenario files:')
   for (const option of runOptions()) command.addOption(option)

@@ -12,6 +12,7 @@ import { optionHelp } from '../options/option-help.ts'
 import { flag, option, parseOptions, type ParsedOptions } from '../options/option-parser.ts'
 import { OptionError, UsageError } from '../tool-errors.ts'
 import { HIDDEN } from '../../src/base/redaction.ts'
+import { checkOutputs } from '../../src/real/output-file.ts'
 
 const FAILED = 1
 
@@ -84,6 +85,12 @@ async function serve(args: readonly string[], io: ToolIo): Promise<number> {
         .values('allowed-host')
         .map((text) => parseText(text, 'allowed-host', parseHost)),
     })
+    const readyFile = options.value('ready-file')
+    if (readyFile !== null) {
+      const inputs = file === null ? [] : [{ option: 'the command', path: file }]
+      checkOutputs([{ option: '--ready-file', path: readyFile, format: 'ready' }], inputs)
+    }
+
     const { runServer } = await import('../server/run-server.ts')
     return await runServer({
       file,
@@ -92,7 +99,7 @@ async function serve(args: readonly string[], io: ToolIo): Promise<number> {
       logLevel,
       logFormat,
       metrics,
-      readyFile: options.value('ready-file'),
+      readyFile,
       shouldFormat: options.has('format'),
       isJson: options.has('json'),
     })

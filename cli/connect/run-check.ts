@@ -1,4 +1,3 @@
-import { existsSync, readFileSync, statSync } from 'node:fs'
 import {
   checkConnectorFiles,
   parseSamples,
@@ -11,7 +10,7 @@ import { jsonText, type Json } from '../../src/base/exact-json.ts'
 import { parsePropertiesText } from '../../src/base/properties-text.ts'
 import { guardExit } from '../guard-exit.ts'
 import { readInputFile } from '../input-file.ts'
-import { writeJUnit } from '../junit-file.ts'
+import { writeOutput } from '../../src/real/output-file.ts'
 import type { PluginPaths } from '../start/cluster-flags.ts'
 import { formatCheck, toTestCases } from './check-output.ts'
 
@@ -35,7 +34,8 @@ export interface CheckFlags {
 
 export async function runCheck(files: readonly string[], flags: CheckFlags): Promise<void> {
   const { record = [], workerConfig, pluginPath, junit } = flags
-  if (junit !== undefined) clearReport(junit)
+  // A stale report must not survive a usage error.
+  if (junit !== undefined) writeOutput('--junit', junit, '')
   const options = {
     plugins: bundledPlugins,
     strict: flags.strict,
@@ -56,7 +56,7 @@ export async function runCheck(files: readonly string[], flags: CheckFlags): Pro
   )
   if (junit !== undefined) {
     const { formatTestCases } = await import('../../scenarios/chaos/report-junit.ts')
-    writeJUnit(junit, formatTestCases('kafkette connect check', toTestCases(report)))
+    writeOutput('--junit', junit, formatTestCases('kafkette connect check', toTestCases(report)))
   }
   process.exitCode = EXIT_CODES[report.verdict]
 }
@@ -80,13 +80,4 @@ async function checkWithJars(
     timeoutMs: javaTimeout,
   })
   return checkConnectorFiles(files, { ...options, jars }).finally(() => jars.stop())
-}
-
-/** A stale report must not survive a usage error, but `--junit *.json` must not erase a connector. */
-function clearReport(path: string): void {
-  const isFile = existsSync(path) && statSync(path).isFile()
-  if (isFile && /^\s*[^<\s]/.test(readFileSync(path, 'utf8'))) {
-    throw new ConfigError(`--junit takes the name of the report, but ${path} exists and is not XML`)
-  }
-  writeJUnit(path, '')
 }

@@ -9,6 +9,7 @@ import { columns, widthOf } from '../columns.ts'
 import { ignoreWarnings } from '../ignore-warnings.ts'
 import { printWarning } from '../print-problem.ts'
 import type { ServeFlags } from './serve-demo.ts'
+import { writeOutput } from '../../src/real/output-file.ts'
 
 const EXIT_DELAY_MS = 1000
 const NUMBER_WIDTH = 4
@@ -68,10 +69,9 @@ async function writeHtml(path: string, content: PageContent, { json }: DemoFlags
   if (names.includes(path)) {
     throw new ConfigError(`--html needs a file name, as in "${path} --html ${path}.html"`)
   }
-  const { createPage, writePage } =
-    await import('../../teaching/playground/page/playground-page.ts')
+  const { createPage } = await import('../../teaching/playground/page/playground-page.ts')
   const page = await createPage(content.files, content.start)
-  writePage(page, path, '--html')
+  writeOutput('--html', path, page.html)
   for (const warning of page.warnings) printWarning(warning)
   if (process.env[TOKEN_VARIABLE] !== undefined) {
     printWarning(`${TOKEN_VARIABLE} does not apply to --html; anyone with the file can open it`)

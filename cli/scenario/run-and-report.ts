@@ -5,7 +5,7 @@ import { formatJUnit, formatReport, runScenario } from '../../scenarios/chaos/in
 import type { RunOptions, Scenario, ScenarioReport } from '../../scenarios/chaos/index.ts'
 import { colors } from '../../src/real/colors.ts'
 import { guardExit } from '../guard-exit.ts'
-import { writeJUnit } from '../junit-file.ts'
+import { writeOutput } from '../../src/real/output-file.ts'
 import { INTERRUPTED, listenForShutdown, REPEAT_GRACE_MS } from '../shutdown.ts'
 import { quoteWord } from './quote-word.ts'
 import type { RunFlags } from './run-flags.ts'
@@ -47,7 +47,7 @@ export async function reportRun(
   start: Start,
 ): Promise<void> {
   // An unwritable file should not waste a long run, nor a stale file survive an interrupted one.
-  if (flags.junit !== undefined) writeJUnit(flags.junit, '')
+  if (flags.junit !== undefined) writeOutput('--junit', flags.junit, '')
   await viewRuns(flags, context, (viewer) => run(start, flags, viewer))
 }
 
@@ -79,7 +79,7 @@ async function run(start: Start, flags: RunFlags, viewer: RunViewer | undefined)
   process.stdout.write(
     flags.json === true ? `${JSON.stringify(report)}\n` : `\n${formatReport(report)}\n`,
   )
-  if (junit !== undefined) writeJUnit(junit, formatJUnit(report))
+  if (junit !== undefined) writeOutput('--junit', junit, formatJUnit(report))
   process.exitCode = EXIT_CODES[report.verdict]
   return true
 }

@@ -1,4 +1,4 @@
-import { mkdirSync, writeFileSync } from 'node:fs'
+import { mkdirSync } from 'node:fs'
 import { join } from 'node:path'
 import type { RunViewer } from '../../dashboard/server/replay/run-viewer.ts'
 import {
@@ -39,7 +39,7 @@ import { didYouMean } from '../../src/base/nearest-name.ts'
 import { colors } from '../../src/real/colors.ts'
 import { printWarning } from '../print-problem.ts'
 import { INTERRUPTED, listenForShutdown } from '../shutdown.ts'
-import { writeJUnit } from '../junit-file.ts'
+import { writeOutput } from '../../src/real/output-file.ts'
 import type { ViewFlags } from './run-flags.ts'
 import { viewRuns } from './view-runs.ts'
 
@@ -61,7 +61,7 @@ export async function runBuiltin(
   }
   const scenario = scenarioNamed(name)
   const options = runOptions(scenario, flags)
-  if (options.junit !== undefined) writeJUnit(options.junit, '')
+  if (options.junit !== undefined) writeOutput('--junit', options.junit, '')
   await viewRuns(flags, { isSimulated: options.mode === 'sim' }, async (viewer) => {
     await runUntilInterrupted(scenario, { ...options, viewer })
     return true
@@ -79,7 +79,7 @@ async function runUntilInterrupted(scenario: CatalogueEntry, options: RunOptions
   try {
     const cases = await runAs(scenario, options)
     const { junit } = options
-    if (junit !== undefined) writeJUnit(junit, formatTestCases(scenario.name, cases))
+    if (junit !== undefined) writeOutput('--junit', junit, formatTestCases(scenario.name, cases))
     process.exitCode = cases.every(({ problem }) => problem === null) ? 0 : FAILURE_EXIT_CODE
   } catch (error) {
     throw hasErrorCode(error, 'MISSING_REQUIREMENT') ? new ConfigError(messageOf(error)) : error
@@ -273,5 +273,5 @@ function writeOut(result: SeedResult, { out }: RunOptions): void {
   if (out === undefined) return
   mkdirSync(out, { recursive: true })
   const files = { 'verdict.json': `${result.json}\n`, ...result.files() }
-  for (const [name, text] of Object.entries(files)) writeFileSync(join(out, name), text)
+  for (const [name, text] of Object.entries(files)) writeOutput('--out', join(out, name), text)
 }

@@ -3,7 +3,7 @@ import { defineScenario, type Scenario } from '../../scenarios/chaos/index.ts'
 import { ConfigError, messageOf } from '../../src/base/errors.ts'
 import { importDefault } from '../../src/real/import-default.ts'
 import { guardExit } from '../guard-exit.ts'
-import { writeJUnit } from '../junit-file.ts'
+import { writeOutput } from '../../src/real/output-file.ts'
 import { runAndReport } from './run-and-report.ts'
 import type { RunFlags } from './run-flags.ts'
 
@@ -12,7 +12,7 @@ const EXIT_DELAY_MS = 1000
 /** Runs the scenario that a module exports by default. */
 export async function runFile(path: string, flags: RunFlags): Promise<void> {
   // An earlier report must not survive a file that does not load.
-  if (flags.junit !== undefined) writeJUnit(flags.junit, '')
+  if (flags.junit !== undefined) writeOutput('--junit', flags.junit, '')
   const scenario = await guardExit('scenario', () => loadScenario(path))
   const name = scenario.name ?? basename(path).replace(/(\.scenario)?\.\w+$/, '')
   const controls = flags.negativeControls === true ? ['--negative-controls'] : []

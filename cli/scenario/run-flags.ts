@@ -3,6 +3,7 @@ import { MAX_RUNS, MAX_SEED } from '../../scenarios/chaos/limits.ts'
 import { parsePort } from '../http-flags.ts'
 import { duration, integer, list } from '../option-values.ts'
 import { tokenFileOption, type TokenFlags } from '../secret-input.ts'
+import { OutputOption } from '../output-option.ts'
 
 /** The flags that show a run in a browser. */
 export interface ViewFlags extends TokenFlags {
@@ -51,8 +52,8 @@ export function runOptions(): readonly Option[] {
 /** The options that write or show a run in another form. */
 export function viewOptions(): readonly Option[] {
   return [
-    new Option('--junit <file>', 'also write the report as JUnit XML'),
-    new Option('--html <file>', 'write a replay of the run as one HTML page'),
+    new OutputOption('--junit <file>', 'also write the report as JUnit XML', 'junit'),
+    new OutputOption('--html <file>', 'write a replay of the run as one HTML page', 'page'),
     new Option('--dashboard', 'show the run live in a browser, and then its replay'),
     new Option(
       '--dashboard-port <port>',

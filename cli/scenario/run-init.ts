@@ -1,14 +1,20 @@
-import { accessSync, constants, existsSync, writeFileSync } from 'node:fs'
-import { dirname, isAbsolute } from 'node:path'
+import { existsSync } from 'node:fs'
+import { isAbsolute } from 'node:path'
 import { observeApplication } from '../../scenarios/chaos/init/observe-application.ts'
 import { describeObservation, type InitOptions } from '../../scenarios/chaos/init/observation.ts'
 import { generateScenario } from '../../scenarios/chaos/init/scenario-source.ts'
-import { ConfigError, messageOf } from '../../src/base/errors.ts'
+import { ConfigError } from '../../src/base/errors.ts'
 import { colors } from '../../src/real/colors.ts'
 import { INTERRUPTED, listenForShutdown, REPEAT_GRACE_MS } from '../shutdown.ts'
 import type { AppFlags } from './app-flags.ts'
 import { readAppSettings } from './app-settings.ts'
 import { quoteWord } from './quote-word.ts'
+import {
+  checkOutputs,
+  checkWritable,
+  writeOutput,
+  type NamedPath,
+} from '../../src/real/output-file.ts'
 
 export interface InitFlags extends AppFlags {
   readonly force?: boolean
@@ -18,9 +24,12 @@ export async function runInit(
   file: string,
   command: readonly string[],
   flags: InitFlags,
+  inputs: readonly NamedPath[],
 ): Promise<void> {
   const { input, env, topic: topics, timeout: timeoutMs, force = false } = flags
   checkTarget(file, force)
+  checkOutputs([{ option: 'init', path: file, format: 'scenario', isForced: force }], inputs)
+
   const options: InitOptions = { ...readAppSettings(flags), command, env, input, topics, timeoutMs }
   const stop = listenForShutdown({ stopsOnStdinEnd: false, repeatGraceMs: REPEAT_GRACE_MS })
   try {
@@ -36,7 +45,7 @@ export async function runInit(
       keySchema,
       valueSchema,
     })
-    writeFileSync(file, source, { flag: force ? 'w' : 'wx' })
+    writeOutput('init', file, source, force ? 'w' : 'wx')
     const path = isAbsolute(file) || file.startsWith('.') ? file : `./${file}`
     const next = [...steps, `Run: npx kafkette scenario ${quoteWord(path)}`]
     process.stdout.write(
@@ -56,12 +65,8 @@ function checkTarget(file: string, force: boolean): void {
   if (!/\.m?[jt]s$/.test(file)) {
     throw new ConfigError(`expected a file name that ends in .mjs, .js, .mts or .ts, not "${file}"`)
   }
-  const exists = existsSync(file)
-  if (exists && !force)
+  if (existsSync(file) && !force)
     throw new ConfigError(`${file} exists; choose another name, or overwrite it with --force`)
-  try {
-    accessSync(exists ? file : dirname(file), constants.W_OK)
-  } catch (error) {
-    throw new ConfigError(`cannot write ${file}: ${messageOf(error)}`)
-  }
+
+  checkWritable('the scenario file', file)
 }

@@ -1,8 +1,9 @@
-import { accessSync, constants, lstatSync } from 'node:fs'
-import { dirname, resolve } from 'node:path'
+import { lstatSync } from 'node:fs'
+import { resolve } from 'node:path'
 import { ConfigError, messageOf } from '../../src/base/errors.ts'
 import { writeAtomically } from '../../src/real/detached-cluster.ts'
 import { removeFile } from '../../src/real/remove-files.ts'
+import { checkWritable } from '../../src/real/output-file.ts'
 
 /** A file that exists only while the cluster is ready. */
 export class ReadyFile {
@@ -11,8 +12,8 @@ export class ReadyFile {
   /** Removes the file of an earlier run. Throws `ConfigError` if it could not be written later. */
   constructor(path: string) {
     this.#path = resolve(path)
+    checkWritable('--ready-file', path)
     this.#checked(() => {
-      accessSync(dirname(this.#path), constants.W_OK)
       if (lstatSync(this.#path, { throwIfNoEntry: false })?.isFile() === false) {
         throw new Error('it is not a regular file')
       }

@@ -7,6 +7,7 @@ import type { Announcement, DetachedCluster } from '../../src/real/detached-clus
 import { INTERRUPTED, listenForShutdown, REPEAT_GRACE_MS, type StopRequest } from '../shutdown.ts'
 import { DEFAULT_NAME, nameOption } from './detach-flags.ts'
 import { serveDiagnosisRequests, type Diagnosable } from './diagnosis-requests.ts'
+import { OutputOption } from '../output-option.ts'
 
 export interface ServeFlags {
   readonly json?: boolean
@@ -45,7 +46,13 @@ export function addServeOptions(command: Command): Command {
       '--json',
       'print one line of JSON when ready; exit when a pipe on standard input closes',
     )
-    .option('--ready-file <path>', 'write that JSON to this file when ready, and remove it on exit')
+    .addOption(
+      new OutputOption(
+        '--ready-file <path>',
+        'write that JSON to this file when ready, and remove it on exit',
+        'ready',
+      ),
+    )
     .option('--detach', 'return when ready, and keep running until "kafkette stop"')
     .addOption(nameOption())
     .addOption(new Option('--detached-process').hideHelp())

@@ -80,7 +80,7 @@ it('exits with 2 if --junit names a connector file, or if a plugin ends the proc
   writeFileSync(file, SINK)
   writeFileSync(plugin, 'process.exit(0)')
   for (const [flags, message] of [
-    [['--junit', file], 'is not XML'],
+    [['--junit', file], '--junit would overwrite'],
     [['--plugin-path', plugin], 'before its verdict'],
   ] as const) {
     await using check = kafkette('connect', 'check', file, ...flags)

@@ -1,5 +1,3 @@
-import { writeFileSync } from 'node:fs'
-import { ConfigError, messageOf } from '../../../src/base/errors.ts'
 import { setTimeout } from '../../../src/real/system-timers.ts'
 import type { Cluster } from '../../../fixture/cluster/cluster.ts'
 import type { FrameSource } from '../frame-stream.ts'
@@ -10,6 +8,7 @@ import { Recorder } from '../../frames/recorder.ts'
 import type { RunFeed } from '../../frames/run-feed.ts'
 import type { RunServer } from './run-server.ts'
 import { RunSource, type ClusterRun } from './run-source.ts'
+import { checkOutputs, writeOutput } from '../../../src/real/output-file.ts'
 
 const POLL_MS = 20
 
@@ -47,6 +46,7 @@ export class RunViewer {
   /** Throws `ConfigError` if the file cannot be written. */
   constructor(options: RunViewerOptions) {
     this.#options = options
+    if (options.file !== undefined) checkOutputs([{ ...options.file, format: 'page' }])
     // An unwritable file should not waste a long run, nor a stale file survive an interrupted one.
     this.#write()
   }
@@ -128,12 +128,6 @@ export class RunViewer {
 
   #write(): void {
     const { file } = this.#options
-    if (file === undefined) return
-    const html = renderPage(this.#kept)
-    try {
-      writeFileSync(file.path, html)
-    } catch (error) {
-      throw new ConfigError(`${file.option}: ${messageOf(error)}`)
-    }
+    if (file !== undefined) writeOutput(file.option, file.path, renderPage(this.#kept))
   }
 }

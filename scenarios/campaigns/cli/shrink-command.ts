@@ -1,4 +1,4 @@
-import { mkdirSync, writeFileSync } from 'node:fs'
+import { mkdirSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { invariantLabel } from '../../simulator/invariants.ts'
 import { ConfigError } from '../../../src/base/errors.ts'
@@ -11,6 +11,7 @@ import type { RunResult } from '../../simulator/run/run-result.ts'
 import { failureOf, shrinkPlan, type Shrunk } from '../../simulator/shrink/shrink-plan.ts'
 import type { SimOptions } from './options.ts'
 import { runWithReport } from './run-report.ts'
+import { checkOutputs, writeOutput } from '../../../src/real/output-file.ts'
 
 const MAX_RUNS = 300
 
@@ -24,6 +25,14 @@ export async function shrinkCommand(
   observer?: RunObserver,
 ): Promise<boolean> {
   const file = typeof options.shrink === 'string' ? options.shrink : `${plan.name}.schedule.json`
+  checkOutputs(
+    [
+      { option: '--shrink', path: file, format: 'schedule' },
+      { option: '--shrink', path: reportFile(file), format: 'timeline' },
+    ],
+    options.replay === undefined ? [] : [{ option: '--replay', path: options.replay }],
+  )
+
   const limitMs = options.wallLimit * 1000
   const first = await runAnyPlan(plan, { observer })
   if (first.verdict === 'pass') {
@@ -44,8 +53,12 @@ export async function shrinkCommand(
   const report = await runWithReport(shrunk.plan, { observer })
   mkdirSync(dirname(file), { recursive: true })
   const { verdict, invariant } = shrunk.result
-  writeFileSync(file, printSchedule({ plan: shrunk.plan, expect: { verdict, invariant } }))
-  writeFileSync(reportFile(file), report.markdown)
+  writeOutput(
+    '--shrink',
+    file,
+    printSchedule({ plan: shrunk.plan, expect: { verdict, invariant } }),
+  )
+  writeOutput('--shrink', reportFile(file), report.markdown)
   process.stdout.write(`${summary(plan, shrunk, file)}\n\n${report.text}\n`)
   return false
 }

@@ -20,8 +20,6 @@ export class NotPortableError extends ConfigError {}
 export interface PackedLessons {
   /** Defines the function that `loadPackedLessons` calls. */
   readonly script: string
-  /** The real paths of all files in the script. */
-  readonly paths: readonly string[]
   readonly warnings: readonly string[]
 }
 
@@ -35,7 +33,7 @@ export function packLessons(files: readonly string[]): PackedLessons {
     `return [${lessons.join(', ')}]`,
     '};\n',
   ]
-  return { script: lines.join('\n'), paths: [...packer.modules.keys()], warnings: packer.warnings }
+  return { script: lines.join('\n'), warnings: packer.warnings }
 }
 
 class Packer {

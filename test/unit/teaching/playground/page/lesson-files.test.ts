@@ -1,4 +1,4 @@
-import { linkSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { createContext, runInContext } from 'node:vm'
@@ -8,7 +8,6 @@ import {
   packLessons,
 } from '../../../../../teaching/playground/page/pack-lessons.ts'
 import { loadPackedLessons } from '../../../../../teaching/playground/page/packed-lessons.ts'
-import { writePage } from '../../../../../teaching/playground/page/playground-page.ts'
 
 type Files = Readonly<Record<string, string | Buffer>>
 
@@ -117,13 +116,5 @@ describe('packed lesson files', () => {
       expect.stringContaining('lesson.js:3: Math.random differs between runs'),
       expect.stringContaining('lesson.js:3: new Date() differs between runs'),
     ])
-  })
-
-  it('are never overwritten by their page, even through a link', () => {
-    const path = write({ 'lesson.ts': 'export default 1' })
-    linkSync(path, `${path}.html`)
-    const page = { html: '', sources: packLessons([path]).paths, warnings: [] }
-    expect(() => writePage(page, `${path}.html`, '--html')).toThrow("is the lesson's own file")
-    expect(readFileSync(path, 'utf8')).toBe('export default 1')
   })
 })
