@@ -6,7 +6,8 @@ import { poll } from '../../../src/real/until.ts'
 import type { ClusterAdmin } from '../../../fixture/base/cluster-admin.ts'
 import type { EmptiedTopic } from '../../model/admin.ts'
 import { keyOf } from '../../../fixture/waits/group-probe.ts'
-import { alterConfig, describeConfigs } from './topic-configs.ts'
+import { alterConfig, describeConfigs, queueConfigChange } from './topic-configs.ts'
+import type { ConfigRow } from '../../model/responses.ts'
 
 const POLICY = 'cleanup.policy'
 /** The leaders apply a config shortly after the controller has committed it. */
@@ -31,45 +32,45 @@ export async function emptyTopic(admin: ClusterAdmin, topic: string): Promise<Em
     offset: present(stable.get(keyOf(query)), 'an offset').offset,
   }))
 
-  await withDeletePolicy(admin, topic, () => deleteRecords(admin, limits))
+  await queueConfigChange(admin, () => deleteRecords(admin, topic, limits))
 
   const open = limits.filter((each) => each.offset < (ends.get(keyOf(each))?.offset ?? 0))
   return { openPartitions: open.map(({ partition }) => partition) }
 }
 
 /** Kafka rejects DeleteRecords for a topic whose only cleanup policy is `compact`. */
-async function withDeletePolicy(
-  admin: ClusterAdmin,
-  topic: string,
-  action: () => Promise<void>,
-): Promise<void> {
+async function allowDeletion(admin: ClusterAdmin, topic: string): Promise<ConfigRow | undefined> {
   const config = (await describeConfigs(admin, topic)).find(({ name }) => name === POLICY)
   const policy = config?.value ?? ''
-  if (!policy.includes('compact') || policy.includes('delete')) return action()
+  if (!policy.includes('compact') || policy.includes('delete')) return undefined
 
   await alterConfig(admin, topic, POLICY, 'compact,delete')
+  return config
+}
+
+async function restorePolicy(admin: ClusterAdmin, topic: string, config: ConfigRow): Promise<void> {
   try {
-    await action()
-  } finally {
-    await alterConfig(admin, topic, POLICY, config?.isOverride ? policy : null).catch(
-      (error: unknown) => {
-        const message = `${POLICY} may still be compact,delete; set it back to ${policy}. ${messageOf(error)}`
-        throw new KafketteError(codeOf(error), message)
-      },
-    )
+    await alterConfig(admin, topic, POLICY, config.isOverride ? config.value : null)
+  } catch (error) {
+    const message = `${POLICY} may still be compact,delete; set it back to ${config.value}. ${messageOf(error)}`
+    throw new KafketteError(codeOf(error), message)
   }
 }
 
 async function deleteRecords(
   admin: ClusterAdmin,
+  topic: string,
   limits: readonly RecordsToDelete[],
 ): Promise<void> {
   let failures: readonly (readonly [partition: string, error: unknown])[] = []
+  let replaced: ConfigRow | undefined
   await poll({ timeoutMs: POLICY_TIMEOUT_MS }, async () => {
+    // At first, a broker may still report the temporary policy of the previous request.
+    replaced ??= await allowDeletion(admin, topic)
     const results = await admin.records.delete(limits)
     failures = [...results].filter(([, result]) => result instanceof Error)
     return !failures.some(([, error]) => hasErrorCode(error, 'POLICY_VIOLATION'))
-  })
+  }).finally(() => replaced && restorePolicy(admin, topic, replaced))
   if (failures[0] === undefined) return
 
   const [partition, error] = failures[0]

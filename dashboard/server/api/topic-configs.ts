@@ -4,6 +4,15 @@ import type { ConfigRow } from '../../model/responses.ts'
 /** Kafka's ConfigSource.DYNAMIC_TOPIC_CONFIG. */
 const TOPIC_SOURCE = 1
 
+const lastChanges = new WeakMap<ClusterAdmin, Promise<unknown>>()
+
+/** Runs a cluster's config changes one at a time, so that none sees or undoes a temporary value. */
+export function queueConfigChange(admin: ClusterAdmin, change: () => Promise<void>): Promise<void> {
+  const result = Promise.resolve(lastChanges.get(admin)).then(change, change)
+  lastChanges.set(admin, result)
+  return result
+}
+
 export async function describeConfigs(
   admin: ClusterAdmin,
   topic: string,

@@ -8,7 +8,7 @@ import type { Frame } from '../../model/frame.ts'
 import type { ConfigRow } from '../../model/responses.ts'
 import { emptyTopic } from './empty-topic.ts'
 import { requireInteger } from './require-integer.ts'
-import { alterConfig, describeConfigs } from './topic-configs.ts'
+import { alterConfig, describeConfigs, queueConfigChange } from './topic-configs.ts'
 
 export const TOPIC_ROUTES: readonly Route[] = [
   route(
@@ -25,7 +25,7 @@ export const TOPIC_ROUTES: readonly Route[] = [
       requireUserTopic(k.components, topic)
       // The admin client would retry an unknown topic until its timeout.
       await k.admin.describeTopics([topic])
-      await alterConfig(k.admin, topic, name, value ?? null)
+      await queueConfigChange(k.admin, () => alterConfig(k.admin, topic, name, value ?? null))
     },
   ),
   route(

@@ -8,7 +8,9 @@ const BATCH = writeBatch({
   records: [
     {
       key: Buffer.from('order-17'),
-      value: Buffer.from(String.raw`{"city": "Z\u00fcrich", "name": "José", "note": "a \"b\""}`),
+      value: Buffer.from(
+        String.raw`{"city": "Z\u00fcrich", "name": "José", "note": "a \"b\"", "url": "https:\/\/a.b\/c?d\u003d\u0027e\u002B\u0022"}`,
+      ),
       headers: [{ key: 'source', value: Buffer.of(0xff, 0x01) }],
     },
   ],
@@ -23,6 +25,8 @@ it.each([
   ['"city":"zürich"', 'all', 'value'],
   ['JOSÉ', 'value', 'value'],
   ['a "b"', 'all', 'value'],
+  ['https://a.b/c', 'all', 'value'],
+  [`c?d='e+"`, 'all', 'value'],
   ['source', 'headers', 'header'],
   ['source', 'key', null],
   ['0xff01', 'all', 'header'],
