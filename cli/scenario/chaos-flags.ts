@@ -8,7 +8,7 @@ import type {
 } from '../../scenarios/chaos/index.ts'
 import { DECLARATIONS } from '../../scenarios/chaos/faults/fault-kinds.ts'
 import { ConfigError } from '../../src/base/errors.ts'
-import { HIDDEN, redactSettings } from '../../src/base/redaction.ts'
+import { HIDDEN, redactHttpHeader } from '../../src/base/redaction.ts'
 import type { AppFlags } from './app-flags.ts'
 import type { RunFlags } from './run-flags.ts'
 
@@ -70,8 +70,6 @@ export interface ChaosFlags extends RunFlags, AppFlags {
 }
 
 type Name = keyof ChaosFlags
-
-const SECRET_HEADER = /cookie|auth|signature|(?<!idempotency-)key/i
 
 /** The flags that steer the search of a simulation, which a replay does not have. */
 export const SEARCH_FLAGS: readonly Name[] = [
@@ -279,7 +277,7 @@ function argumentsOf(name: Name, value: string | number | object): readonly stri
   const entries = value as Readonly<Record<string, string>>
   if (name === 'user') return Object.keys(entries).map((user) => `${user}:${HIDDEN}`)
   if (name !== 'workloadHeader') return Object.entries(entries).map((entry) => entry.join('='))
-  return Object.entries(redactSettings(entries)).map(
-    ([header, text]) => `${header}: ${SECRET_HEADER.test(header) ? HIDDEN : text}`,
+  return Object.entries(entries).map(
+    ([header, text]) => `${header}: ${redactHttpHeader(header, text)}`,
   )
 }

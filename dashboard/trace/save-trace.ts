@@ -10,7 +10,7 @@ import { RunFeed } from '../frames/run-feed.ts'
 import { KEPT_PER_API, type RecordedRequest } from '../../platform/history/logs/request-log.ts'
 import { writeTraceFile } from './trace-file.ts'
 import { readTraceRecords } from './trace-records.ts'
-import { TraceSecrets } from './trace-secrets.ts'
+import { createTraceRedactor } from './trace-secrets.ts'
 import { StepWriter, type StepSources } from './trace-steps.ts'
 import type { Observations, TracedCluster } from './traced-cluster.ts'
 import { findLogs } from './traced-logs.ts'
@@ -39,7 +39,7 @@ export async function saveTrace(
   cluster: TracedCluster,
   observations: Observations,
 ): Promise<string> {
-  const secrets = new TraceSecrets(cluster, observations.secrets)
+  const secrets = createTraceRedactor(cluster, observations.secrets)
   const records = await readTraceRecords(cluster, findLogs(cluster, observations), secrets)
 
   // A colour code or a cut inside a secret would keep it from being recognized.

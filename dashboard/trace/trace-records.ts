@@ -1,6 +1,7 @@
+import { isUtf8 } from 'node:buffer'
 import { isInternalTopic } from '../../broker/index.ts'
 import { messageOf } from '../../src/base/errors.ts'
-import { HIDDEN, isSecretName } from '../../src/base/redaction.ts'
+import { HIDDEN, type Redactor } from '../../src/base/redaction.ts'
 import { systemMonotonicMs } from '../../src/real/system-timers.ts'
 import { within } from '../../src/real/until.ts'
 import { recordRowOf } from '../server/records/record-rows.ts'
@@ -8,8 +9,9 @@ import { isConnectSecret, isInternal } from '../../platform/history/service-topi
 import type { TracedRecord } from '../model/trace.ts'
 import { readBackwards, type LogRecord } from './log-files.ts'
 import type { TracedLog } from './traced-logs.ts'
-import type { TraceSecrets } from './trace-secrets.ts'
 import type { TracedCluster } from './traced-cluster.ts'
+import { isSecretName } from '../../src/base/secret-syntax.ts'
+import { addConnectConfig } from './trace-secrets.ts'
 
 const MAX_RECORDS = 5000
 const MAX_READ_BYTES = 32 * 1024 * 1024
@@ -33,12 +35,14 @@ interface Reading {
   readonly problem: string | null
 }
 
-/** Also teaches `secrets` the configs of all connectors, so call it before redacting anything. */
+/** Also teaches `secrets` the topics and connector configs, so call it before redacting anything. */
 export async function readTraceRecords(
   cluster: TracedCluster,
   logs: readonly TracedLog[],
-  secrets: TraceSecrets,
+  secrets: Redactor,
 ): Promise<TraceRecords> {
+  secrets.addTopics(logs.map(({ topic }) => topic))
+
   const { connect, registry } = cluster
   const services = new Set([...(connect?.ownTopics ?? []), registry?.components.topic])
   const isService = ({ topic }: TracedLog): boolean => services.has(topic) || isInternal(topic)
@@ -51,7 +55,7 @@ export async function readTraceRecords(
   const configTopics = new Set<string>()
   for (const { log, records } of [...readings, ...readLogs(cluster, readable.filter(isService))]) {
     for (const { value } of records.filter(isConnectConfig)) {
-      secrets.addConnectConfig(String(value))
+      addConnectConfig(secrets, String(value))
       configTopics.add(log.topic)
     }
   }
@@ -133,7 +137,7 @@ async function rowsOf(
   { registry, registryNode }: TracedCluster,
   { topic, partition, timeOf }: TracedLog,
   records: readonly LogRecord[],
-  secrets: TraceSecrets,
+  secrets: Redactor,
   deadlineMs: number,
 ): Promise<readonly TracedRecord[]> {
   const decoder = registry?.decoder(topic, registryNode) ?? null
@@ -143,15 +147,15 @@ async function rowsOf(
   return records.map(({ transaction, marker, markerOffset, ...record }) => {
     const headers = record.headers.map(({ key, value }) => ({
       key: secrets.redact(key),
-      value: isSecretName(key) || /cookie$/i.test(key) ? Buffer.from(HIDDEN) : value,
+      value: isSecretName(key) ? Buffer.from(HIDDEN) : value,
     }))
     return {
       ...recordRowOf(
         partition,
         { ...record, headers },
-        { decoder, redact: (bytes) => secrets.redactBytes(bytes) },
+        { decoder, redact: (bytes) => redactBytes(secrets, bytes) },
       ),
-      topic: secrets.redact(topic),
+      topic,
       leaderEpoch: record.leaderEpoch,
       atMs: timeOf(record.offset),
       settledMs: markerOffset === undefined ? undefined : timeOf(markerOffset),
@@ -159,4 +163,9 @@ async function rowsOf(
       marker,
     }
   })
+}
+
+export function redactBytes(secrets: Redactor, bytes: Buffer): Buffer {
+  const encoding = isUtf8(bytes) ? 'utf8' : 'latin1'
+  return Buffer.from(secrets.redact(bytes.toString(encoding)), encoding)
 }

@@ -17,7 +17,7 @@ import type { Recorder } from '../frames/recorder.ts'
 import type { LoggedRead } from '../../platform/history/logs/consumer-log.ts'
 import type { Attempt } from '../../platform/history/logs/produce-log.ts'
 import type { RecordedRequest } from '../../platform/history/logs/request-log.ts'
-import type { TraceSecrets } from './trace-secrets.ts'
+import type { Redactor } from '../../src/base/redaction.ts'
 import type { Observations, TracedCluster } from './traced-cluster.ts'
 import { appendOf } from './traced-logs.ts'
 
@@ -27,7 +27,7 @@ const MAX_CLIENTS = 200
 export interface StepSources {
   readonly cluster: TracedCluster
   readonly observations: Observations
-  readonly secrets: TraceSecrets
+  readonly secrets: Redactor
   /** These and the records are redacted, and their times count from the start of the test. */
   readonly requests: readonly RecordedRequest[]
   readonly records: readonly TracedRecord[]

@@ -1,7 +1,13 @@
 import { Redactor } from '../../src/base/redaction.ts'
-import type { RunReport, StallReport } from './report.ts'
+import type { RunReport } from './report.ts'
 import type { Scenario } from './scenario.ts'
-import { commandOf, connectorsOf, expectationsOf } from './scenario-fields.ts'
+import {
+  commandOf,
+  connectorsOf,
+  deliveriesOf,
+  expectationsOf,
+  inputOf,
+} from './scenario-fields.ts'
 
 type Findings = Pick<RunReport, 'error' | 'violation' | 'checks' | 'stall'>
 
@@ -11,7 +17,7 @@ export function createRedactor(scenario: Scenario): Redactor {
   const app = commandOf(scenario)
   const redactor = new Redactor()
   const all = [cluster, ...Object.values(clusters)]
-  for (const { security } of all) redactor.addSettings(security?.users ?? {}, () => true)
+  for (const { security } of all) redactor.addUsers(security?.users)
   redactor.addCommand(app?.command ?? [])
   const sinks = expectationsOf(scenario).flatMap((each) => ('sink' in each ? each.sink : []))
   for (const hook of [scenario.setup, scenario.workload, ...sinks]) {
@@ -32,6 +38,9 @@ export function createRedactor(scenario: Scenario): Redactor {
   ]) {
     redactor.addSettings(settings ?? {})
   }
+
+  const outputs = deliveriesOf(scenario).flatMap(({ output }) => output)
+  redactor.addTopics([inputOf(scenario)?.topic ?? [], outputs].flat())
   return redactor
 }
 
@@ -45,32 +54,9 @@ export function redactFindings(
     violation: violation && {
       ...violation,
       summary: redactor.redact(violation.summary),
-      timeline: violation.timeline.map((entry) => ({
-        ...entry,
-        text: redactor.redact(entry.text),
-      })),
+      timeline: redactor.redactAll(violation.timeline),
     },
-    ...(stall !== undefined && { stall: redactStall(redactor, stall) }),
+    ...(stall !== undefined && { stall: redactor.redactAll(stall) }),
     checks: checks.map((check) => ({ ...check, detail: redactor.redact(check.detail) })),
-  }
-}
-
-function redactStall(redactor: Redactor, { partitions, lastCrash }: StallReport): StallReport {
-  const redact = (text: string): string => redactor.redact(text)
-
-  return {
-    partitions: partitions.map((each) => ({
-      ...each,
-      group: each.group && redact(each.group),
-      owner: each.owner && {
-        memberId: redact(each.owner.memberId),
-        clientId: redact(each.owner.clientId),
-      },
-    })),
-    lastCrash: lastCrash && {
-      ...lastCrash,
-      message: redact(lastCrash.message),
-      output: redact(lastCrash.output),
-    },
   }
 }

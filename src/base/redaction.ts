@@ -1,4 +1,5 @@
 import { isError } from './errors.ts'
+import { findSecrets, isSecretName, type FoundSecret } from './secret-syntax.ts'
 
 type Settings = Readonly<Record<string, string | number | boolean | null | undefined>>
 
@@ -15,58 +16,39 @@ const MAX_SECRETS = 10_000
 const MAX_LINES = 200
 const MAX_CAUSES = 10
 
-/** Only the end of a name counts: `token.endpoint.url` and `password.file` are not secrets. */
-export const SECRET_NAME_END =
-  '(?:password|passwd|passphrase|secret|token|credentials?|authorization|jaas[._-]config|' +
-  '(?:api|access|secret|private|keystore)[._-]?key|auth[._-]user[._-]info)'
-const SECRET_NAME = new RegExp(`${SECRET_NAME_END}$`, 'i')
-
-/** Secrets that their syntax reveals. Each pattern has two groups: the prefix and the secret. */
-const PATTERNS = [
-  // A password in a URL.
-  /(:\/\/[^\s/:@]*:)([^\s/"]+)(?=@)/g,
-  // A quoted JAAS option or JSON field.
-  new RegExp(
-    String.raw`((?:${SECRET_NAME_END}(?:\s?=|":)\s?|\buser_[^\s="']{1,255}=|"user_(?:[^"\\]|\\.){1,255}"=)")((?:[^"\\]+|\\.){1,10000})`,
-    'gi',
-  ),
-  new RegExp(String.raw`(${SECRET_NAME_END}\s?=\s?')([^']+)`, 'gi'),
-  // The same inside a JSON string.
-  new RegExp(String.raw`(${SECRET_NAME_END}(?:\s?=|\\{1,7}":)\s?\\{1,7}")([^"\\]+)`, 'gi'),
-  // A property, or a parameter of a URL or a connection string.
-  new RegExp(String.raw`(${SECRET_NAME_END}=)(?!\\{1,7}")([^\s"'&;,]+)`, 'gi'),
-  /(authorization:\s?(?:bearer|basic) )([\w.~+/=-]+)/gi,
-  /(-----BEGIN [A-Z ]{0,20}PRIVATE KEY-----)((?!-----)[^]+?(?=-----|$))/g,
-]
-/** A config provider reference or a usage hint, where a pattern expects a secret. */
-const PLACEHOLDER = /^(?:\$\{|\[hidden\]|\.\.\.|(?:PASSWORD|TOKEN)$)/
+/** A password such as "postgres" is also a part of names, where hiding it would reveal it. */
+const PLAIN_WORD = /^[a-z]{1,12}$/
+const TOPIC_SETTING = /topic(?:s|.prefix|.name)?$/i
+const ELLIPSIS = /…|\.{3}/g
+const MIN_PREFIX_CHARS = 6
+/** Topics and our own constants, which a password such as "consumer" must not change. */
+const CONSTANT_FIELD =
+  /^(api|down|kind|level|marker|outcome|process|role|state|topic|transaction|type)$/
+/** An HTTP API may take a credential in a header with any of these words. */
+const HTTP_CREDENTIAL = /auth|signature|(?<!idempotency-)key/i
 const REFERENCE = /\$\{[^${}]*\}/g
 /** V8 quotes the text around a syntax error, and may cut off the name that marks a secret. */
 const JSON_EXCERPT = /(Unexpected token '.'), [^]{1,64} is not valid JSON/g
 
-/** Whether the name of a setting, variable or flag suggests that its value is a secret. */
-export function isSecretName(name: string): boolean {
-  return SECRET_NAME.test(name)
-}
-
 /** Hides the secrets that their syntax reveals, such as `password="..."` and `//user:...@host`. */
 export function redactText(text: string): string {
-  return PATTERNS.reduce(
-    (rest, pattern) =>
-      rest.replace(pattern, (match, prefix: string, secret: string) =>
-        PLACEHOLDER.test(secret) ? match : prefix + HIDDEN,
-      ),
-    text.replace(JSON_EXCERPT, '$1 in JSON'),
-  )
+  const shortened = text.replace(JSON_EXCERPT, '$1 in JSON')
+  return replaceFound(shortened, findSecrets(shortened), () => HIDDEN)
+}
+
+/** Returns the value of a setting in a form that is safe to print. */
+export function redactSetting(name: string, value: string): string {
+  return isSecretName(name) ? HIDDEN : redactText(value)
+}
+
+export function redactHttpHeader(name: string, value: string): string {
+  return HTTP_CREDENTIAL.test(name) ? HIDDEN : redactSetting(name, value)
 }
 
 /** Returns a copy of the settings that is safe to print. */
 export function redactSettings(settings: Settings): Readonly<Record<string, string>> {
   return Object.fromEntries(
-    Object.entries(settings).map(([name, value]) => [
-      name,
-      isSecretName(name) ? HIDDEN : redactText(String(value)),
-    ]),
+    Object.entries(settings).map(([name, value]) => [name, redactSetting(name, String(value))]),
   )
 }
 
@@ -90,6 +72,7 @@ function secretArgumentAt(words: readonly string[], index: number): string {
 export class Redactor {
   /** The replacement for each secret, oldest first. */
   readonly #secrets: Map<string, string>
+  readonly #topics = new Set<string>()
 
   /** `known` is the `secrets` of another redactor. */
   constructor(known: ReadonlyMap<string, string> = new Map()) {
@@ -121,11 +104,31 @@ export class Redactor {
     }
   }
 
+  /** Like `add`, and also in the encodings of binary data. */
+  addEncoded(secret: string = ''): void {
+    for (const encoding of ['utf8', 'latin1', 'base64', 'hex'] as const) {
+      this.add(Buffer.from(secret).toString(encoding))
+    }
+  }
+
+  /** Adds each password, and its login for HTTP Basic and SASL/PLAIN. */
+  addUsers(passwords: Readonly<Record<string, string>> = {}): void {
+    for (const [user, password] of Object.entries(passwords)) {
+      for (const prefix of ['', `${user}:`, `\0${user}\0`]) this.addEncoded(prefix + password)
+    }
+  }
+
+  /** These names stay as they are, even if they contain a secret. */
+  addTopics(names: readonly string[]): void {
+    for (const name of names) if (this.#topics.size < MAX_SECRETS) this.#topics.add(name)
+  }
+
   /** Adds the values of secret settings, and the secrets inside any value, such as a JDBC URL. */
   addSettings(settings: Settings, isPassword: (name: string) => boolean = () => false): void {
     for (const [name, value] of Object.entries(settings)) {
       if (value === null || value === undefined) continue
       if (isSecretName(name) || isPassword(name)) this.add(String(value))
+      else if (TOPIC_SETTING.test(name)) this.addTopics(String(value).split(/\s*,\s*/))
       this.#addEmbedded(String(value))
     }
   }
@@ -159,16 +162,29 @@ export class Redactor {
   /** Hides the known secrets, and then those that `redactText` recognizes. */
   redact(text: string): string {
     const found = [...this.#secrets.keys()].filter((secret) => text.includes(secret))
-    if (found.length === 0) return redactText(text)
-    const matches = found
+    const hidden = found.filter((secret) => this.#secrets.get(secret) === HIDDEN)
+    const topics = hidden.flatMap((secret) =>
+      [...this.#topics].filter((topic) => topic.includes(secret)),
+    )
+
+    const matches = [...found, ...topics]
       .flatMap((secret) => positionsOf(secret, text).map((start) => ({ secret, start })))
-      .sort((a, b) => a.start - b.start || b.secret.length - a.secret.length)
-    let [result, end] = ['', 0]
-    for (const { secret, start } of matches) {
-      if (start >= end) result += text.slice(end, start) + (this.#secrets.get(secret) ?? HIDDEN)
-      end = Math.max(end, start + secret.length)
-    }
-    return redactText(result + text.slice(end))
+      .filter((each) => !hidden.includes(each.secret) || !isWordOfName(each, text))
+    const replacementOf = (secret: string): string =>
+      topics.includes(secret) ? secret : (this.#secrets.get(secret) ?? HIDDEN)
+    return redactText(replaceFound(text, [...matches, ...this.#findTruncated(text)], replacementOf))
+  }
+
+  /** Returns a copy of JSON data in which every string is redacted, apart from our own constants. */
+  redactAll<Data extends object>(data: Data): Data {
+    const known = new Map<string, string>()
+    const json = JSON.stringify(data, (field, value: unknown) => {
+      if (typeof value !== 'string' || CONSTANT_FIELD.test(field)) return value
+
+      if (!known.has(value)) known.set(value, this.redact(value))
+      return known.get(value)
+    })
+    return JSON.parse(json) as Data
   }
 
   /** Changes the message and stack of an error and its causes in place, to keep their classes. */
@@ -190,16 +206,52 @@ export class Redactor {
   }
 
   #addEmbedded(text: string): void {
-    for (const pattern of PATTERNS) {
-      // `matchAll` copies the pattern, which takes longer than the search.
-      if (text.search(pattern) < 0) continue
-      for (const [, , secret = ''] of text.matchAll(pattern)) {
-        if (PLACEHOLDER.test(secret)) continue
-        for (const form of [secret, secret.replaceAll(/\\(.)/g, '$1'), decodeUrlPart(secret)])
-          this.add(form)
-      }
+    for (const { secret } of findSecrets(text)) {
+      for (const form of [secret, secret.replaceAll(/\\(.)/g, '$1'), decodeUrlPart(secret)])
+        this.add(form)
     }
   }
+
+  /** Assertion libraries shorten long values, which can leave the beginning of a secret. */
+  *#findTruncated(text: string): Generator<FoundSecret> {
+    if (text.search(ELLIPSIS) < 0) return
+
+    let previous = 0
+    for (const { index } of text.matchAll(ELLIPSIS)) {
+      const head = text.slice(0, index)
+      for (const [secret, replacement] of this.#secrets) {
+        const from = Math.max(previous, index - secret.length + 1)
+        const start = head.indexOf(secret.slice(0, MIN_PREFIX_CHARS), from)
+        if (start >= 0 && replacement === HIDDEN && secret.startsWith(head.slice(start)))
+          yield { start, secret: head.slice(start) }
+      }
+      previous = index
+    }
+  }
+}
+
+/** Of overlapping secrets, the first and longest gives the replacement. */
+function replaceFound(
+  text: string,
+  found: readonly FoundSecret[],
+  replacementOf: (secret: string) => string,
+): string {
+  const sorted = found.toSorted((a, b) => a.start - b.start || b.secret.length - a.secret.length)
+  let result = ''
+  let end = 0
+  for (const { secret, start } of sorted) {
+    if (start >= end) result += text.slice(end, start) + replacementOf(secret)
+    end = Math.max(end, start + secret.length)
+  }
+  return result + text.slice(end)
+}
+
+function isWordOfName({ secret, start }: FoundSecret, text: string): boolean {
+  const end = start + secret.length
+  const isJoined =
+    /\w[._-]/.test(text.slice(Math.max(0, start - 2), start)) ||
+    /[._-]\w/.test(text.slice(end, end + 2))
+  return isJoined && PLAIN_WORD.test(secret)
 }
 
 function positionsOf(secret: string, text: string): readonly number[] {

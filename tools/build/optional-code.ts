@@ -164,7 +164,7 @@ export const OPTIONAL_CODE: Readonly<Record<string, readonly string[]>> = {
     'node_modules/dot-properties/**',
     'platform/registry/**',
     'src/base/dates/*',
-    'src/base/{config-validation,exact-json,json-limits,properties-text,record-json,redaction,request-guard}.ts',
+    'src/base/{config-validation,exact-json,json-limits,properties-text,record-json,redaction,request-guard,secret-syntax}.ts',
     'src/real/{basic-login,http-*,memory-budget,user-module}.ts',
   ],
 }

@@ -1,7 +1,7 @@
 // Keeps the secrets of a connector out of the page, and puts them back when the page saves it.
 import type { SettingDefinition } from '../../../connect/config/config-infos.ts'
 import { ConfigError } from '../../../src/base/errors.ts'
-import { HIDDEN, isSecretName, redactText } from '../../../src/base/redaction.ts'
+import { HIDDEN, redactSetting } from '../../../src/base/redaction.ts'
 import type { ConnectWorkers } from '../../../fixture/connect/connect-workers.ts'
 import { RestRejection } from '../../../fixture/connect/rest-rejection.ts'
 
@@ -33,7 +33,7 @@ export async function hideSecrets(connect: ConnectWorkers, config: Settings): Pr
   const entries = Object.entries(config).map(([name, value]): [string, string] => {
     // A worker may also return null.
     if (!value || PROVIDER_REFERENCE.test(value)) return [name, value]
-    return [name, isSecretName(name) || passwords.has(name) ? HIDDEN : redactText(value)]
+    return [name, passwords.has(name) ? HIDDEN : redactSetting(name, value)]
   })
   return Object.fromEntries(entries)
 }

@@ -24,12 +24,12 @@ import { countRecords, HIDDEN } from './carried-records.ts'
 import { readBody, type Decoded, type Header } from './decode.ts'
 import { purposeOf } from './purposes.ts'
 import type { Summary } from './summary.ts'
+import { isSecretName } from '../../../src/base/secret-syntax.ts'
 
 const MAX_LENGTH = 8000
 /** The number of elements that each list shows. The first limit whose result fits is used. */
 const LIST_LIMITS = [10, 4, 2, 1, 0]
 const MAX_TEXT_LENGTH = 200
-const SECRET_CONFIG = /password|secret|credential|token|jaas|keystore|\.key$/i
 /** As in Kafka, any config of a broker may be a secret, because plugins define their own. */
 const BROKER_RESOURCE = 4
 const CONTROL_TYPES = Object.keys(ControlType)
@@ -97,7 +97,7 @@ class Renderer {
       topic: this.#topicOf(struct) ?? outer.topic,
       isBrokerConfig: isBrokerConfig || struct['resourceType'] === BROKER_RESOURCE,
     }
-    const isSecret = place.isBrokerConfig || SECRET_CONFIG.test(String(struct['name']))
+    const isSecret = place.isBrokerConfig || isSecretName(String(struct['name']))
     const rendered: Record<string, unknown> = {}
     for (const field of fields) {
       const { name, versions = '0+', tagged } = field

@@ -1,7 +1,7 @@
 // Writes the source text of a scenario. Observed text reaches it only through `JSON.stringify`.
 import { dirname, relative, resolve, sep } from 'node:path'
 import type { SchemaInput } from '../../../fixture/index.ts'
-import { redactCommand, redactSettings, type Redactor } from '../../../src/base/redaction.ts'
+import { redactCommand, redactSetting, type Redactor } from '../../../src/base/redaction.ts'
 import { redactorOf, type InitOptions, type Observation } from './observation.ts'
 
 /** The scenario file, and the files that it refers to. */
@@ -228,7 +228,7 @@ class ScenarioWriter {
   }
 
   #setting(name: string, value: string | number | boolean, variable: string): unknown {
-    const redacted = this.#redactor.redact(redactSettings({ [name]: value })[name] ?? '')
+    const redacted = this.#redactor.redact(redactSetting(name, String(value)))
     return redacted === String(value) ? value : this.#secret(variable, `the value of ${name}`)
   }
 

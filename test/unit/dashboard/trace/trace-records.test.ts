@@ -1,7 +1,7 @@
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
 import { readTraceRecords } from '../../../../dashboard/trace/trace-records.ts'
-import { TraceSecrets } from '../../../../dashboard/trace/trace-secrets.ts'
+import { createTraceRedactor } from '../../../../dashboard/trace/trace-secrets.ts'
 import { writeBatch, type RecordInput } from '../../../../src/wire/batch-records.ts'
 import { tracedCluster } from './trace-inputs.ts'
 
@@ -31,7 +31,7 @@ function read(topics: Record<string, RecordInput[]>, decoder: object | null = nu
     connect: { ownTopics: ['worker-configs'] },
     registry: { components: { topic: 'subjects' }, decoder: () => decoder },
   })
-  return readTraceRecords(cluster, logs, new TraceSecrets(cluster, []))
+  return readTraceRecords(cluster, logs, createTraceRedactor(cluster, []))
 }
 
 it.each(['__consumer_offsets', 'connect-offsets', 'worker-configs', 'subjects'])(

@@ -1,13 +1,14 @@
 import { expect, it, onTestFinished, vi } from 'vitest'
-import { TraceSecrets } from '../../../../dashboard/trace/trace-secrets.ts'
+import { addConnectConfig, createTraceRedactor } from '../../../../dashboard/trace/trace-secrets.ts'
 import type { TracedCluster } from '../../../../dashboard/trace/traced-cluster.ts'
+import { redactBytes } from '../../../../dashboard/trace/trace-records.ts'
 
 const SECRET = 'correct-hörse-battery'
 const properties = { 'db.password': SECRET, 'db.name': 'warehouse' }
 const WITH_USER = { options: { security: { users: { alice: SECRET, bob: 'running' } } } }
 
 const secretsOf = (cluster: object = {}, others = {}) =>
-  new TraceSecrets({ options: {}, ...cluster } as TracedCluster, [others])
+  createTraceRedactor({ options: {}, ...cluster } as TracedCluster, [others])
 
 it("hides the secrets in this process's variables", () => {
   vi.stubEnv('SHOP_API_TOKEN', SECRET)
@@ -39,8 +40,8 @@ it("learns secrets from later settings and from Connect's config topic", () => {
   expect(secretsOf({}, properties).redact(SECRET)).toBe('[hidden]')
 
   const secrets = secretsOf()
-  secrets.addConnectConfig('not JSON')
-  secrets.addConnectConfig(JSON.stringify({ properties, key: 'c2Vzc2lvbg' }))
+  addConnectConfig(secrets, 'not JSON')
+  addConnectConfig(secrets, JSON.stringify({ properties, key: 'c2Vzc2lvbg' }))
   expect(secrets.redact(`${SECRET} c2Vzc2lvbg`)).toBe('[hidden] [hidden]')
 })
 
@@ -70,7 +71,7 @@ it('keeps binary data and its own constants around a secret', () => {
   const secrets = secretsOf(WITH_USER)
   const binary = (text: string) => Buffer.concat([Buffer.of(255), Buffer.from(text)])
 
-  expect(secrets.redactBytes(binary(SECRET))).toEqual(binary('[hidden]'))
+  expect(redactBytes(secrets, binary(SECRET))).toEqual(binary('[hidden]'))
   expect(secrets.redactAll([{ process: 'running', text: 'running' }])).toEqual([
     { process: 'running', text: '[hidden]' },
   ])

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import { Recorder } from '../../../../dashboard/frames/recorder.ts'
-import { TraceSecrets } from '../../../../dashboard/trace/trace-secrets.ts'
+import { createTraceRedactor } from '../../../../dashboard/trace/trace-secrets.ts'
 import { StepWriter } from '../../../../dashboard/trace/trace-steps.ts'
 import type { TraceSample } from '../../../../dashboard/trace/traced-cluster.ts'
 import { history, type RecordedHistory } from '../../../support/fixture/recorded-history.ts'
@@ -30,7 +30,7 @@ function replay({
   const sources = {
     cluster,
     observations: observed(samples, startMs),
-    secrets: new TraceSecrets(cluster, []),
+    secrets: createTraceRedactor(cluster, []),
     requests: requests.map((request) => ({ ...REQUEST, ...request })),
     records: records.map((record, offset) => ({ ...RECORD, offset, ...record })),
   }

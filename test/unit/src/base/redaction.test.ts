@@ -6,6 +6,17 @@ import {
   redactSettings,
   redactText,
 } from '../../../../src/base/redaction.ts'
+import { isSecretName } from '../../../../src/base/secret-syntax.ts'
+
+it('finds a secret word anywhere in a name, unless the rest describes the secret', () => {
+  const secret = `DB_PASS MYSQL_PWD KAFKA_CLIENT_PASSWORDS PGPASSWORD SSHPASS dbPass PASSWORD_PROD
+    DB_PASSWORD2 SECRET_KEY_BASE GITHUB_TOKEN_CI x-api-key azblob.account.key password.encoder.secret`
+  const ordinary = `PWD OLDPWD BYPASS PASSENGER COMPASS PASSPORT TOKENIZER SECRETARY MAX_TOKENS key
+    DB_PASSWORD_FILE PASSWORD_RESET_TOPIC basic.auth.credentials.source ssl.client.auth PASS_THROUGH`
+
+  expect(secret.split(/\s+/).filter((name) => !isSecretName(name))).toEqual([])
+  expect(ordinary.split(/\s+/).filter(isSecretName)).toEqual([])
+})
 
 describe('redactText', () => {
   it.each([
@@ -15,6 +26,18 @@ describe('redactText', () => {
       'M required password="a \\" b" user_bob="c";',
       'M required password="[hidden]" user_bob="[hidden]";',
     ],
+    ['jdbc:x://db?password=one,two;3&ssl=true', 'jdbc:x://db?password=[hidden]&ssl=true'],
+    ['x://db:1;user=a@b;PWD={a;b};c=d', 'x://db:1;user=a@b;PWD=[hidden];c=d'],
+    ['mysql://app:a/b#c@db/a', 'mysql://app:[hidden]@db/a'],
+    ['jdbc:oracle:thin:app/abc@db', 'jdbc:oracle:thin:app/[hidden]@db'],
+    ['user: a\npassword: x y\nid: 1', 'user: a\npassword: [hidden]\nid: 1'],
+    ['login with password: x, user: a', 'login with password: [hidden], user: a'],
+    ['<password>x</password>', '<password>[hidden]</password>'],
+    ['{"passwords":["a","b"],"token":null}', '{"passwords":["[hidden]"],"token":null}'],
+    ['Cookie: a=b; sid=c', 'Cookie: [hidden]'],
+    ['got x-api-key: a', 'got x-api-key: [hidden]'],
+    ['{User:a Password:x}', '{User:a Password:[hidden]}'],
+    ['DB_PASS=one,two, user=a', 'DB_PASS=[hidden], user=a'],
     ["clientSecret='a b'", "clientSecret='[hidden]'"],
     ['{"api.key": "abc", "name": "x"}', '{"api.key": "[hidden]", "name": "x"}'],
     ['Authorization: Bearer abc.def', 'Authorization: Bearer [hidden]'],
@@ -27,6 +50,10 @@ describe('redactText', () => {
   it.each([
     'http://localhost:8083/connectors/a@b',
     'Invalid value for configuration ssl.key.password: missing',
+    'postgres://app@db/a',
+    '--- PASS: TestOrders',
+    'Unexpected token: x',
+    'user-token-0: 5 records',
     'password=${file:/run/secrets:db}',
     'sasl.oauthbearer.token.endpoint.url=http://idp/token',
   ])('keeps %j', (text) => expect(redactText(text)).toBe(text))
@@ -75,6 +102,18 @@ describe('Redactor', () => {
     const redactor = new Redactor()
     redactor.addSettings({ password: 'pass', token: '1' })
     expect(redactor.redact('1 check passed with pass')).toBe('1 check passed with [hidden]')
+  })
+
+  it('leaves topic names alone', () => {
+    const redactor = new Redactor()
+    redactor.addSettings({
+      POSTGRES_PASSWORD: 'postgres',
+      DB_PASS: 'shop2024',
+      topics: 'shop2024.a',
+    })
+    expect(redactor.redact('postgres.public.orders shop2024.a-0 postgres shop2024.')).toBe(
+      'postgres.public.orders shop2024.a-0 [hidden] [hidden].',
+    )
   })
 
   it('replaces the values of config providers with their references', () => {
