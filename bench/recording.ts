@@ -4,6 +4,7 @@
 // two runs of a pair alternate in order, and the ratio is the median of the pairs.
 import { Command } from 'commander'
 import { execFile, spawn } from 'node:child_process'
+import { fileURLToPath } from 'node:url'
 import { once } from 'node:events'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -56,7 +57,7 @@ try {
 }
 
 async function compare(server: readonly string[], producer: readonly string[]): Promise<Figures> {
-  const command = [BUILT_MAIN, ...server, '--', process.execPath, ...producer]
+  const command = [fileURLToPath(BUILT_MAIN), ...server, '--', process.execPath, ...producer]
   const plain: number[] = []
   const recorded: number[] = []
 
@@ -77,7 +78,7 @@ async function measureBeside(
   server: readonly string[],
   producer: readonly string[],
 ): Promise<number> {
-  const child = spawn(process.execPath, [BUILT_MAIN, ...server], {
+  const child = spawn(process.execPath, [fileURLToPath(BUILT_MAIN), ...server], {
     stdio: ['ignore', 'pipe', 'ignore'],
   })
   const exited = once(child, 'exit')
