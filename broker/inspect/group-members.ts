@@ -1,4 +1,4 @@
-import { topicPartitionKey } from '../../src/base/topic-partition.ts'
+import { comparePartitions, topicPartitionKey } from '../../src/base/topic-partition.ts'
 import { ClassicGroup } from '../group/classic-group.ts'
 import { ConsumerGroup } from '../group/consumer/consumer-group.ts'
 import { readAssignment } from '../../src/wire/embedded-protocol.ts'
@@ -58,9 +58,7 @@ function viewOf(member: Identity, owned: readonly Owned[]): MemberView {
   const { memberId, clientId, clientHost } = member
   const partitions = owned
     .flatMap(({ topic, partitions: all }) => all.map((partition) => ({ topic, partition })))
-    .sort(
-      (a, b) => Number(a.topic > b.topic) - Number(a.topic < b.topic) || a.partition - b.partition,
-    )
+    .sort(comparePartitions)
     .map(({ topic, partition }) => topicPartitionKey(topic, partition))
   const isStatic = typeof (member.groupInstanceId ?? member.instanceId) === 'string'
   return { memberId, clientId, clientHost, partitions, ...(isStatic && { isStatic }) }

@@ -1,4 +1,8 @@
-import { topicPartitionKey, type TopicPartition } from '../../src/base/topic-partition.ts'
+import {
+  comparePartitions,
+  topicPartitionKey,
+  type TopicPartition,
+} from '../../src/base/topic-partition.ts'
 
 export interface TopicPartitions {
   readonly topic: string
@@ -15,7 +19,7 @@ export class PartitionSet {
   }
 
   static of(partitions: Iterable<TopicPartition>): PartitionSet {
-    const sorted = [...partitions].sort(byTopicAndNumber)
+    const sorted = [...partitions].sort(comparePartitions)
     return new PartitionSet(
       new Map(
         sorted.map(({ topic, partition }) => [
@@ -62,9 +66,4 @@ export function groupByTopic(partitions: Iterable<TopicPartition>): readonly Top
     topic,
     partitions: entries.map(({ partition }) => partition),
   }))
-}
-
-function byTopicAndNumber(a: TopicPartition, b: TopicPartition): number {
-  if (a.topic !== b.topic) return a.topic < b.topic ? -1 : 1
-  return a.partition - b.partition
 }

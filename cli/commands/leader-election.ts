@@ -1,5 +1,9 @@
 import { hasErrorCode, TimeoutError } from '../../src/base/errors.ts'
-import { topicPartitionKey, type TopicPartition } from '../../src/base/topic-partition.ts'
+import {
+  partitionOfKey,
+  topicPartitionKey,
+  type TopicPartition,
+} from '../../src/base/topic-partition.ts'
 import type { KafkaError, Admin, ElectionType } from '../../src/client/index.ts'
 import { brokersOf, readTextFile } from '../command-config.ts'
 import { partitionsInHashOrder } from '../../src/base/java-hash-map.ts'
@@ -165,9 +169,4 @@ export function parseElectionPartitions(text: string): readonly TopicPartition[]
   throw new ToolError(
     `Replica election data contains duplicate partitions: [${repeated.join(', ')}]`,
   )
-}
-
-function partitionOfKey(key: string): TopicPartition {
-  const at = key.lastIndexOf('-')
-  return { topic: key.slice(0, at), partition: Number(key.slice(at + 1)) }
 }

@@ -1,4 +1,4 @@
-import type { TopicPartition } from '../../src/base/topic-partition.ts'
+import { comparePartitions, keyOf, type TopicPartition } from '../../src/base/topic-partition.ts'
 import type {
   Admin,
   ConsumerGroupDescription,
@@ -8,7 +8,6 @@ import type {
 } from '../../src/client/index.ts'
 import { columns, widthOf } from '../columns.ts'
 import { withJavaClass } from '../groups/group-action.ts'
-import { keyOf } from '../offsets/topic-arguments.ts'
 
 export interface OffsetRow extends PartitionLag {
   readonly member: ConsumerMemberDescription | null
@@ -97,7 +96,5 @@ function knownEpoch(committed: OffsetAndMetadata | null): number | null {
 }
 
 function inOrder<T extends TopicPartition>(partitions: readonly T[]): readonly T[] {
-  return [...partitions].sort((a, b) =>
-    a.topic === b.topic ? a.partition - b.partition : a.topic < b.topic ? -1 : 1,
-  )
+  return [...partitions].sort(comparePartitions)
 }

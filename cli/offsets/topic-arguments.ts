@@ -1,4 +1,4 @@
-import { topicPartitionKey, type TopicPartition } from '../../src/base/topic-partition.ts'
+import { keyOf, type TopicPartition } from '../../src/base/topic-partition.ts'
 import type { Admin } from '../../src/client/index.ts'
 import { withPlainMessage, withJavaClass } from '../groups/group-action.ts'
 import { ToolError, UsageError } from '../tool-errors.ts'
@@ -66,8 +66,4 @@ function parsePartitions(text: string): readonly TopicPartition[] {
     if (/^[+-]?\d+$/.test(id)) return { topic, partition: Number(id) }
     throw new UsageError(`Invalid partition '${id}' specified in topic arg '${text}''`)
   })
-}
-
-export function keyOf({ topic, partition }: TopicPartition): string {
-  return topicPartitionKey(topic, partition)
 }

@@ -1,8 +1,8 @@
 import type { BrokerId } from '../../src/base/ids.ts'
-import type { TopicPartition } from '../../src/base/topic-partition.ts'
+import { keyOf, type TopicPartition } from '../../src/base/topic-partition.ts'
 import { KafkaError, type Admin } from '../../src/client/index.ts'
 import { withCallName } from '../tool-errors.ts'
-import { keyOf, type AssignedReplicas } from './reassignment-file.ts'
+import type { AssignedReplicas } from './reassignment-file.ts'
 
 const UNKNOWN_TOPIC_OR_PARTITION = 3
 

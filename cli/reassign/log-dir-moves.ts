@@ -1,9 +1,10 @@
 import { setTimeout as pause } from 'node:timers/promises'
 import type { BrokerId } from '../../src/base/ids.ts'
+import { keyOf } from '../../src/base/topic-partition.ts'
 import type { Admin, KafkaError } from '../../src/client/index.ts'
 import type { ToolIo } from '../kafka-tool.ts'
 import { executionMessage, withCallName, ToolError } from '../tool-errors.ts'
-import { inReplicaOrder, keyOf, replicaKey, type ReplicaDirectory } from './reassignment-file.ts'
+import { inReplicaOrder, replicaKey, type ReplicaDirectory } from './reassignment-file.ts'
 
 const RETRY_MS = 100
 

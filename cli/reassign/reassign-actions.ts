@@ -1,4 +1,5 @@
 import { randomInt } from 'node:crypto'
+import { comparePartitions, keyOf } from '../../src/base/topic-partition.ts'
 import type { Admin, KafkaError, Reassignment } from '../../src/client/index.ts'
 import { readTextFile } from '../command-config.ts'
 import type { ToolIo } from '../kafka-tool.ts'
@@ -12,9 +13,7 @@ import {
 } from './cluster-state.ts'
 import { findReplicas, moveState, moveStateText, startMoves } from './log-dir-moves.ts'
 import {
-  inPartitionOrder,
   inReplicaOrder,
-  keyOf,
   parseBrokerList,
   parseReassignment,
   parseReassignmentToExecute,
@@ -32,7 +31,7 @@ export async function listReassignments(admin: Admin, io: ToolIo): Promise<void>
   const current = await withCallName('listPartitionReassignments', admin.reassignments.list())
   if (current.length === 0) return io.out('No partition reassignments found.')
   io.out('Current partition reassignments:')
-  for (const each of [...current].sort(inPartitionOrder)) io.out(reassignmentRow(each))
+  for (const each of [...current].sort(comparePartitions)) io.out(reassignmentRow(each))
 }
 
 export function reassignmentRow(reassignment: Reassignment): string {
@@ -119,7 +118,7 @@ export async function executeReassignment(
     admin.reassignments.alter(partitions, { allowReplicationFactorChange }),
   )
   throwFailures('Error reassigning partition(s):', partitions, outcomes)
-  const keys = [...partitions].sort(inPartitionOrder).map(keyOf)
+  const keys = [...partitions].sort(comparePartitions).map(keyOf)
   const what = `partition reassignment${keys.length === 1 ? '' : 's'}`
   io.out(`Successfully started ${what} for ${keys.join(',')}`)
   await startMoves(admin, directories, timeoutMs, io)
@@ -134,7 +133,7 @@ export async function verifyReassignment(
   const { partitions, directories } = parseReassignment(text)
   const current = await withCallName('listPartitionReassignments', admin.reassignments.list())
   io.out('Status of partition reassignment:')
-  for (const each of [...partitions].sort(inPartitionOrder)) {
+  for (const each of [...partitions].sort(comparePartitions)) {
     const isMoving = current.some((moving) => keyOf(moving) === keyOf(each))
     const held = isMoving ? null : await replicasOfTopic(admin, each.topic)
     const now = held?.find((known) => keyOf(known) === keyOf(each))?.replicas ?? []
@@ -181,7 +180,7 @@ export async function cancelReassignment(
   )
   const moving = current
     .filter(({ adding, removing }) => adding.length === 0 || removing.length > 0)
-    .sort(inPartitionOrder)
+    .sort(comparePartitions)
   const plural = moving.length === 1 ? '' : 's'
   if (moving.length === 0) io.out('None of the specified partition reassignments are active.')
   else {
@@ -230,7 +229,7 @@ function throwFailures(
   requested: readonly { readonly topic: string; readonly partition: number }[],
   outcomes: ReadonlyMap<string, KafkaError | null>,
 ): void {
-  const failures = [...requested].sort(inPartitionOrder).flatMap((each) => {
+  const failures = [...requested].sort(comparePartitions).flatMap((each) => {
     const error = outcomes.get(keyOf(each)) ?? null
     return error === null ? [] : [`${keyOf(each)}: ${error.message}`]
   })

@@ -1,5 +1,10 @@
 import type { BrokerId } from '../../src/base/ids.ts'
-import { topicPartitionKey, type TopicPartition } from '../../src/base/topic-partition.ts'
+import {
+  comparePartitions,
+  keyOf,
+  topicPartitionKey,
+  type TopicPartition,
+} from '../../src/base/topic-partition.ts'
 import { duplicates, javaList, requireInt } from '../java-values.ts'
 import { checkJsonVersion, JsonInput, parseJson } from '../json-input.ts'
 import { ToolError } from '../tool-errors.ts'
@@ -22,22 +27,13 @@ export interface ReassignmentFile {
   readonly directories: readonly ReplicaDirectory[]
 }
 
-export function keyOf({ topic, partition }: TopicPartition): string {
-  return topicPartitionKey(topic, partition)
-}
-
 /** `topic-partition-broker`. */
 export function replicaKey(replica: TopicPartition & { readonly broker: BrokerId }): string {
   return `${keyOf(replica)}-${replica.broker}`
 }
 
-export function inPartitionOrder(a: TopicPartition, b: TopicPartition): number {
-  if (a.topic !== b.topic) return a.topic < b.topic ? -1 : 1
-  return a.partition - b.partition
-}
-
 export function inReplicaOrder(a: ReplicaDirectory, b: ReplicaDirectory): number {
-  return a.broker === b.broker ? inPartitionOrder(a, b) : a.broker - b.broker
+  return a.broker === b.broker ? comparePartitions(a, b) : a.broker - b.broker
 }
 
 /** Parses `--reassignment-json-file`. Throws `ToolError`. */
@@ -120,7 +116,7 @@ export function reassignmentJson(
 ): string {
   return JSON.stringify({
     version: 1,
-    partitions: [...partitions].sort(inPartitionOrder).map(({ topic, partition, replicas }) => ({
+    partitions: [...partitions].sort(comparePartitions).map(({ topic, partition, replicas }) => ({
       topic,
       partition,
       replicas,

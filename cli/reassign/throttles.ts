@@ -1,4 +1,5 @@
 import type { BrokerId } from '../../src/base/ids.ts'
+import { keyOf } from '../../src/base/topic-partition.ts'
 import {
   AlterOperation,
   ConfigResourceType,
@@ -9,7 +10,7 @@ import {
 import { namesInHashOrder } from '../../src/base/java-hash-map.ts'
 import type { ToolIo } from '../kafka-tool.ts'
 import { withCallName } from '../tool-errors.ts'
-import { keyOf, type AssignedReplicas } from './reassignment-file.ts'
+import type { AssignedReplicas } from './reassignment-file.ts'
 
 const LEADER_RATE = 'leader.replication.throttled.rate'
 const FOLLOWER_RATE = 'follower.replication.throttled.rate'

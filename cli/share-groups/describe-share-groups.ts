@@ -1,3 +1,4 @@
+import { comparePartitions } from '../../src/base/topic-partition.ts'
 import type { Admin, ShareGroupDescription, SharePartitionOffset } from '../../src/client/index.ts'
 import { columns, widthOf } from '../columns.ts'
 import { assignmentText } from '../groups/group-output.ts'
@@ -53,9 +54,7 @@ function offsetTable(
   offsets: readonly SharePartitionOffset[],
   isVerbose: boolean,
 ): readonly string[] {
-  const rows = [...offsets].sort((a, b) =>
-    a.topic === b.topic ? a.partition - b.partition : a.topic < b.topic ? -1 : 1,
-  )
+  const rows = [...offsets].sort(comparePartitions)
   const topicWidth = widthOf(
     15,
     rows.map(({ topic }) => topic),

@@ -26,3 +26,18 @@ export function topicPartitionKey(topic: string, partition: number): string {
   recent.set(topic, added)
   return key
 }
+
+export function keyOf({ topic, partition }: TopicPartition): string {
+  return topicPartitionKey(topic, partition)
+}
+
+export function partitionOfKey(key: string): TopicPartition {
+  const dash = key.lastIndexOf('-')
+  return { topic: key.slice(0, dash), partition: Number(key.slice(dash + 1)) }
+}
+
+/** Orders by topic, in UTF-16 code units as Java does, and then by partition. */
+export function comparePartitions(a: TopicPartition, b: TopicPartition): number {
+  if (a.topic !== b.topic) return a.topic < b.topic ? -1 : 1
+  return a.partition - b.partition
+}

@@ -1,5 +1,5 @@
 // Where a task starts to read: at the committed offset, or as the source's reset policy says.
-import { topicPartitionKey, type TopicPartition } from '../../../src/base/topic-partition.ts'
+import { keyOf, type TopicPartition } from '../../../src/base/topic-partition.ts'
 import type { OffsetAndMetadata } from '../../../src/client/consumer/group-offsets.ts'
 import type { AssignedPartition } from '../../../src/client/consumer/subscription-state.ts'
 import { StreamsError } from '../api/errors.ts'
@@ -59,8 +59,4 @@ function resetPolicyOf(
   const [task] = tasksOfAssignment(plan, [partition])
   const own = task && findSource(task.subtopology, partition.topic)?.offsetReset
   return own ?? (reader.cluster.config.string('auto.offset.reset') as OffsetReset)
-}
-
-function keyOf({ topic, partition }: TopicPartition): string {
-  return topicPartitionKey(topic, partition)
 }

@@ -1,5 +1,5 @@
 import type { BrokerId, LeaderEpoch } from '../../base/ids.ts'
-import { topicPartitionKey, type TopicPartition } from '../../base/topic-partition.ts'
+import { keyOf, type TopicPartition } from '../../base/topic-partition.ts'
 import { ErrorCode } from '../../wire/error-codes.ts'
 import type { AdminChannel } from './admin-channel.ts'
 import type { Call } from '../network/broker-channel.ts'
@@ -145,8 +145,4 @@ function noLeaderErrorCode({ cluster }: AdminChannel, { topic }: TopicPartition)
   return cluster.metadata.topic(topic) === null
     ? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
     : ErrorCode.LEADER_NOT_AVAILABLE
-}
-
-function keyOf({ topic, partition }: TopicPartition): string {
-  return topicPartitionKey(topic, partition)
 }

@@ -1,5 +1,5 @@
 import type { BrokerId, LeaderEpoch, Offset, TimestampMs } from '../../base/ids.ts'
-import { topicPartitionKey, type TopicPartition } from '../../base/topic-partition.ts'
+import { keyOf, topicPartitionKey, type TopicPartition } from '../../base/topic-partition.ts'
 import { ErrorCode } from '../../wire/error-codes.ts'
 import { listOffsetsApi, type ListOffsetsResponse } from '../../wire/messages/02-list-offsets.ts'
 import { requestTopics } from '../by-topic.ts'
@@ -206,8 +206,4 @@ function readResults(
   }
   if (received.length > 0) lookup.onResults?.(received)
   return failure
-}
-
-function keyOf({ topic, partition }: TopicPartition): string {
-  return topicPartitionKey(topic, partition)
 }

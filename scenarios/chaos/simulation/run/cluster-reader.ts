@@ -1,6 +1,6 @@
 // Reads logs and groups from the memory of simulated brokers, which costs no events.
 import type { GroupView, NodeView } from '../../../../broker/index.ts'
-import { topicPartitionKey, type TopicPartition } from '../../../../src/base/topic-partition.ts'
+import { partitionOfKey, topicPartitionKey } from '../../../../src/base/topic-partition.ts'
 import { readBatches, recordsOf } from '../../../../platform/history/records/batches.ts'
 import { activeController } from '../../../simulator/cluster/cluster-metadata.ts'
 import type { SimCluster } from '../../../simulator/cluster/sim-cluster.ts'
@@ -61,11 +61,11 @@ export class ClusterReader {
       const members = Array.from(group.assignments(), ({ memberId, clientId, partitions }) => ({
         memberId,
         clientId,
-        partitions: partitions.map(parseKey),
+        partitions: partitions.map(partitionOfKey),
       }))
 
       const used = [
-        ...Array.from(offsets.keys(), parseKey),
+        ...Array.from(offsets.keys(), partitionOfKey),
         ...members.flatMap(({ partitions }) => partitions),
       ]
       const topics = [...new Set(used.map(({ topic }) => topic))]
@@ -124,9 +124,4 @@ export class ClusterReader {
 
     return prefix.items.filter(({ offset }) => offset >= log.logStartOffset)
   }
-}
-
-function parseKey(key: string): TopicPartition {
-  const dash = key.lastIndexOf('-')
-  return { topic: key.slice(0, dash), partition: Number(key.slice(dash + 1)) }
 }
