@@ -1,4 +1,5 @@
 import type { Config } from '../../src/base/config-def.ts'
+import { splitList } from '../../src/base/split-list.ts'
 import { randomUuid, ZERO_UUID, type Uuid } from '../../src/base/uuid.ts'
 import { JavaPattern } from '../../src/base/patterns/java-pattern.ts'
 import { catchPatternError } from '../../src/base/patterns/pattern-error.ts'
@@ -119,7 +120,7 @@ export class ClientTelemetry {
       if (resourceType !== ResourceType.CLIENT_METRICS) continue
       const own = configs.of(resourceType, resourceName)
       if (!matchesClient(own.get('match') ?? '', id, client)) continue
-      for (const name of listed(own.get('metrics') ?? '')) metrics.add(name)
+      for (const name of splitList(own.get('metrics') ?? '')) metrics.add(name)
       const intervalMs = Number(own.get('interval.ms') ?? DEFAULT_INTERVAL_MS)
       pushIntervalMs = Math.min(pushIntervalMs, intervalMs)
     }
@@ -150,7 +151,7 @@ function matchesClient(match: string, id: Uuid, client: TelemetryClient): boolea
     ['client_source_address', client.host],
     ['client_source_port', String(client.port)],
   ])
-  return listed(match).every((pattern) => {
+  return splitList(match).every((pattern) => {
     const at = pattern.indexOf('=')
     const attribute = attributes.get(pattern.slice(0, at).trim())
     return attribute !== undefined && matchesFully(pattern.slice(at + 1).trim(), attribute)
@@ -160,11 +161,4 @@ function matchesClient(match: string, id: Uuid, client: TelemetryClient): boolea
 /** A stored pattern that is unsupported here, or exceeds the step limit, matches no client. */
 function matchesFully(expression: string, text: string): boolean {
   return catchPatternError(() => new JavaPattern(expression).test(text)) === true
-}
-
-function listed(text: string): readonly string[] {
-  return text
-    .split(',')
-    .map((entry) => entry.trim())
-    .filter((entry) => entry !== '')
 }

@@ -1,4 +1,5 @@
 import { join } from 'node:path'
+import { splitList } from '../../src/base/split-list.ts'
 import type { Uuid } from '../../src/base/uuid.ts'
 import type { Properties, QuorumEndpoint } from '../../src/client/index.ts'
 import { readLiteralProperties } from '../command-config.ts'
@@ -67,19 +68,15 @@ function endpointsOf(properties: Properties): readonly QuorumEndpoint[] {
 
 /** Parses `NAME://host:port` entries. An empty host means localhost. */
 function parseListeners(text: string): readonly QuorumEndpoint[] {
-  return text
-    .split(',')
-    .map((entry) => entry.trim())
-    .filter((entry) => entry !== '')
-    .map((entry) => {
-      const [match, name = '', ipv6, host, port] =
-        /^([^:]+):\/\/(?:\[([^\]]*)\]|([^:]*)):(\d+)$/.exec(entry) ?? []
-      if (match === undefined) throw new ToolError(`Unable to parse ${entry} to a broker endpoint`)
-      const hostName = ipv6 ?? host ?? ''
-      return {
-        name: name.toUpperCase(),
-        host: hostName === '' ? 'localhost' : hostName,
-        port: Number(port),
-      }
-    })
+  return splitList(text).map((entry) => {
+    const [match, name = '', ipv6, host, port] =
+      /^([^:]+):\/\/(?:\[([^\]]*)\]|([^:]*)):(\d+)$/.exec(entry) ?? []
+    if (match === undefined) throw new ToolError(`Unable to parse ${entry} to a broker endpoint`)
+    const hostName = ipv6 ?? host ?? ''
+    return {
+      name: name.toUpperCase(),
+      host: hostName === '' ? 'localhost' : hostName,
+      port: Number(port),
+    }
+  })
 }

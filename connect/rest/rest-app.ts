@@ -4,6 +4,7 @@ import type { SecureContextOptions, TlsOptions } from 'node:tls'
 import { messageOf } from '../../src/base/errors.ts'
 import { jsonText, type Json } from '../../src/base/exact-json.ts'
 import { findRejectionReason, type RequestGuard } from '../../src/base/request-guard.ts'
+import { splitList } from '../../src/base/split-list.ts'
 import { admitResponse, memoryOf } from '../../src/real/http-limits.ts'
 import { createHttpServer } from '../../src/real/http-server.ts'
 import { clearTimeout, setTimeout, wallClockMs } from '../../src/real/system-timers.ts'
@@ -93,7 +94,7 @@ export async function createRestApp(options: RestAppOptions): Promise<RestApp> {
 }
 
 function addGuard(app: RestApp, { hosts, allowedOrigins, onRejected }: RestAppOptions): void {
-  const guard = { ...hosts, allowedOrigins: listOf(allowedOrigins) }
+  const guard = { ...hosts, allowedOrigins: splitList(allowedOrigins) }
   app.addHook('onRequest', (request, _, done) => {
     const reason = findRejectionReason(guard, request.headers)
     if (reason === null) return done()
@@ -256,8 +257,8 @@ async function allowOrigins(
   { allowedOrigins, allowedMethods }: RestAppOptions,
 ): Promise<void> {
   if (allowedOrigins.trim() === '') return
-  const origins = listOf(allowedOrigins)
-  const methods = allowedMethods.trim() === '' ? CORS_METHODS : listOf(allowedMethods)
+  const origins = splitList(allowedOrigins)
+  const methods = allowedMethods.trim() === '' ? CORS_METHODS : splitList(allowedMethods)
   const { default: cors } = await import('@fastify/cors')
   await app.register(cors, {
     origin: (origin, done) => {
@@ -269,13 +270,6 @@ async function allowOrigins(
     maxAge: CORS_MAX_AGE_S,
     strictPreflight: false,
   })
-}
-
-function listOf(text: string): readonly string[] {
-  return text
-    .split(',')
-    .map((item) => item.trim())
-    .filter((item) => item !== '')
 }
 
 function addHeaders(app: RestApp, rules: readonly HeaderRule[]): void {

@@ -1,5 +1,6 @@
 import type { SecureContextOptions } from 'node:tls'
 import { ConfigError } from '../base/errors.ts'
+import { splitList } from '../base/split-list.ts'
 
 type Properties = Readonly<Record<string, string>>
 
@@ -15,7 +16,7 @@ export function protocolOptions(
   settings: Properties,
   side: 'client' | 'server',
 ): SecureContextOptions {
-  const enabled = listOf(settings['ssl.enabled.protocols'])
+  const enabled = splitList(settings['ssl.enabled.protocols'])
   let versions = VERSIONS.filter((version) => enabled.length === 0 || enabled.includes(version))
   if (versions.length === 0) {
     throw new ConfigError(
@@ -33,7 +34,7 @@ export function protocolOptions(
       })
     versions = versions.filter((version) => version === 'TLSv1.2')
   }
-  const suites = listOf(settings['ssl.cipher.suites']).map(openSslName)
+  const suites = splitList(settings['ssl.cipher.suites']).map(openSslName)
   if (suites.length > 0) {
     const usable = new Set(suites.map((name) => (name.startsWith('TLS_') ? 'TLSv1.3' : 'TLSv1.2')))
     versions = versions.filter((version) => usable.has(version))
@@ -65,11 +66,4 @@ function openSslName(suite: string): string {
     `ssl.cipher.suites has the unsupported suite "${suite}", expected a name such as TLS_AES_256_GCM_SHA384`,
     { setting: 'ssl.cipher.suites' },
   )
-}
-
-function listOf(text = ''): readonly string[] {
-  return text
-    .split(',')
-    .map((name) => name.trim())
-    .filter((name) => name !== '')
 }

@@ -1,5 +1,6 @@
 // Confluent's client settings. No message quotes a value, because even a URL may hold a password.
 import { ConfigError, messageOf } from '../../../src/base/errors.ts'
+import { splitList } from '../../../src/base/split-list.ts'
 import { withPrefix } from '../../../src/base/with-prefix.ts'
 import { clientTls } from '../../../src/real/tls-settings.ts'
 import type { RegistryClientOptions } from './registry-client.ts'
@@ -34,10 +35,7 @@ export function registryClientOptions(
   properties: Properties,
   readFile?: ReadFile,
 ): RegistryClientOptions {
-  const texts = textOf(properties, URLS)
-    .split(',')
-    .map((text) => text.trim())
-    .filter((text) => text !== '')
+  const texts = splitList(textOf(properties, URLS))
   if (texts.some((text) => text.startsWith(MOCK_PREFIX))) {
     if (texts.length === 1) return { urls: texts }
     throw new ConfigError(`${URLS} cannot combine a ${MOCK_PREFIX} URL with other URLs`, {

@@ -1,3 +1,4 @@
+import { splitList } from '../../../../src/base/split-list.ts'
 import type { Properties, SourceTaskContext } from '../../../api/plugin-types.ts'
 import { setBounded } from '../../../../src/base/bounded-map.ts'
 import { nameFilter, type NameFilter } from '../common/name-filters.ts'
@@ -63,11 +64,6 @@ export class CaptureScope {
 export function readCaptureValues(properties: Properties): MongoValues & CaptureValues {
   const values = readSettings(MONGODB_SETTINGS, properties)
   return { ...values, 'heartbeat.action.query': '', 'skip.messages.without.change': false }
-}
-
-export function splitList(list: string | null): readonly string[] {
-  const entries = (list ?? '').split(',').map((entry) => entry.trim())
-  return entries.filter((entry) => entry !== '')
 }
 
 function literalFilter(include: string | null, exclude: string | null): NameFilter {

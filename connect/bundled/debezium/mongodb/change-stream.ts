@@ -1,9 +1,10 @@
 // Opens the change stream of a task's scope, with the pipeline that its settings describe.
 import type { ClientSession, Document, Long, Timestamp } from 'mongodb'
+import { splitList } from '../../../../src/base/split-list.ts'
 import { ConnectError } from '../../../api/errors.ts'
 import { hasDriverCode } from '../../common/driver-errors.ts'
 import { toDriverValue, type MongoConnection } from '../../databases/mongodb.ts'
-import { splitList, type CaptureScope } from './capture-scope.ts'
+import type { CaptureScope } from './capture-scope.ts'
 import { HISTORY_LOST, isRetriable } from './connection.ts'
 import { choiceOf, parsePipeline } from './mongodb-settings.ts'
 

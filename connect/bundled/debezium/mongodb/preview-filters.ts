@@ -1,8 +1,9 @@
 // Finds the collections that the settings select, and the filters that can match nothing.
+import { splitList } from '../../../../src/base/split-list.ts'
 import { filterProblems, type FilterProblem, type NameLevel } from '../common/filter-problems.ts'
 import { splitPatterns } from '../common/name-filters.ts'
 import { PreviewTables } from '../common/preview-inputs.ts'
-import { splitList, SYSTEM_DATABASES, type CaptureScope } from './capture-scope.ts'
+import { SYSTEM_DATABASES, type CaptureScope } from './capture-scope.ts'
 import { namespacePatternOf } from './field-rules.ts'
 import { choiceOf, FILTER_OVERRIDES, ORIGINAL, type MongoValues } from './mongodb-settings.ts'
 

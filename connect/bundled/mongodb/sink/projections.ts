@@ -1,14 +1,12 @@
 // Keeps or removes the fields in a list of dotted paths, in which `*` and `**` are wildcards.
+import { splitList } from '../../../../src/base/split-list.ts'
 import { isDocument, type BsonDocument, type BsonValue } from '../../databases/bson/bson-values.ts'
 
 /** Edits a document in place. */
 export type Projection = (document: BsonDocument) => void
 
 export function createProjection(isAllowList: boolean, list: string): Projection {
-  const paths = list
-    .split(',')
-    .map((path) => path.trim())
-    .filter((path) => path !== '')
+  const paths = splitList(list)
   if (isAllowList) return allowListOf(paths)
   const steps = paths.map((path) => path.split('.'))
   return (document) => {
