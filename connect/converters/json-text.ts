@@ -74,3 +74,13 @@ export function decodeUtf8(bytes: Buffer): string {
   }
   return text.charCodeAt(0) === 0xfeff ? text.slice(1) : text
 }
+
+/** Parses a key or value of an internal topic. A tombstone is null, and malformed JSON undefined. */
+export function parseStoredJson(bytes: Buffer | null): Json | undefined {
+  if (bytes === null) return null
+  try {
+    return parseJson(bytes)
+  } catch {
+    return undefined
+  }
+}

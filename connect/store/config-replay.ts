@@ -1,6 +1,6 @@
 import type { Properties } from '../api/plugin-types.ts'
 import { isJsonObject, jsonText, type Json } from '../../src/base/exact-json.ts'
-import { parseJson } from '../converters/json-text.ts'
+import { parseStoredJson } from '../converters/json-text.ts'
 import type { ConfigState, ConnectorState, RestartRequest, SessionKey } from './config-store.ts'
 import type { TargetState } from '../common/run-state.ts'
 import { ConfigPrefix, SESSION_KEY } from './config-records.ts'
@@ -71,7 +71,7 @@ export function replayConfigRecord(
   record: { readonly offset: number; readonly key: string; readonly value: Buffer | null },
 ): ReplayResult {
   const { key } = record
-  const value = valueOf(record.value)
+  const value = parseStoredJson(record.value)
   // As in Java, the offset does not advance. Workers compare their offsets.
   if (value === undefined) return ignored(replayed, key, 'the value is not valid JSON')
   const next = { ...replayed, offset: record.offset + 1 }
@@ -270,16 +270,6 @@ function ignored(replayed: ReplayState, key: string, reason: string): ReplayResu
   return {
     replayed,
     change: { kind: 'ignored', reason: `Ignoring config record ${key}: ${reason}` },
-  }
-}
-
-/** Returns undefined for malformed JSON. */
-function valueOf(bytes: Buffer | null): Json | undefined {
-  if (bytes === null) return null
-  try {
-    return parseJson(bytes)
-  } catch {
-    return undefined
   }
 }
 

@@ -1,7 +1,7 @@
 import { javaHash } from '../../src/base/java-hash.ts'
 import type { SourceMap } from '../api/plugin-types.ts'
 import { isJsonArray, isJsonObject, jsonText, type Json } from '../../src/base/exact-json.ts'
-import { parseJson } from '../converters/json-text.ts'
+import { parseStoredJson } from '../converters/json-text.ts'
 
 /** An offset in the REST API. Sinks use `kafka_topic`, `kafka_partition` and `kafka_offset`. */
 export interface ConnectorOffset {
@@ -41,12 +41,12 @@ export function offsetRecord({ connector, partition, offset }: SourceOffset): Of
 
 /** Returns null for a malformed record, which Kafka also skips. */
 export function readOffsetRecord(key: Buffer | null, value: Buffer | null): SourceOffset | null {
-  const parsedKey = parsed(key)
+  const parsedKey = parseStoredJson(key)
   if (!isJsonArray(parsedKey) || parsedKey.length !== 2) return null
   const [connector, partition] = parsedKey
   if (typeof connector !== 'string' || !isFlat(partition)) return null
   if (value === null) return { connector, partition, offset: null }
-  const offset = parsed(value)
+  const offset = parseStoredJson(value)
   return offset === null || isFlat(offset) ? { connector, partition, offset } : null
 }
 
@@ -62,15 +62,6 @@ function inJavaOrder(map: SourceMap): SourceMap {
   }
   const sorted = names.toSorted((a, b) => bucketOf(a) - bucketOf(b))
   return Object.fromEntries(sorted.map((name) => [name, map[name] ?? null]))
-}
-
-function parsed(bytes: Buffer | null): Json | undefined {
-  if (bytes === null) return undefined
-  try {
-    return parseJson(bytes)
-  } catch {
-    return undefined
-  }
 }
 
 export function isFlat(json: Json | undefined): json is SourceMap {

@@ -1,5 +1,5 @@
 import { isJsonObject, jsonText, type Json } from '../../src/base/exact-json.ts'
-import { parseJson } from '../converters/json-text.ts'
+import { parseStoredJson } from '../converters/json-text.ts'
 import type { InstanceId, InstanceStatus, UsedTopic } from './status-store.ts'
 import type { RunState } from '../common/run-state.ts'
 
@@ -47,7 +47,7 @@ export function topicValue({ topic, connector, task, discoveredMs }: UsedTopic):
 
 /** Returns null for a malformed or unknown record. */
 export function parseStatusRecord(key: string, value: Buffer | null): StatusEntry | null {
-  const json = value === null ? null : parsed(value)
+  const json = parseStoredJson(value)
   if (json === undefined) return null
   if (key.startsWith(TOPIC)) return topicOf(key.slice(TOPIC.length), json)
   const id = idOf(key)
@@ -92,12 +92,4 @@ function topicOf(rest: string, json: Json): StatusEntry | null {
   const { task, discoverTimestamp: discoveredMs } = used
   if (typeof task !== 'number' || typeof discoveredMs !== 'number') return null
   return { kind: 'topic', connector, topic, used: { topic, connector, task, discoveredMs } }
-}
-
-function parsed(bytes: Buffer): Json | undefined {
-  try {
-    return parseJson(bytes)
-  } catch {
-    return undefined
-  }
 }
