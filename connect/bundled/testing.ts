@@ -3,11 +3,7 @@
  *
  * @module kafkette/connect/testing
  */
-import {
-  startOrKill,
-  TestConnector as BareConnector,
-  type TestConnectorOptions,
-} from '../testing/index.ts'
+import { TestConnector as BareConnector, type TestConnectorOptions } from '../testing/index.ts'
 import { bundledPlugins } from './index.ts'
 
 export type {
@@ -36,5 +32,12 @@ export class TestConnector extends BareConnector {
  * `ConfigError` if the settings are invalid, or with `ConnectError` if it fails to start.
  */
 export async function startConnector(options: TestConnectorOptions): Promise<TestConnector> {
-  return await startOrKill(new TestConnector(options))
+  const connector = new TestConnector(options)
+  try {
+    await connector.start()
+    return connector
+  } catch (error) {
+    connector.kill()
+    throw error
+  }
 }

@@ -1,7 +1,5 @@
 // `connect/bundled/testing.ts` publishes these, with the bundled plugins added.
 export {
-  startConnector,
-  startOrKill,
   TestConnector,
   type SentRecord,
   type TestConnectorOptions,

@@ -439,23 +439,3 @@ export class TestConnector implements AsyncDisposable {
     return pending
   }
 }
-
-/**
- * Starts a connector for a test and resolves when all its tasks are running. Rejects with
- * `ConfigError` if the settings are invalid, or with `ConnectError` if it fails to start.
- */
-export async function startConnector(options: TestConnectorOptions): Promise<TestConnector> {
-  return await startOrKill(new TestConnector(options))
-}
-
-export async function startOrKill<Connector extends TestConnector>(
-  connector: Connector,
-): Promise<Connector> {
-  try {
-    await connector.start()
-    return connector
-  } catch (error) {
-    connector.kill()
-    throw error
-  }
-}
