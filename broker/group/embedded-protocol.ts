@@ -1,8 +1,5 @@
-import { versionOf } from '../../src/wire/embedded-protocol.ts'
 import { consumerProtocolAssignment } from '../../src/wire/messages/data.ts'
-import { Reader } from '../../src/wire/reader.ts'
-import { encodeMessage } from '../../src/wire/schema.ts'
-import { Writer } from '../../src/wire/writer.ts'
+import { encodePrefixed } from '../../src/wire/schema.ts'
 import { topicPartitionsOf } from './modern/assignment.ts'
 import type { TopicDirectory } from './topic-directory.ts'
 
@@ -14,15 +11,11 @@ export function writeAssignment(
   topics: TopicDirectory,
   subscription: Buffer,
 ): Buffer {
-  const hasVersion = subscription.length >= VERSION_BYTES
-  const declared = hasVersion ? versionOf(consumerProtocolAssignment, new Reader(subscription)) : 0
-  const version = Math.max(declared, 0)
-  const writer = new Writer()
-  writer.int16(version)
+  const declared = subscription.length >= VERSION_BYTES ? subscription.readInt16BE() : 0
+  const version = Math.min(Math.max(declared, 0), consumerProtocolAssignment.validVersions[1])
   const assignedPartitions = topicPartitionsOf(partitions).flatMap((each) => {
     const topic = topics.byId(each.topicId)
     return topic === null ? [] : [{ topic: topic.name, partitions: each.partitions }]
   })
-  encodeMessage(consumerProtocolAssignment, version, { assignedPartitions }, writer)
-  return writer.toBuffer()
+  return encodePrefixed(consumerProtocolAssignment, version, version, { assignedPartitions })
 }

@@ -1,8 +1,7 @@
-import type { Input, MessageSchema } from './schema.ts'
+import { encodePrefixed, type Input, type MessageSchema } from './schema.ts'
 import { WireError } from '../base/errors.ts'
 import { Reader } from './reader.ts'
-import { decodeMessage, encodeMessage } from './schema.ts'
-import { Writer } from './writer.ts'
+import { decodeMessage } from './schema.ts'
 
 const KEY_VERSION = 0
 
@@ -40,16 +39,4 @@ export function decodeCoordinatorKey<T>(schema: MessageSchema<T>, key: Buffer): 
 export function decodeCoordinatorValue<T>(schema: MessageSchema<T>, value: Buffer): T {
   const reader = new Reader(value)
   return decodeMessage(schema, reader.int16(), reader)
-}
-
-function encodePrefixed<T>(
-  schema: MessageSchema<T>,
-  prefix: number,
-  version: number,
-  value: NoInfer<Input<T>>,
-): Buffer {
-  const writer = new Writer()
-  writer.int16(prefix)
-  encodeMessage(schema, version, value, writer)
-  return writer.toBuffer()
 }

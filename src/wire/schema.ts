@@ -95,6 +95,19 @@ export function encodeToBuffer<T>(
   return writer.toBuffer()
 }
 
+/** Encodes a message body after an int16, which is its version or its record type. */
+export function encodePrefixed<T>(
+  schema: MessageSchema<T>,
+  prefix: number,
+  version: number,
+  value: NoInfer<Input<T>>,
+): Buffer {
+  const writer = new Writer()
+  writer.int16(prefix)
+  encodeMessage(schema, version, value, writer)
+  return writer.toBuffer()
+}
+
 /**
  * Decodes a message body and leaves any trailing bytes unread. Fields that the version lacks get
  * their defaults, and byte fields share memory with the reader's buffer. Throws `WireError`.
@@ -106,6 +119,17 @@ export function decodeMessage<T>(schema: MessageSchema<T>, version: number, read
   } catch (error) {
     throw withContext(error, schema, version)
   }
+}
+
+/**
+ * Decodes a message that starts with its version. Newer versions only append fields, so they are
+ * read as the latest known version. Throws `WireError`.
+ */
+export function decodeVersioned<T>(schema: MessageSchema<T>, bytes: Buffer): T {
+  const reader = new Reader(bytes)
+  const version = reader.int16()
+  if (version < 0) throw new WireError(`invalid ${schema.name} version ${version}`)
+  return decodeMessage(schema, Math.min(version, schema.validVersions[1]), reader)
 }
 
 export function decodeFromBuffer<T>(

@@ -1,14 +1,15 @@
-import { WireError } from '../../base/errors.ts'
 import type { TopicPartition } from '../../base/topic-partition.ts'
 import {
   consumerProtocolAssignment,
   consumerProtocolSubscription,
 } from '../../wire/messages/data.ts'
-import { Reader } from '../../wire/reader.ts'
-import { decodeMessage, encodeToBuffer, type MessageSchema } from '../../wire/schema.ts'
+import {
+  decodeVersioned,
+  encodePrefixed,
+  type Input,
+  type MessageSchema,
+} from '../../wire/schema.ts'
 import { partitionsByTopic } from '../by-topic.ts'
-
-const VERSION_BYTES = 2
 
 /** A consumer's member metadata in JoinGroup. */
 export interface Subscription {
@@ -61,21 +62,9 @@ export function decodeAssignmentUserData(bytes: Buffer): Buffer | null {
   return bytes.length === 0 ? null : decodeVersioned(consumerProtocolAssignment, bytes).userData
 }
 
-function encodeVersioned<T>(
-  schema: MessageSchema<T>,
-  body: Parameters<typeof encodeToBuffer<T>>[2],
-): Buffer {
+function encodeVersioned<T>(schema: MessageSchema<T>, body: NoInfer<Input<T>>): Buffer {
   const [, version] = schema.validVersions
-  const prefix = Buffer.alloc(VERSION_BYTES)
-  prefix.writeInt16BE(version)
-  return Buffer.concat([prefix, encodeToBuffer(schema, version, body)])
-}
-
-function decodeVersioned<T>(schema: MessageSchema<T>, bytes: Buffer): T {
-  const reader = new Reader(bytes)
-  const version = reader.int16()
-  if (version < 0) throw new WireError(`invalid ${schema.name} version ${version}`)
-  return decodeMessage(schema, Math.min(version, schema.validVersions[1]), reader)
+  return encodePrefixed(schema, version, version, body)
 }
 
 function flatten(
