@@ -8,7 +8,7 @@ import { connectorStatuses, type ConnectorStatus } from './main/connector-status
 import type { LoadedPlugins } from './main/plugin-path.ts'
 import { prepareWorker } from './main/prepare-worker.ts'
 import { checkConverters } from './runtime/task-plugins.ts'
-import { causesOf, type TraceOf } from './runtime/errors/failure-trace.ts'
+import { causesOf } from './runtime/errors/failure-trace.ts'
 import { kafkaClients } from './runtime/kafka-clients.ts'
 import type { Metric } from './api/metric.ts'
 import type { OffsetStore } from './store/offset-store.ts'
@@ -62,8 +62,6 @@ export interface StartStandaloneOptions {
   /** Initial level of the root logger, which filters `onEvent`. Default INFO. */
   readonly logLevel?: LogLevel
   readonly onEvent?: (event: WorkerEvent) => void
-  /** Formats failure traces. Default: the error and its causes, without stack frames. */
-  readonly traceOf?: TraceOf
   /** Collects the worker's secrets, for a caller that prints errors from plugins itself. */
   readonly redactor?: Redactor
   /** Called as each phase begins. `connectors` begins once the cluster has been reached. */
@@ -117,7 +115,7 @@ async function startWorker(
     clock: ports.clock,
     random: ports.random,
     emit,
-    traceOf: options.traceOf ?? causesOf,
+    traceOf: causesOf,
     redactor,
     isolation: createIsolation(loaded.modules),
   })

@@ -83,10 +83,6 @@ export class ShardHost<Shard extends CoordinatorShard> {
     return this.#leaderEpoch
   }
 
-  get lastOffset(): Offset {
-    return this.#lastOffset
-  }
-
   get openCount(): number {
     return this.#open.size
   }

@@ -9,7 +9,7 @@ import type { RestApi } from '../herder/rest-api.ts'
 import { Loggers, type LogLevel } from '../common/loggers.ts'
 import { prepareWorker } from './prepare-worker.ts'
 import { checkConverters } from '../runtime/task-plugins.ts'
-import { causesOf, type TraceOf } from '../runtime/errors/failure-trace.ts'
+import { causesOf } from '../runtime/errors/failure-trace.ts'
 import { kafkaClients } from '../runtime/kafka-clients.ts'
 import { createGroupStores } from '../store/group-stores.ts'
 import { sleep } from '../runtime/waiting.ts'
@@ -45,8 +45,6 @@ export interface StartDistributedOptions {
   readonly onEvent?: (event: WorkerEvent) => void
   /** Receives the events that are below their logger's level. */
   readonly onSuppressedEvent?: (event: WorkerEvent) => void
-  /** Formats failure traces. Default: the error and its causes, without stack frames. */
-  readonly traceOf?: TraceOf
   /** Collects the worker's secrets, for a caller that prints errors from plugins itself. */
   readonly redactor?: Redactor
   /** Whether the tasks write only to Kafka, so that `stop` need not wait for them in an outage. */
@@ -117,7 +115,7 @@ async function startWorker(
     clock: ports.clock,
     random: ports.random,
     emit,
-    traceOf: options.traceOf ?? causesOf,
+    traceOf: causesOf,
     redactor,
     workerId,
     url: advertisedUrl,

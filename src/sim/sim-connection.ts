@@ -66,10 +66,6 @@ export class SimConnection implements Connection {
     return this.#state !== 'closed' && this.#state !== 'closing'
   }
 
-  get incoming(): SimPipe {
-    return this.#options.incoming
-  }
-
   get outgoing(): SimPipe {
     return this.#options.outgoing
   }

@@ -91,11 +91,6 @@ export class AssignedWork {
     if (state.target === 'STARTED') onConnectorStarted(name)
   }
 
-  async restartConnector(name: string): Promise<void> {
-    await this.stop({ connectors: [name], tasks: [] })
-    return this.startConnector(name)
-  }
-
   async restartTasks(tasks: readonly TaskId[]): Promise<void> {
     await this.stop({ connectors: [], tasks })
     this.start({ connectors: [], tasks })

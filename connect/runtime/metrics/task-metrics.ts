@@ -53,10 +53,6 @@ export abstract class TaskMetrics {
     this.#sinceMs = clock.monoMs()
   }
 
-  get state(): RunState {
-    return this.#state
-  }
-
   enter(state: RunState): void {
     const nowMs = this.clock.monoMs()
     this.#spentMs.set(this.#state, this.#spent(this.#state, nowMs))

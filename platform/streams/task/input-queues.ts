@@ -17,8 +17,6 @@ export class InputQueue {
   readonly source: SourceNode
   /** The largest timestamp taken from this partition, or -1. */
   partitionTimeMs = -1
-  /** The offset after the last record that was processed or skipped, or null if there is none. */
-  consumedOffset: number | null = null
   /** The first buffered record, once it is deserialized. */
   head: StreamsRecord<unknown, unknown> | null = null
   readonly #environment: TaskEnvironment
@@ -61,7 +59,6 @@ export class InputQueue {
   shift(): InputRecord {
     const record = present(this.#records[this.#next], 'a buffered record')
     this.#next += 1
-    this.consumedOffset = record.offset + 1
     this.head = null
     if (this.size === 0) {
       this.#records = []

@@ -35,7 +35,6 @@ export interface WorkerProcessOptions {
   readonly keepGoing?: boolean
   readonly execArgv?: readonly string[]
   readonly env?: NodeJS.ProcessEnv
-  readonly execPath?: string
 }
 
 /** Runs seeds in a child process, so that a crash or leak cannot affect the campaign. */
@@ -53,7 +52,6 @@ export class WorkerProcess implements SeedWorker {
     this.#child = fork(MAIN, options.runner === undefined ? [] : [options.runner], {
       execArgv: ['--disable-warning=TimeoutNegativeWarning', ...(options.execArgv ?? [])],
       env: options.env ?? process.env,
-      ...(options.execPath !== undefined && { execPath: options.execPath }),
       stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
     })
     this.#child.stderr?.on('data', (text: Buffer) => {

@@ -15,8 +15,6 @@ const KILLED = 'The client was killed'
 export interface ConsumerOptions {
   readonly group: string
   readonly topic: string | RegExp
-  /** Default true. */
-  readonly autoCommit?: boolean
   readonly onRecord?: (record: KafkaMessage, consumer: Consumer) => Promise<void>
 }
 
@@ -51,7 +49,7 @@ export class AppClient {
 
   /** Without a committed offset, the consumer starts at the beginning of the topic. */
   async consumer(options: ConsumerOptions): Promise<RunningConsumer> {
-    const { group, topic, autoCommit = true, onRecord } = options
+    const { group, topic, onRecord } = options
     const offsets: number[] = []
     const consumer = this.#kafka.consumer({
       groupId: group,
@@ -64,7 +62,6 @@ export class AppClient {
     this.#consumers.push(consumer)
     await consumer.subscribe({ topic, fromBeginning: true })
     await consumer.run({
-      autoCommit,
       eachMessage: async ({ message }) => {
         offsets.push(Number(message.offset))
         await onRecord?.(message, consumer)

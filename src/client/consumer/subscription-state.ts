@@ -45,10 +45,6 @@ export class SubscriptionState {
     return [...this.#assigned.values()]
   }
 
-  get(key: string): AssignedPartition | null {
-    return this.#assigned.get(key) ?? null
-  }
-
   /** Throws NOT_ASSIGNED if the partition is not assigned. */
   require({ topic, partition }: TopicPartition): AssignedPartition {
     const found = this.#assigned.get(topicPartitionKey(topic, partition))

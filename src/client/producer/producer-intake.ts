@@ -49,10 +49,6 @@ export class ProducerIntake {
     return this.#waitingBytes > 0
   }
 
-  get bufferedBytes(): number {
-    return this.#bufferedBytes
-  }
-
   add(record: PreparedRecord): void {
     const { bufferBytes, maxBlockMs } = this.#options
     const queue = this.#byTopic.get(record.topic)
