@@ -54,7 +54,7 @@ const FORMATTING: Exceptions = {
     1,
     'groups failures by the node that they name',
   ],
-  'fixture/diagnosis/causes/groups.ts': [
+  'platform/causes/failed-test/deliveries.ts': [
     1,
     "reads the reason in a Java consumer's LeaveGroup request",
   ],

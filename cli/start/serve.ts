@@ -162,7 +162,7 @@ async function printDiagnosis(
   [program = '']: readonly string[],
 ): Promise<void> {
   // The name goes into the trace, and the arguments may contain credentials.
-  const text = await diagnose?.({ test: basename(program) }).then(
+  const text = await diagnose?.({ test: basename(program), suite: true }).then(
     (diagnosis) => diagnosis.text,
     (error: unknown) => `Kafkette diagnosis: unavailable (${messageOf(error)})`,
   )

@@ -1,6 +1,7 @@
 // The table of causes, with one section for each kind of subject. Within a section, an earlier row
 // is preferred. A reader imports only its own section, so that no bundle contains the others.
 import { ABORTED_RECORD, DUPLICATED_RECORD } from './extra-record.ts'
+import { FAILED_TEST } from './failed-test/choose-cause.ts'
 import { LAGGING_CONSUMER } from './lagging-consumer.ts'
 import { LIBRARY_DEFECTS } from './library-defects.ts'
 import { LOST_RECORD } from './lost-record.ts'
@@ -9,6 +10,7 @@ import { STALLED_APPLICATION } from './stalled-application.ts'
 import { STALLED_PARTITION } from './stalled-partition.ts'
 
 export const CAUSES = {
+  failedTest: FAILED_TEST,
   laggingConsumer: LAGGING_CONSUMER,
   stalledPartition: STALLED_PARTITION,
   stalledApplication: STALLED_APPLICATION,

@@ -230,7 +230,7 @@ it('diagnoses a failed command on the cluster that it used, without the init ser
   ).end()
   const diagnosis = stderr.slice(stderr.indexOf('Kafkette diagnosis:'))
   expect(exitCode).toBe(3)
-  expect(diagnosis).toMatch(new RegExp(`^.*MESSAGE_TOO_LARGE.*\\(cluster localhost:${port}\\)`))
+  expect(diagnosis).toMatch(new RegExp(`^.*\\(cluster localhost:${port}\\)\n.*MESSAGE_TOO_LARGE`))
   expect(diagnosis).not.toMatch(/from-init|seeded|INVALID_REPLICATION_FACTOR/)
 
   const trace = JSON.stringify(readReplay(/trace: (.*)/.exec(diagnosis)![1]!))

@@ -36,7 +36,9 @@ describe('kafkette start -- command', () => {
     expect(await cli.end()).toMatchObject({
       code: 3,
       stdout: '',
-      stderr: expect.stringMatching(/^Kafkette diagnosis: likely cause: .*topic-command/m),
+      stderr: expect.stringMatching(
+        /^Kafkette diagnosis: the cluster saw .*\n {2}observed: .*topic-command/m,
+      ),
     })
   })
 

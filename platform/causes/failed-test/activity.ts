@@ -1,0 +1,179 @@
+// What happened in a cluster during one test. Times are monotonic.
+import type { TopicPartition } from '../../../src/base/topic-partition.ts'
+import type { EventFields, EventKind, NodeEvent } from '../../../src/ports/events.ts'
+import { identifyLibrary, settingsOf, type ClientSettings } from '../../history/client-libraries.ts'
+import type { LoggedClient, LoggedError } from '../../history/logs/client-log.ts'
+import type { LoggedMember, LoggedRead } from '../../history/logs/consumer-log.ts'
+import type { Outage } from '../../history/logs/outage-log.ts'
+import type { RegistryRequest } from '../../history/traffic-history.ts'
+import type { Cluster, Partition } from '../stalled-partition.ts'
+
+export type Events = readonly { readonly atMs: number; readonly event: NodeEvent }[]
+
+/** A read of the fixture has a topic, and a wait may have a group. */
+export interface FixtureCall {
+  readonly topic?: string
+  readonly group?: string
+  readonly startedMs: number
+  /** `Infinity` while it lasts. */
+  endedMs: number
+  /** `empty` is a read that returned no records. */
+  outcome: 'pending' | 'failed' | 'empty' | 'met'
+}
+
+export interface Period {
+  readonly sinceMs: number
+  readonly untilMs: number
+  /** Which tests it covers. An `unbounded` one ends with the failure, and may have earlier tests. */
+  readonly scope: 'test' | 'concurrent' | 'unbounded' | 'suite'
+  /** The test's error messages, if they are known. */
+  readonly failure?: string
+  /** Whether the failure is the timeout of a read or wait of the fixture. */
+  readonly isTimeout?: boolean
+  readonly calls: readonly FixtureCall[]
+  readonly connectFailures: Events
+}
+
+/** Unless a member says otherwise, it covers only the period. */
+export interface Activity extends Period {
+  /** If false, requests are missing, so that their absence proves nothing. */
+  readonly isComplete: boolean
+  /** When the cluster became ready, or was last reset. */
+  readonly readyMs: number
+  /** Since the start or the last reset, also before the period. */
+  readonly createdTopics: readonly string[]
+  /** The topics that any earlier reset deleted or emptied. */
+  readonly resetTopics: ReadonlySet<string>
+  readonly view: ClusterView
+  /** Without the fixture's client and those of Connect workers and registries. */
+  readonly clients: readonly LoggedClient[]
+  /** Healthy clients get routine errors too, and handle them by themselves. */
+  readonly errors: readonly (LoggedError & { readonly isRoutine: boolean })[]
+  readonly events: Events
+  readonly writes: readonly Write[]
+  /** The records that were written before the period. */
+  readonly earlierWrites: readonly Write[]
+  readonly failedSends: readonly FailedSend[]
+  readonly consumers: readonly Consumer[]
+  readonly registryRequests: readonly RegistryRequest[]
+  readonly faults: readonly { readonly hits: number; name(): string }[]
+  /** Brokers that were down or paused. `state` follows "broker 1". */
+  readonly outages: readonly (Outage & { readonly state: string; readonly isOngoing: boolean })[]
+  readonly brokerIds: readonly number[]
+  /** Code for the advice, in the language of the test. */
+  readonly code: Record<'address' | 'clientConfig' | 'uniqueTopic' | 'reset', string> &
+    Record<'createTopic' | 'untilAssigned', (name: string) => string> &
+    Record<'startBroker' | 'resumeBroker' | 'brokers', (value: number) => string>
+}
+
+export interface Sent extends TopicPartition {
+  /** Null for the fixture's own producer. */
+  readonly clientId: string | null
+  readonly records: number
+  /** `-Infinity` for records that are older than the history. */
+  readonly atMs: number
+}
+
+export interface Transaction {
+  readonly id: string
+  readonly state: 'open' | 'committed' | 'aborted' | 'timed-out'
+}
+
+/** Records that a leader appended. */
+export interface Write extends Sent {
+  readonly offset: number
+  readonly transaction: Transaction | null
+  /** Whether it repeats records that had been appended, but not acknowledged. */
+  readonly isRetry: boolean
+}
+
+/** Records that a broker rejected, and that no later request wrote. */
+export interface FailedSend extends Sent {
+  /** Null if the request got no response. */
+  readonly error: string | null
+  readonly acks: number
+}
+
+export interface Consumer {
+  /** Such as `group "billing"`. */
+  readonly name: string
+  readonly group: string | null
+  readonly clientId: string
+  /** Those that were in the group at any time in the period, in the order in which they joined. */
+  readonly members: readonly LoggedMember[]
+  readonly topics: readonly string[]
+  /** A Fetch names no group, so these may include reads of another group with the same client ID. */
+  readonly reads: readonly LoggedRead[]
+  readonly hasRecords: boolean
+  /** What was written to its topics in the period. */
+  readonly input: readonly Write[]
+  /** By `topic-partition`. */
+  readonly committed: ReadonlyMap<string, number>
+  readonly status: GroupView | undefined
+  /** Whether it joined or started to fetch in the period. */
+  readonly isNew: boolean
+}
+
+/** The state of the cluster at the time of the diagnosis. */
+export interface ClusterView extends Pick<Cluster, 'nodes'> {
+  /** Null if no broker has responded, as after the cluster has stopped. */
+  readonly topics: ReadonlyMap<string, readonly PartitionView[]> | null
+  readonly groups: ReadonlyMap<string, GroupView>
+  readonly connectors: readonly ConnectorView[]
+}
+
+interface PartitionView extends Partition {
+  readonly partition: number
+  readonly leaderLog?: { readonly logStartOffset: number; readonly highWatermark: number }
+}
+
+export interface GroupView {
+  readonly state: string
+  readonly members: number
+  /** Describes the members for which its rebalance is waiting. */
+  readonly awaited: readonly string[]
+  readonly offsets: readonly (readonly [partition: string, offset: number])[]
+  readonly assignments?: readonly { readonly memberId: string; readonly clientId: string }[]
+  readonly isConnect?: true
+}
+
+export interface ConnectorView {
+  readonly name: string
+  readonly type: string
+  readonly connector: { readonly state: string; readonly trace?: string }
+  readonly tasks: readonly (ConnectorView['connector'] & { readonly id: number })[]
+}
+
+/** The fields of the events of one kind, oldest first, each with its time. */
+export function eventsOf<Kind extends EventKind>(events: Events, kind: Kind) {
+  return events
+    .filter(({ event }) => event.kind === kind)
+    .map(({ atMs, event }) => ({ ...(event.fields as EventFields[Kind]), atMs }))
+}
+
+/** The names of settings in the library of this client. */
+export function settingsFor({ clients }: Activity, clientId: string | null): ClientSettings {
+  const { software = null, apis } = clients.find((each) => each.clientId === clientId) ?? {}
+  const hasSent = (api: string, version: number): boolean => apis?.get(api)?.version === version
+  return settingsOf(identifyLibrary({ clientId, software, hasSent }))
+}
+
+export function apisSince(clients: readonly LoggedClient[], sinceMs: number): readonly string[] {
+  const requests = clients.flatMap(({ apis }) => [...apis])
+  return requests.filter(([, { atMs }]) => atMs >= sinceMs).map(([api]) => api)
+}
+
+/** The distinct topics of calls, writes, errors or consumers. */
+export function topicsOf(...lists: (readonly { topic?: string; topics?: readonly string[] }[])[]) {
+  return new Set(lists.flat().flatMap(({ topic, topics = [] }) => topic || topics))
+}
+
+/** A test that went on after an empty read or a timeout had expected that result. */
+export function unmetCall({ calls }: Period): FixtureCall | undefined {
+  return calls.at(-1)?.outcome === 'met' ? undefined : calls.at(-1)
+}
+
+/** The words of the failure that can be the names of topics or groups. */
+export function namesInFailure({ failure }: Period): ReadonlySet<string> {
+  return new Set(failure?.match(/[\w.-]*\w/g))
+}

@@ -1,0 +1,89 @@
+// A finding says what happened. It is the likely cause only if something ties it to the failure.
+import { exceptionClassOf } from '../../../src/client/exception-classes.ts'
+import { ErrorCode, errorMessage } from '../../../src/wire/error-codes.ts'
+import { ABSENCES } from './absences.ts'
+import { apisSince, namesInFailure, type Activity } from './activity.ts'
+import { MISSED_RECORDS } from './missed-records.ts'
+import { REJECTIONS } from './rejections.ts'
+import type { Finding, Row } from './row.ts'
+import { SERVER_ERRORS } from './server-errors.ts'
+
+/** An earlier cause can bring about a later one, as a failed login leaves a topic without records. */
+export const FAILED_TEST: readonly Row[] = [
+  SERVER_ERRORS,
+  REJECTIONS,
+  MISSED_RECORDS,
+  ABSENCES,
+].flat()
+
+/** Negative tests provoke these on purpose. */
+const ERRORS = new Set([...SERVER_ERRORS, ...REJECTIONS].map(({ cause }) => cause))
+const HANDSHAKE_APIS = /^(ApiVersions|Sasl.*)$/
+/** How test runners and clients report that a wait has ended in vain. */
+const TIMEOUT = /timed.?out|timeout(error|exception| of | \(?>)|deadline exceeded/i
+/** A shorter message could be in any failure. */
+const MIN_QUOTE_LENGTH = 12
+
+interface Choice {
+  readonly finding: Finding
+  readonly isLikely: boolean
+}
+
+/** All findings, in order of preference. */
+export function findCauses(test: Activity): readonly Finding[] {
+  const examined = new Map()
+  const findings = FAILED_TEST.flatMap((row) => row.find(test, examined))
+
+  return [...Map.groupBy(findings, ({ cause }) => cause).values()].flatMap((alike) =>
+    alike.sort((a, b) => Number(a.isDoubtful) - Number(b.isDoubtful)),
+  )
+}
+
+function isError({ cause }: Finding): boolean {
+  return ERRORS.has(cause)
+}
+
+export function chooseCause(findings: readonly Finding[], test: Activity): Choice | undefined {
+  const [first] = findings
+  if (first === undefined) return undefined
+  if (first.cause === 'broker-failed' && !first.isDoubtful)
+    return { finding: first, isLikely: true }
+
+  // A suite's history and output also have the errors and unread records of its passing tests.
+  const isServed = apisSince(test.clients, test.sinceMs).some((api) => !HANDSHAKE_APIS.test(api))
+  if (test.scope === 'suite') {
+    return isError(first) && !isServed ? { finding: first, isLikely: false } : undefined
+  }
+
+  const quoted = findings.find((each) => isError(each) && isQuoted(each, test.failure ?? ''))
+  if (quoted !== undefined) return { finding: quoted, isLikely: true }
+
+  // If the period has other tests, only a name in the failure ties a finding to this one.
+  const names = namesInFailure(test)
+  const isOwn = (each: Finding): boolean =>
+    test.scope === 'test' ||
+    (test.scope === 'unbounded' && !(isError(each) && isServed)) ||
+    each.names.some((name) => names.has(name))
+
+  const finding = (test.scope === 'concurrent' && findings.find(isOwn)) || first
+  const isTied = isOwn(finding) && (!isError(finding) || hasTimedOut(test))
+  return { finding, isLikely: isTied && !finding.isDoubtful }
+}
+
+function hasTimedOut({ failure, isTimeout, calls }: Activity): boolean {
+  if (isTimeout) return true
+  return failure === undefined ? calls.at(-1)?.outcome === 'failed' : TIMEOUT.test(failure)
+}
+
+/** Clients show an error by its name, its Java class, its standard message or the server's own. */
+function isQuoted({ error, reason = '' }: Finding, failure: string): boolean {
+  if (reason.length >= MIN_QUOTE_LENGTH && failure.includes(reason)) return true
+  if (!error) return false
+
+  // This also matches variants of the name, such as "Message size too large".
+  const name = new RegExp(error.split(/[^A-Z]+/).join('.{0,6}'), 'i')
+  const standard = errorMessage(ErrorCode[error as keyof typeof ErrorCode]).slice(0, -1)
+  return (
+    name.test(failure) || [standard, exceptionClassOf(error)].some((it) => failure.includes(it))
+  )
+}

@@ -1,0 +1,72 @@
+import { fits, holds, type Conditions, type Rule } from '../rule.ts'
+import { topicsOf, unmetCall, type Activity } from './activity.ts'
+
+/** A finding takes these members from its subject, and the failure may mention them. */
+interface Mentions {
+  readonly topic?: string
+  readonly topics?: readonly string[]
+  readonly group?: string | null
+  /** The name of the error that the client got. */
+  readonly error?: string | null
+  /** The server's message. */
+  readonly reason?: string
+}
+
+/** Every subject also has these facts about its test. `isWaiting`: its last read or wait is unmet. */
+type InTest<Subject> = Subject & { readonly isComplete: boolean; readonly isWaiting: boolean }
+
+interface Definition<Subject> extends Omit<Rule<Subject>, 'cause'> {
+  /** If one of these holds, passing tests often show the same, so the cause is only possible. */
+  readonly doubtedBy?: Conditions<Subject>
+  /** What the cluster saw. It follows "likely cause:". */
+  readonly text: (subject: Subject, test: Activity) => string
+  readonly advice: string | ((subject: Subject, test: Activity) => string)
+}
+
+export interface Row {
+  /** A code from docs/reference/diagnosis.md. */
+  readonly cause: string
+  /** `examined` keeps the subjects that several rows share. */
+  find(test: Activity, examined: Map<unknown, unknown>): readonly Finding[]
+}
+
+export interface Finding extends Pick<Mentions, 'error' | 'reason'> {
+  readonly cause: string
+  /** The topics and groups that it concerns. */
+  readonly names: readonly string[]
+  readonly isDoubtful: boolean
+  text(): string
+  advice(): string
+}
+
+export const always = (): boolean => true
+
+/** A row has one finding for each subject that `examine` returns and that fits its conditions. */
+export function row<Subject extends object>(
+  cause: string,
+  examine: (test: Activity) => Iterable<Subject>,
+  { doubtedBy = [], text, advice, ...conditions }: Definition<InTest<NoInfer<Subject>>>,
+): Row {
+  const findingOf = (subject: InTest<Subject>, test: Activity): Finding => {
+    const { group, error, reason } = subject as Mentions
+    return {
+      cause,
+      error,
+      reason,
+      names: [...topicsOf([subject as Mentions])].concat(group ?? []),
+      isDoubtful: doubtedBy.some((condition) => holds(condition, subject)),
+      text: () => text(subject, test),
+      advice: () => (typeof advice === 'string' ? advice : advice(subject, test)),
+    }
+  }
+
+  const find: Row['find'] = (test, examined) => {
+    if (!examined.has(examine)) examined.set(examine, [...examine(test)])
+
+    return (examined.get(examine) as Subject[])
+      .map((it) => ({ ...it, isComplete: test.isComplete, isWaiting: Boolean(unmetCall(test)) }))
+      .filter((subject) => fits({ cause, ...conditions }, subject))
+      .map((subject) => findingOf(subject, test))
+  }
+  return { cause, find }
+}
