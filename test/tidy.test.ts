@@ -288,8 +288,9 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   'platform/monitor': [...CORE, 'src/client'],
   'platform/monitor/http': [...CORE, 'src/real', 'platform/monitor'],
   'platform/history': CORE,
-  'platform/history/records/record-decoder.ts': [
-    'src/base',
+  'platform/history/records': [
+    ...CORE,
+    'platform/history',
     'platform/registry/client/wire-format.ts',
     'platform/registry/formats/schema-format.ts',
   ],
@@ -306,7 +307,6 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   'dashboard/model': MODEL,
   'dashboard/frames': ['src/base', 'src/ports', 'broker/index.ts', ...FRAMES],
   'dashboard/server': DASHBOARD_SERVER,
-  'dashboard/server/records/batch-filter.ts': [...DASHBOARD_SERVER, 'src/wire'],
   'dashboard/trace': [...DASHBOARD_SERVER, 'src/sim'],
   'dashboard/app': MODEL,
   'teaching/model': MODEL,
@@ -483,6 +483,26 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   ],
 }
 
+/** These learn what a message means only from the facts of platform/history/interpreter. */
+const HISTORY_READERS = [
+  'platform/causes',
+  'platform/history/journal',
+  'platform/history/logs',
+  'platform/history/messages/conversation.ts',
+  'platform/history/messages/failed-requests.ts',
+  'platform/history/messages/summary.ts',
+  'platform/history/traffic-history.ts',
+  'fixture/check',
+  'fixture/diagnosis',
+  'fixture/watch',
+  'dashboard',
+  'scenarios/chaos',
+]
+/** A producer, which sends requests of its own. */
+const INPUT_PRODUCER = 'scenarios/chaos/input/input-producer.ts'
+const WIRE_MESSAGE = /src\/wire\/(messages\/|schema|reader|.*batch)|\b(Request|Response)Of</
+const BODY_FIELD = /\bbody(\.\w|: \{)/
+
 /** Schemas and values are mutually recursive. */
 const ALLOWED_CYCLE = 'connect/api/data'
 
@@ -595,6 +615,18 @@ describe('tidy', () => {
         !EDGES.some((edge) => isIn(file, edge)) &&
         NODE_IN_CORE[file]?.includes(target) !== true,
     )
+    expect(wrong).toEqual([])
+  })
+
+  it('keeps wire messages out of the readers of the history', () => {
+    const readsMessages = (text: string): boolean =>
+      WIRE_MESSAGE.test(text) || (/\.observe\(|ObservedRequest/.test(text) && BODY_FIELD.test(text))
+
+    const wrong = files
+      .filter(
+        (file) => file !== INPUT_PRODUCER && HISTORY_READERS.some((each) => isUnder(file, each)),
+      )
+      .filter((file) => readsMessages(sources.get(file)!))
     expect(wrong).toEqual([])
   })
 

@@ -7,7 +7,7 @@ import { requestedTopics } from '../../src/wire/requested-topics.ts'
 import { decodeFromBuffer, encodeToBuffer } from '../../src/wire/schema.ts'
 
 export const APIS = Array.from({ length: 200 }, (_, key) => apiByKey(key) ?? []).flat()
-export const TOPIC_ID = 'AAAAAAAAAAAAAAAAAAAABw'
+const TOPIC_ID = 'AAAAAAAAAAAAAAAAAAAABw'
 export const RECORDS = writeBatch({
   timestampMs: 0,
   records: ['a', 'b', 'c'].map((value) => ({ key: null, value: Buffer.from(value) })),

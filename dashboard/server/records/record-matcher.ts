@@ -3,7 +3,8 @@ import type { BatchRecord } from '../../../platform/history/records/batches.ts'
 import type { RecordDecoder } from '../../../platform/history/records/record-decoder.ts'
 import { compileSearch, findMatch, MAX_SEARCH_LENGTH } from '../../model/record-search.ts'
 import type { RecordMatch } from '../../model/records.ts'
-import { compileWordFilter, mayDecodeTo } from './batch-filter.ts'
+import { compileWordFilter } from './batch-filter.ts'
+import { mayDecodeTo } from '../../../platform/history/records/skim-batch.ts'
 
 /** A larger batch is searched record by record, so that the search can yield. */
 const MAX_FILTERED_BYTES = 4 * 1024 * 1024
