@@ -13,7 +13,6 @@ export function createNode(options: NodeOptions, ports: NodePorts): BrokerNode {
 }
 export type { AwaitedMember } from './group/awaited-members.ts'
 export { readAssignment } from '../src/wire/embedded-protocol.ts'
-export { errorName } from '../src/wire/error-codes.ts'
 export { isRejection } from './server/request-events.ts'
 export type { CompactionSummary } from './replica/log-manager/log-cleaner.ts'
 export { dumpOfGroupLog, dumpOfShareLog, dumpOfTransactionLog } from './inspect/live-node-view.ts'
