@@ -11,6 +11,7 @@ import {
   writeFileSync,
 } from 'node:fs'
 import { basename, dirname, extname, join, resolve, sep } from 'node:path'
+import { attempt } from '../base/attempt.ts'
 import { ConfigError, messageOf } from '../base/errors.ts'
 
 /**
@@ -154,13 +155,5 @@ function readHead(path: string): string {
     return bytes.toString('utf8', 0, readSync(fd, bytes))
   } finally {
     closeSync(fd)
-  }
-}
-
-function attempt<T>(action: () => T): T | null {
-  try {
-    return action()
-  } catch {
-    return null
   }
 }

@@ -8,7 +8,7 @@ import {
   type BatchRecord,
 } from '../../../platform/history/records/batches.ts'
 import { textOf } from '../client-records.ts'
-import { attempt } from '../../../platform/history/records/attempt.ts'
+import { attempt } from '../../../src/base/attempt.ts'
 import type { RecordCell } from '../../../platform/history/traffic.ts'
 
 export type { NodeView }

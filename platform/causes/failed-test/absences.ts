@@ -11,7 +11,8 @@ import {
   findAwaitedTopics,
   findUnreadTopics,
 } from './topic-use.ts'
-import { isCommitted, keyOf } from './writes.ts'
+import { isCommitted } from './writes.ts'
+import { keyOf } from '../../../src/base/topic-partition.ts'
 
 const PREPARING_APIS = /^(ApiVersions|Sasl.*|Metadata|InitProducerId|.*Telemetry.*)$/
 

@@ -164,7 +164,9 @@ export function apisSince(clients: readonly LoggedClient[], sinceMs: number): re
 }
 
 /** The distinct topics of calls, writes, errors or consumers. */
-export function topicsOf(...lists: (readonly { topic?: string; topics?: readonly string[] }[])[]) {
+export function topicsOf(
+  ...lists: (readonly { topic?: string; topics?: readonly string[] }[])[]
+): ReadonlySet<string> {
   return new Set(lists.flat().flatMap(({ topic, topics = [] }) => topic || topics))
 }
 

@@ -4,7 +4,9 @@ import { findLagPattern, LOOP } from '../lagging-consumer.ts'
 import { apisSince, eventsOf, topicsOf, unmetCall, type Activity, type Write } from './activity.ts'
 import { findUndelivered, hasReadRecords, hasRecords, wasAssigned } from './consumers.ts'
 import { findUnreadTopics } from './topic-use.ts'
-import { isCommitted, isSamePartition, keyOf } from './writes.ts'
+import { isCommitted } from './writes.ts'
+import { isSamePartition } from '../../history/entries.ts'
+import { keyOf } from '../../../src/base/topic-partition.ts'
 
 const EVICTED = new Set(['UNKNOWN_MEMBER_ID', 'ILLEGAL_GENERATION', 'FENCED_MEMBER_EPOCH'])
 /** Java's consumer gives this reason when it leaves after max.poll.interval.ms (KIP-800). */

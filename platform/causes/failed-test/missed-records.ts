@@ -4,7 +4,7 @@ import { settingsFor } from './activity.ts'
 import * as examine from './deliveries.ts'
 import { clientName, list, quote, records, recordsOf } from './phrases.ts'
 import { always, row, type Row } from './row.ts'
-import { keyOf } from './writes.ts'
+import { keyOf } from '../../../src/base/topic-partition.ts'
 
 const KEEP_POLLING =
   'keep polling until the records arrive, and check whether the consumer is paused, blocked or has no offset to start from'

@@ -5,7 +5,7 @@ import { eventsOf, topicsOf, unmetCall, type Activity, type FailedSend } from '.
 import { clientName, describeError, describeOutage, list, quote, records } from './phrases.ts'
 import { row, type Row } from './row.ts'
 import { describePair, examineMissingTopics, examineTopicPairs } from './topic-use.ts'
-import { keyOf } from './writes.ts'
+import { keyOf } from '../../../src/base/topic-partition.ts'
 
 const FENCED =
   'give each producer its own transactional ID, and end each transaction within its timeout'
@@ -106,7 +106,12 @@ export const REJECTIONS: readonly Row[] = [
 ]
 
 /** Whether an error is more than a step of a healthy client's protocol. */
-export function isNotable({ api, error, isResolved, isRoutine }: Activity['errors'][number]) {
+export function isNotable({
+  api,
+  error,
+  isResolved,
+  isRoutine,
+}: Activity['errors'][number]): boolean {
   return !HARMLESS_APIS.test(api) && !WAITING.test(error) && !(isResolved && isRoutine)
 }
 

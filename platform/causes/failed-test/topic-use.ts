@@ -62,7 +62,7 @@ export function describePair(it: {
   topics: readonly [string, string]
   writes: Write[]
   reader: string
-}) {
+}): string {
   return `${clientName(it.writes[0]?.clientId ?? null)} wrote ${records(it.writes)} to ${quote(it.topics[0])}, which nobody reads, while ${it.reader} reads ${quote(it.topics[1])}, which got none`
 }
 

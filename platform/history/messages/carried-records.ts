@@ -5,7 +5,7 @@ import type { Fetched } from '../facts.ts'
 import { readBatches, walkRecords, type BatchRecord } from '../records/batches.ts'
 import { isConnectSecret } from '../service-topics.ts'
 import type { CarriedRecord, MessagePartition } from '../traffic.ts'
-import { attempt } from '../records/attempt.ts'
+import { attempt } from '../../../src/base/attempt.ts'
 
 export const HIDDEN = '(hidden)'
 const MAX_CELLS = 4

@@ -18,7 +18,7 @@ import {
   METADATA_TOPIC_ID,
 } from '../service-topics.ts'
 import type { MessageDetail } from '../traffic.ts'
-import { attempt } from '../records/attempt.ts'
+import { attempt } from '../../../src/base/attempt.ts'
 import { CODEC_NAMES, walkRecords, type BatchRecord, type Container } from '../records/batches.ts'
 import { countRecords, HIDDEN } from './carried-records.ts'
 import { readBody, type Decoded, type Header } from './decode.ts'

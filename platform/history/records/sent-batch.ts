@@ -3,7 +3,7 @@ import { upConvert } from '../../../src/wire/message-conversion.ts'
 import { digestBatch, type BatchDigests } from '../../../src/wire/record-digests.ts'
 import type { RecordContent } from '../entries.ts'
 import type { BatchSummary, Sent, SentBatch } from '../facts.ts'
-import { attempt } from './attempt.ts'
+import { attempt } from '../../../src/base/attempt.ts'
 import { recordsOf } from './batches.ts'
 import { headerTexts } from './record-text.ts'
 

@@ -1,7 +1,7 @@
 import type { ClusterSource } from '../../../dashboard/server/cluster-source.ts'
 import type { Cluster } from '../../../fixture/index.ts'
 import { OWN_CLIENT_ID, workerScope } from '../../../fixture/internal.ts'
-import { attempt } from '../../../platform/history/records/attempt.ts'
+import { attempt } from '../../../src/base/attempt.ts'
 import type { Exhibit } from '../../../dashboard/model/exhibit.ts'
 import type { Frame } from '../../../dashboard/model/frame.ts'
 import type { CutState, Endpoint } from '../../../platform/history/traffic.ts'
