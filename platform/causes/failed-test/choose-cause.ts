@@ -21,6 +21,17 @@ const ERRORS = new Set([...SERVER_ERRORS, ...REJECTIONS].map(({ cause }) => caus
 const HANDSHAKE_APIS = /^(ApiVersions|Sasl.*)$/
 /** How test runners and clients report that a wait has ended in vain. */
 const TIMEOUT = /timed.?out|timeout(error|exception| of | \(?>)|deadline exceeded/i
+/** These give a client no error code, so it can report only a failed connection. */
+const UNREACHABLE = new Set([
+  'security-protocol',
+  'unsupported-version',
+  'refused-connection',
+  'offline-partition',
+])
+const CONNECTION_FAILURE =
+  /ECONN(REFUSED|RESET)|connection.?(error|refused|reset|closed)|closed connection|NoBrokersAvailable|broker transport failure/i
+/** Kafka has reworded the ends of some messages since clients copied them. */
+const STABLE_MESSAGE_LENGTH = 50
 /** A shorter message could be in any failure. */
 const MIN_QUOTE_LENGTH = 12
 
@@ -66,13 +77,16 @@ export function chooseCause(findings: readonly Finding[], test: Activity): Choic
     each.names.some((name) => names.has(name))
 
   const finding = (test.scope === 'concurrent' && findings.find(isOwn)) || first
-  const isTied = isOwn(finding) && (!isError(finding) || hasTimedOut(test))
+  const isTied = isOwn(finding) && (!isError(finding) || hasSymptom(finding, test))
   return { finding, isLikely: isTied && !finding.isDoubtful }
 }
 
-function hasTimedOut({ failure, isTimeout, calls }: Activity): boolean {
+/** Whether the test failed as it would after an error that its client could not report. */
+function hasSymptom({ cause }: Finding, { failure, isTimeout, calls }: Activity): boolean {
   if (isTimeout) return true
-  return failure === undefined ? calls.at(-1)?.outcome === 'failed' : TIMEOUT.test(failure)
+  if (failure === undefined) return calls.at(-1)?.outcome === 'failed'
+
+  return TIMEOUT.test(failure) || (UNREACHABLE.has(cause) && CONNECTION_FAILURE.test(failure))
 }
 
 /** Clients show an error by its name, its Java class, its standard message or the server's own. */
@@ -82,7 +96,8 @@ function isQuoted({ error, reason = '' }: Finding, failure: string): boolean {
 
   // This also matches variants of the name, such as "Message size too large".
   const name = new RegExp(error.split(/[^A-Z]+/).join('.{0,6}'), 'i')
-  const standard = errorMessage(ErrorCode[error as keyof typeof ErrorCode]).slice(0, -1)
+  const message = errorMessage(ErrorCode[error as keyof typeof ErrorCode])
+  const standard = message.slice(0, Math.min(STABLE_MESSAGE_LENGTH, message.length - 1))
   return (
     name.test(failure) || [standard, exceptionClassOf(error)].some((it) => failure.includes(it))
   )
