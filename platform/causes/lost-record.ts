@@ -9,7 +9,7 @@ const ACKS_ALL = -1
 /** It takes this many records to show that an application waits for its sends. */
 const HABIT_RECORDS = 10
 const REBALANCES = new Set(['scale-out', 'scale-in', 'rebalance'])
-export const OUTAGES = new Set(['dependency', 'registry-outage'])
+const OUTAGES = new Set(['dependency', 'registry-outage'])
 
 export interface Loss extends RecordRequests {
   /** The partition is -1 if a service accepted the record from outside Kafka. */
@@ -55,7 +55,8 @@ const wasCommitted: When = ({ commits }) => commits.length > 0
 const hadPlainCommit: When = ({ commits }) => commits.some((each) => !each.isTransactional)
 export const hadShutdown: When = ({ stops }) => stops.length > 0
 const hadRebalance: When = ({ faults }) => faults.some((name) => REBALANCES.has(name))
-const hadOutage: When = ({ faults }) => faults.some((name) => OUTAGES.has(name))
+export const hadOutage: Condition<Pick<Loss, 'faults'>> = ({ faults }) =>
+  faults.some((name) => OUTAGES.has(name))
 
 // Its last Produce request.
 const wasInTransaction: When = ({ produces }) => produces.at(-1)?.isTransactional === true

@@ -8,6 +8,8 @@ export interface Reordering {
   readonly late: RecordRequests
   readonly early: RecordRequests
   readonly sends: readonly ProduceEntry[]
+  /** Whether the two have the same key, and went to different partitions instead. */
+  readonly isSplit?: boolean
 }
 
 type When = Condition<Reordering>
@@ -39,6 +41,7 @@ const holdsSeveral: When = (pair) =>
   pair.sends.some(({ records }) => records.length > 1)
 
 export const REORDERED_RECORD: readonly RecordRule<Reordering>[] = [
+  { cause: 'key-not-preserved', needs: ['isSplit'] },
   { cause: 'concurrent-sends', needs: [isIdempotent] },
   { cause: 'reordered-retry', needs: [hadRetry, holdsSeveral, failedItself] },
   { cause: 'reordered-retry', or: ['concurrent-sends'], needs: [hadRetry, holdsSeveral] },

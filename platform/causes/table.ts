@@ -8,6 +8,7 @@ import { LOST_RECORD } from './lost-record.ts'
 import { REORDERED_RECORD } from './reordered-record.ts'
 import { STALLED_APPLICATION } from './stalled-application.ts'
 import { STALLED_PARTITION } from './stalled-partition.ts'
+import { WRONG_AGGREGATE, WRONG_OUTPUT } from './wrong-value.ts'
 
 export const CAUSES = {
   failedTest: FAILED_TEST,
@@ -18,5 +19,7 @@ export const CAUSES = {
   duplicatedRecord: DUPLICATED_RECORD,
   abortedRecord: ABORTED_RECORD,
   reorderedRecord: REORDERED_RECORD,
+  wrongOutput: WRONG_OUTPUT,
+  wrongAggregate: WRONG_AGGREGATE,
   libraryDefect: LIBRARY_DEFECTS,
 } as const

@@ -7,9 +7,10 @@ import {
   type Missing,
 } from './delivery.ts'
 import { ABORTED_RECORD, DUPLICATED_RECORD } from '../../../platform/causes/extra-record.ts'
-import { LOST_RECORD, OUTAGES } from '../../../platform/causes/lost-record.ts'
+import { LOST_RECORD } from '../../../platform/causes/lost-record.ts'
 import { diagnose, type Diagnosis } from '../../../platform/causes/record-rule.ts'
 import { REORDERED_RECORD } from '../../../platform/causes/reordered-record.ts'
+import { WRONG_OUTPUT } from '../../../platform/causes/wrong-value.ts'
 import { fetchesOf } from '../../../platform/history/entries.ts'
 import type { ExtraRecord } from '../history/history.ts'
 import { hasFired, reportOf } from '../history/fault-record.ts'
@@ -87,12 +88,12 @@ class Explanation {
       if (bad.record === null) return { ...this.#explainFinal(bad.problem), count: wrong.length }
       const problem = `has a wrong output: ${bad.problem}`
       const { fetches, commits } = this.#historyOf(bad.record)
-      const hadErrors = this.#faults
-        .namesDuring(fetches[0]?.atMs ?? Infinity, commits.at(-1)?.atMs ?? Infinity)
-        .some((name) => OUTAGES.has(name))
-      return this.#explain(kind, [bad.record], problem, wrong.length, [
-        hadErrors ? 'ignored-dependency-error' : 'unknown',
-      ])
+      const faults = this.#faults.namesDuring(
+        fetches[0]?.atMs ?? Infinity,
+        commits.at(-1)?.atMs ?? Infinity,
+      )
+      const diagnosis = diagnose(WRONG_OUTPUT, { faults })
+      return this.#explain(kind, [bad.record], problem, wrong.length, diagnosis)
     }
     return kind === 'unexpected' ? this.#explainStray() : this.#explainLoss()
   }
@@ -146,17 +147,17 @@ class Explanation {
     const records = [late, late.overtakenBy] as const
     const other = `record ${quote(late.overtakenBy.id)}`
     const { length } = this.#delivery.reordered
-    if (late.isSplit === true) {
-      const problem = `is in another partition than ${other}, which has the same key`
-      return this.#explain('reordered', records, problem, length, ['key-not-preserved'])
-    }
 
     const diagnosis = diagnose(REORDERED_RECORD, {
+      isSplit: late.isSplit,
       late: this.#historyOf(late),
       early: this.#historyOf(late.overtakenBy),
       sends: this.#run.events.filter((entry) => entry.kind === 'produce'),
     })
-    const problem = `was written after ${other}, which follows it in the input`
+    const problem =
+      late.isSplit === true
+        ? `is in another partition than ${other}, which has the same key`
+        : `was written after ${other}, which follows it in the input`
     return this.#explain('reordered', records, problem, length, diagnosis)
   }
 

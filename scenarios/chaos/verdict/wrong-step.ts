@@ -1,13 +1,17 @@
 // Finds the step of the schedule at which an aggregate went wrong, and what happened in it.
-import { topicPartitionKey } from '../../../src/base/topic-partition.ts'
+import { keyOf, type TopicPartition } from '../../../src/base/topic-partition.ts'
 import type { Evidence } from '../history/evidence.ts'
 import { fetchesOf, isSamePartition, type FetchEntry } from '../../../platform/history/entries.ts'
 import { eventsOf, type History } from '../history/history.ts'
 import { groupsOf, hasCommitted } from '../history/reading.ts'
 import { idOf, type Item } from '../record-id.ts'
 import type { Cause, RecordPosition, TimelineEntry, WrongStep } from '../report.ts'
-import { ABORTED_RECORD } from '../../../platform/causes/extra-record.ts'
-import { diagnose, isFatal } from '../../../platform/causes/record-rule.ts'
+import { fits } from '../../../platform/causes/rule.ts'
+import {
+  WRONG_AGGREGATE,
+  type AggregateRule,
+  type Incident,
+} from '../../../platform/causes/wrong-value.ts'
 import { fieldsOf } from './record-fields.ts'
 import { describeReset } from './record-history.ts'
 import type { Target } from './target.ts'
@@ -23,10 +27,7 @@ interface Period {
 type Standing = 'right' | 'undecided' | 'ahead' | 'behind' | 'different'
 
 /** An event that can put an aggregate ahead of its input, or leave it behind. */
-interface Sign extends TimelineEntry {
-  readonly cause: Cause
-  readonly effect: 'ahead' | 'behind'
-}
+type Sign = TimelineEntry & AggregateRule
 
 /** Returns null if neither the values nor the requests single out a step. */
 export function findWrongStep(
@@ -109,11 +110,11 @@ function compareAfterEach(
     return []
 
   const { outputMatch = 'key', ignoreFields } = target.comparison
-  const keyOf = (item: Item): string => `${item.topic} ${idOf(item, outputMatch)}`
+  const outputKeyOf = (item: Item): string => `${item.topic} ${idOf(item, outputMatch)}`
   const valueOf = (item: Item): string =>
-    JSON.stringify([keyOf(item), ...fieldsOf(item, null, ignoreFields)])
+    JSON.stringify([outputKeyOf(item), ...fieldsOf(item, null, ignoreFields)])
   const positions = new Map(
-    [...Map.groupBy(sample.outputs, keyOf).values()].flatMap((items) =>
+    [...Map.groupBy(sample.outputs, outputKeyOf).values()].flatMap((items) =>
       items.map((item, index) => [valueOf(item), index + 1] as const),
     ),
   )
@@ -136,7 +137,7 @@ function compareAfterEach(
     events.slice(index + 1).forEach(note)
     if (reading?.kind !== 'reading' || visible.length === 0) return 'undecided'
 
-    const latest = new Map(visible.map((item) => [keyOf(item), item]))
+    const latest = new Map(visible.map((item) => [outputKeyOf(item), item]))
     const included = [...latest.values()].reduce(
       (sum, item) => sum + (positions.get(valueOf(item)) ?? NaN),
       0,
@@ -178,81 +179,58 @@ function signsOf(
   history: History,
   redeliveries: ReadonlySet<FetchEntry>,
 ): readonly Sign[] {
+  const repeated = eventsOf(period, 'fetch').filter((each) => redeliveries.has(each))
+  const circumstances: Incident = {
+    abortedFetches: [],
+    hadRefetch: repeated.length > 0,
+    hadTxnSend: eventsOf(history, 'produce').some(({ isTransactional }) => isTransactional),
+    hadTxnCommit: eventsOf(history, 'commit').some(({ isTransactional }) => isTransactional),
+  }
+
   const signs: Sign[] = []
-  const add = (effect: Sign['effect'], cause: Cause, { atMs }: Evidence, text: string): void =>
-    void signs.push({ effect, cause, atMs, text })
-  const usesTransactions = (kind: 'produce' | 'commit'): boolean =>
-    eventsOf(history, kind).some(({ isTransactional }) => isTransactional)
+  const add = ({ atMs }: Evidence, facts: Partial<Incident>, text: string): void => {
+    const incident = { ...circumstances, ...facts }
+    const row = WRONG_AGGREGATE.find((each) => fits(each, incident))
+    if (row !== undefined) signs.push({ ...row, atMs, text })
+  }
 
   for (const { item, isAborted, original, fault } of history.contents.extras) {
     const fetches = period.faults.has(fault) ? fetchesOf(history.events, item) : []
     const [first] = fetches
     if (first === undefined) continue
-    if (isAborted)
-      add(
-        'ahead',
-        diagnose(ABORTED_RECORD, { abortedFetches: fetches })[0],
-        first,
-        `Fetch returns an aborted record from ${nameOf(item)}`,
-      )
-    else if (original !== null)
-      add(
-        'ahead',
-        'duplicate-input',
-        first,
-        `Fetch returns the copy of a record from ${nameOf(item)}`,
-      )
+
+    const facts = isAborted ? { abortedFetches: fetches } : { isCopy: original !== null }
+    const record = isAborted ? 'an aborted record' : 'the copy of a record'
+    add(first, facts, `Fetch returns ${record} from ${keyOf(item)}`)
   }
 
-  for (const reset of eventsOf(period, 'reset').filter(({ offset }) => offset > 0)) {
-    add('behind', 'offset-reset', reset, describeReset(reset))
-  }
-
-  const replay =
-    usesTransactions('produce') && !usesTransactions('commit')
-      ? 'offsets-outside-transaction'
-      : 'redelivery'
-  const repeated = eventsOf(period, 'fetch').filter((each) => redeliveries.has(each))
+  for (const reset of eventsOf(period, 'reset')) add(reset, { reset }, describeReset(reset))
   for (const fetch of repeated)
-    add('ahead', replay, fetch, `Fetch returns ${nameOf(fetch)} from offset ${fetch.from} again`)
+    add(fetch, { isRefetch: true }, `Fetch returns ${keyOf(fetch)} from offset ${fetch.from} again`)
 
   const truncations = eventsOf(period, 'log').filter(({ truncated }) => truncated !== undefined)
   for (const send of eventsOf(period, 'produce')) {
     const truncation = truncations.find(
       (each) => isSamePartition(each, send) && each.atMs >= send.atMs,
     )
-    if (truncation !== undefined && send.acks >= 0)
-      add('behind', 'weak-acks', truncation, truncation.text)
-    if (isFatal(send.error) && repeated.length === 0) {
-      add(
-        'behind',
-        'ignored-send-error',
-        send,
-        `Produce to ${nameOf(send)}: rejected with ${send.error}`,
-      )
-    }
+    if (truncation !== undefined) add(truncation, { truncatedSend: send }, truncation.text)
+    add(send, { send }, `Produce to ${keyOf(send)}: rejected with ${send.error}`)
   }
 
   // Once the faults have ended, only the runner stops the application.
   const end = period.events.findIndex((each) => each.kind === 'state' && each.state === 'draining')
   const events = end < 0 ? period.events : period.events.slice(0, end)
   for (const exit of eventsOf({ events }, 'process').filter(({ change }) => change === 'exited')) {
-    add('behind', 'state-not-restored', exit, `The process of ${exit.name} ends`)
+    add(exit, { isExit: true }, `The process of ${exit.name} ends`)
   }
 
   return signs
 }
 
-type Partition = Omit<RecordPosition, 'offset'>
-
-function nameOf({ topic, partition }: Partition): string {
-  return topicPartitionKey(topic, partition)
-}
-
-function advance(ends: Map<string, number>, partition: Partition, end: number): void {
-  ends.set(nameOf(partition), Math.max(end, ends.get(nameOf(partition)) ?? 0))
+function advance(ends: Map<string, number>, partition: TopicPartition, end: number): void {
+  ends.set(keyOf(partition), Math.max(end, ends.get(keyOf(partition)) ?? 0))
 }
 
 function isBelow(ends: ReadonlyMap<string, number>, record: RecordPosition): boolean {
-  return record.offset < (ends.get(nameOf(record)) ?? 0)
+  return record.offset < (ends.get(keyOf(record)) ?? 0)
 }

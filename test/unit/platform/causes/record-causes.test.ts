@@ -7,7 +7,12 @@ import {
 } from '../../../../platform/causes/extra-record.ts'
 import { LOST_RECORD, type Loss } from '../../../../platform/causes/lost-record.ts'
 import { diagnose, type RecordRule } from '../../../../platform/causes/record-rule.ts'
-import { REORDERED_RECORD } from '../../../../platform/causes/reordered-record.ts'
+import { REORDERED_RECORD, type Reordering } from '../../../../platform/causes/reordered-record.ts'
+import {
+  WRONG_AGGREGATE,
+  WRONG_OUTPUT,
+  type Incident,
+} from '../../../../platform/causes/wrong-value.ts'
 import { EvidenceIndex } from '../../../../scenarios/chaos/verdict/record-history.ts'
 import {
   commit,
@@ -375,7 +380,7 @@ describe('a reordering', () => {
   const other = (more = {}) => send([8, 9], { ...NOT_LEADER, ...more })
   const SWAPPED = [send(1), SENT]
 
-  const pairOf = (steps: object[]) => {
+  const pairOf = (steps: object[]): Reordering => {
     const history = historyOf(2, steps)
     const index = new EvidenceIndex(history, RELAY)
     const of = (id: number) =>
@@ -384,6 +389,7 @@ describe('a reordering', () => {
   }
 
   testRows(REORDERED_RECORD, pairOf, [
+    ['one key in two partitions', 'key-not-preserved', [REJECTED, SWAPPED], { isSplit: true }],
     ['one record at a time', 'concurrent-sends or reordered-retry', [REJECTED, SWAPPED]],
     ['an idempotent producer', 'concurrent-sends', [other(), send(1), send(0, { producerId: 1 })]],
     ["another batch's failure", 'reordered-retry or concurrent-sends', [other(), SWAPPED]],
@@ -394,5 +400,39 @@ describe('a reordering', () => {
     ['two requests in flight', 'reordered-retry', [{ ...IN_FLIGHT, respondedMs: 15 }, SWAPPED]],
     ['no successful retry', 'concurrent-sends', [REJECTED, send(1)]],
     ['no overtaking request', 'concurrent-sends', [REJECTED, SENT]],
+  ])
+})
+
+describe('a wrong output', () => {
+  testRows(WRONG_OUTPUT, lossOf, [
+    ['a failing registry', 'ignored-dependency-error', [], { faults: ['registry-outage'] }],
+    ['another fault', 'unknown', [], { faults: ['kill'] }],
+  ])
+})
+
+describe('a wrong aggregate', () => {
+  const FATAL = send(0, { error: 'INVALID_RECORD' })
+  const REPLAYED = { isRefetch: true, hadTxnSend: true }
+  const truncated = (acks: number) => ({ truncatedSend: recordOf([send(0, { acks })]).produces[0] })
+  const incidentOf = (steps: object[]): Incident => {
+    const record = recordOf(steps)
+    return { ...record, send: record.produces[0] }
+  }
+
+  testRows(WRONG_AGGREGATE, incidentOf, [
+    ['read_committed', 'aborted-not-filtered', [ABORTED_FETCH]],
+    ['read_uncommitted', 'read-uncommitted', [{ ...ABORTED_FETCH, isReadCommitted: false }]],
+    ['a copy in the input', 'duplicate-input', [], { isCopy: true }],
+    ['a reset', 'offset-reset', [{ ...RESET, offset: 1 }]],
+    ['a reset in an empty partition', 'unknown', [{ ...RESET, offset: 0 }]],
+    ['no offsets in its transaction', 'offsets-outside-transaction', [], REPLAYED],
+    ['offsets in its transaction', 'redelivery', [], { ...REPLAYED, hadTxnCommit: true }],
+    ['no transactions', 'redelivery', [], { isRefetch: true }],
+    ['a truncation and acks=0', 'weak-acks', [], truncated(0)],
+    ['a truncation and acks=all', 'unknown', [], truncated(-1)],
+    ['a fatal error', 'ignored-send-error', [FATAL]],
+    ['a fatal error and a refetch', 'unknown', [FATAL], { hadRefetch: true }],
+    ['a retriable error', 'unknown', [REJECTED]],
+    ['an exit', 'state-not-restored', [], { isExit: true }],
   ])
 })
