@@ -1,4 +1,6 @@
 // The entries of a journal: what an application's requests did, in order.
+import type { TopicPartition } from '../../src/base/topic-partition.ts'
+import type { Commit, TransactionEnd } from './facts.ts'
 
 /** The parts of a record that can hold its ID. `ReadRecord` has these fields. */
 export interface RecordContent {
@@ -7,10 +9,8 @@ export interface RecordContent {
   readonly headers: Readonly<Record<string, string | null>>
 }
 
-interface PartitionEntry {
+interface PartitionEntry extends TopicPartition {
   readonly atMs: number
-  readonly topic: string
-  readonly partition: number
 }
 
 /** How far a request got. */
@@ -47,24 +47,13 @@ export interface ProduceEntry extends PartitionEntry, Outcome {
   baseOffset: number
 }
 
-export interface CommitEntry extends PartitionEntry, Outcome {
+export interface CommitEntry extends PartitionEntry, Commit, Outcome {
   readonly kind: 'commit'
-  readonly group: string
-  /** The offset that follows the committed records. */
-  readonly offset: number
-  /** For a share group's acknowledgement, the first of those records. */
-  readonly from?: number
-  readonly isTransactional: boolean
-  /** In a transaction: its producer, and whether the request lacks the group's generation. */
-  readonly producerId?: number
-  readonly isUnfenced?: boolean
 }
 
-export interface EndTxnEntry extends Outcome {
+export interface EndTxnEntry extends TransactionEnd, Outcome {
   readonly kind: 'end-txn'
   readonly atMs: number
-  readonly producerId: number
-  readonly isCommit: boolean
 }
 
 /** A leader election or a truncation. */
