@@ -31,7 +31,6 @@ import {
   controlsInput,
   dependencyNames,
   expectationsOf,
-  isCustom,
   isHttpSink,
   isInline,
   requestsOf,
@@ -278,18 +277,6 @@ function effectProblem(fault: ScheduledFault, scenario: Scenario): string | null
     case 'aborted-input':
     case 'duplicate-input':
       return scenario.input === undefined ? `"${fault.fault}" requires an "input"` : null
-    case 'compaction':
-    case 'new-partition':
-    case 'idle-reset':
-    case 'idle-drop':
-    case 'reauthentication':
-    case 'rejected-write':
-    case 'rebalance':
-    case 'restart-task':
-    case 'error':
-    case 'slow-brokers':
-    case 'min-isr':
-      return null
     case 'registry-outage':
       return (scenario.cluster?.registry ?? false) === false
         ? '"registry-outage" requires cluster.registry'
@@ -308,8 +295,13 @@ function effectProblem(fault: ScheduledFault, scenario: Scenario): string | null
         (fault.target !== SINK_URL || !expectationsOf(scenario).some(isHttpSink))
         ? `only the HTTP sink, ${SINK_URL}, can respond with a status`
         : null
+    case 'kill':
+    case 'stop':
+    case 'pause':
+    case 'cut':
+      return targetProblem(fault, scenario)
     default:
-      return isCustom(fault) ? null : targetProblem(fault, scenario)
+      return isMachineFault(fault) ? targetProblem(fault, scenario) : null
   }
 }
 
@@ -320,15 +312,14 @@ function targetProblem(
   if (fault.target === undefined && requestsOf(fault).length === 0) {
     return `"${fault.fault}" requires a "target", unless a request triggers it`
   }
-  if (fault.target === 'worker') {
+  if (fault.target === 'app' && fault.fault === 'cut')
+    return "cut a broker off from peers: 'clients' instead of the app"
+  if (fault.target === 'app' || fault.target === 'worker') {
     if (fault.fault === 'cut' || isMachineFault(fault))
       return `"${fault.fault}" applies only to brokers`
     if ('unreplicated' in fault) return '"unreplicated" applies only to brokers'
   }
   if (fault.target !== 'app') return 'evict' in fault ? '"evict" requires target "app"' : null
-  if (fault.fault === 'cut') return "cut a broker off from peers: 'clients' instead of the app"
-  if (isMachineFault(fault)) return `"${fault.fault}" applies only to brokers`
-  if ('unreplicated' in fault) return '"unreplicated" applies only to brokers'
   return commandOf(scenario) === null ? 'target "app" requires an app that is a command' : null
 }
 

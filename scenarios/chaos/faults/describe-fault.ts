@@ -3,7 +3,7 @@ import { parseDurationMs } from '../../../src/base/duration.ts'
 import { isMachineFault, MACHINE_EFFECTS } from './machine-faults.ts'
 import { formatMs } from '../format-ms.ts'
 import type { FaultTiming, ScheduledFault } from '../scenario.ts'
-import { isLogFault, requestsOf, type LogFault } from '../scenario-fields.ts'
+import { isCustom, requestsOf } from '../scenario-fields.ts'
 
 const VERBS = { kill: 'Kill', stop: 'Stop', pause: 'Pause' }
 const PEERS = { all: 'the network', clients: 'the clients', brokers: 'the other brokers' }
@@ -25,6 +25,28 @@ const RECOVERY_EFFECTS = {
   move: 'Move the leader or the coordinator',
   error: 'Reject requests',
   'lost-response': 'Drop responses',
+}
+/** The faults whose options do not change their description. */
+const PLAIN_EFFECTS = {
+  'lost-request': 'Drop the connection',
+  'lost-response': 'Drop the response',
+  delay: 'Stall the connection',
+  'restart-task': 'Restart the task',
+  'aborted-input': 'Abort a transaction on the input topic',
+  'duplicate-input': 'Write input records again',
+  'idle-reset': 'Reset idle connections',
+  'idle-drop': 'Drop an idle connection silently',
+  reauthentication: 'Let SASL sessions expire',
+  'rejected-write': 'Reject single Produce requests',
+  'slow-brokers': 'Slow down the brokers',
+  'min-isr': 'Leave too few in-sync replicas',
+  'registry-outage': 'Restart the application while the registry is down',
+  'scale-out': 'Add an instance',
+  'scale-in': 'Remove the added instance',
+  'kill-if-ahead':
+    'Kill the application if it commits or accepts a record before its output is stored',
+  compaction: 'Compact the input',
+  'new-partition': 'Add an input partition',
 }
 const ORDINAL_SUFFIXES: Readonly<Record<string, string>> = { one: 'st', two: 'nd', few: 'rd' }
 
@@ -63,7 +85,7 @@ export function describeEffect(fault: ScheduledFault): string {
   if (isMachineFault(fault)) {
     return `Give ${describeTarget(fault.target)} ${MACHINE_EFFECTS[fault.fault]}`
   }
-  if (isLogFault(fault)) return describeLogFault(fault)
+  if (isCustom(fault)) return fault.name
   switch (fault.fault) {
     case 'kill':
     case 'stop':
@@ -74,69 +96,28 @@ export function describeEffect(fault: ScheduledFault): string {
     }
     case 'cut':
       return `Cut ${describeTarget(fault.target)} off from ${PEERS[fault.peers ?? 'all']}`
-    case 'lost-request':
-      return 'Drop the connection'
-    case 'lost-response':
-      return 'Drop the response'
-    case 'delay':
-      return 'Stall the connection'
     case 'rebalance':
       return `Force a rebalance${fault.target === undefined ? '' : ' of the workers'}`
-    case 'restart-task':
-      return 'Restart the task'
-    case 'aborted-input':
-      return 'Abort a transaction on the input topic'
-    case 'duplicate-input':
-      return 'Write input records again'
-    case 'idle-reset':
-      return 'Reset idle connections'
-    case 'idle-drop':
-      return 'Drop an idle connection silently'
-    case 'reauthentication':
-      return 'Let SASL sessions expire'
     case 'interrupted-recovery':
       return `${RECOVERY_EFFECTS[fault.effect]} during the recovery from ${RECOVERY_CAUSES[fault.cause]}`
-    case 'rejected-write':
-      return 'Reject single Produce requests'
     case 'error':
       return `Fail ${[fault.api].flat().join(', ')} requests${describeTopic(fault.topic)} with ${fault.error}`
-    case 'slow-brokers':
-      return 'Slow down the brokers'
-    case 'min-isr':
-      return 'Leave too few in-sync replicas'
-    case 'registry-outage':
-      return 'Restart the application while the registry is down'
     case 'rolling-restart':
       return `Restart each ${fault.target === 'app' ? 'instance' : 'broker'} in turn`
-    case 'scale-out':
-      return 'Add an instance'
-    case 'scale-in':
-      return 'Remove the added instance'
-    case 'kill-if-ahead':
-      return 'Kill the application if it commits or accepts a record before its output is stored'
     case 'dependency':
       return typeof fault.effect === 'number'
         ? `${fault.target} responds with ${fault.effect}`
         : `${fault.target} ${DEPENDENCY_EFFECTS[fault.effect]}`
-    default:
-      return fault.name
-  }
-}
-
-function describeLogFault(fault: LogFault): string {
-  switch (fault.fault) {
     case 'backlog':
       return `Build a backlog${describeInterrupt(fault)}`
     case 'transactional-input':
       return `Write input in transactions${fault.aborts === true ? ', and abort some' : ''}`
     case 'compressed-input':
       return `Compress the input${describeInterrupt(fault)}`
-    case 'compaction':
-      return 'Compact the input'
     case 'retention':
       return `Delete the input beyond the committed offsets${fault.restart === true ? ' during a restart' : ''}`
-    case 'new-partition':
-      return 'Add an input partition'
+    default:
+      return PLAIN_EFFECTS[fault.fault]
   }
 }
 
