@@ -102,7 +102,7 @@ export class SimulatedRun {
 
   constructor(options: SimulatedRunOptions) {
     const { subject, program, plan, baseline, callSites, registry, onOutput } = options
-    const { scenario, seed, timeoutMs } = subject
+    const { scenario, seed, timeoutMs, outageMs } = subject
     this.#options = options
 
     const driver = new Driver(seed, options.onEvent)
@@ -112,45 +112,52 @@ export class SimulatedRun {
       numberFaults(plan.faults.map(({ name }) => FAULT_TABLE[name].like)),
     )
     const kafka = new SimulatedKafka(driver, subject.kafka, registry)
+    const traffic = new Traffic(clock, history.events)
     this.#driver = driver
     this.#history = history
     this.#kafka = kafka
-    this.#traffic = new Traffic(clock, history.events)
+    this.#traffic = traffic
 
-    const brokers = new BrokerTap(kafka.cluster, this.#traffic)
+    const brokers = new BrokerTap(kafka.cluster, traffic)
     const effects = new EffectLog(driver, history, callSites && program.command.cwd)
     const network = new ServiceNetwork(effects, brokers)
     network.addBrokers(kafka, scenario.cluster)
     this.#brokers = brokers
     this.#effects = effects
 
-    const shared = { scenario, driver, network, files: this.#files }
+    const files = this.#files
+    const log = this.#log
+    const parts = { ...options, scenario, timeoutMs, driver, history, kafka, network, effects }
     const context = {
       env: { KAFKETTE_FIRST_ID: `${plan.firstId}` },
       timeoutMs,
       signal: clock.signal,
     }
-    this.#external = new ExternalSystems({ ...shared, registry, context })
-    this.#app = new SimulatedApp({
-      ...shared,
-      program,
-      effects,
-      callSites,
-      onOutput,
+    const external = new ExternalSystems({ ...parts, files, context })
+    const app = new SimulatedApp({ ...parts, files, onOutput, log })
+    this.#external = external
+    this.#app = app
+
+    const stage = {
+      clock,
       kafka,
-      timeoutMs,
-      history,
-      log: this.#log,
-    })
-    this.#trigger = this.#createTrigger()
-    effects.decide = (occurrence) => this.#trigger.decide(occurrence)
-    brokers.onTransactionalId = (id, sender) => this.#app.claimTransactionalId(id, sender)
+      app,
+      outageMs,
+      mayAddInstance: commandOf(scenario)?.instances === undefined,
+      hasInput: scenario.input !== undefined,
+      fed: this.#fed.promise,
+    }
+    const trigger = new FaultTrigger(plan.faults, { driver, history, stage, log })
+    this.#trigger = trigger
+    effects.decide = (occurrence) => trigger.decide(occurrence)
+    brokers.onTransactionalId = (id, sender) => app.claimTransactionalId(id, sender)
 
     const count = baseline === 'learning' ? plan.records : (baseline?.replay?.count ?? null)
-    this.#inputPlan = { firstId: plan.firstId, count }
+    const inputPlan = { firstId: plan.firstId, count }
+    this.#inputPlan = inputPlan
     this.#outputs = new Outputs({ scenario, environment: kafka, timeoutMs })
-    this.#rules = { ...rulesOf(scenario, this.#inputPlan), targets: this.#outputs.targets }
-    this.#sample = this.#createSample()
+    this.#rules = { ...rulesOf(scenario, inputPlan), targets: this.#outputs.targets }
+    this.#sample = new Sample({ ...parts, inputPlan, traffic, external, app, trigger })
   }
 
   get cluster(): SimCluster {
@@ -215,42 +222,6 @@ export class SimulatedRun {
       ...warnings,
       'A group was rebalancing for longer than the timeout; shorter session and rebalance timeouts would limit that',
     ]
-  }
-
-  #createTrigger(): FaultTrigger {
-    const { subject, plan } = this.#options
-    const { scenario, outageMs } = subject
-    const stage = {
-      clock: this.#driver.clock,
-      kafka: this.#kafka,
-      app: this.#app,
-      outageMs,
-      mayAddInstance: commandOf(scenario)?.instances === undefined,
-      hasInput: scenario.input !== undefined,
-      fed: this.#fed.promise,
-    }
-
-    return new FaultTrigger(plan.faults, {
-      driver: this.#driver,
-      history: this.#history,
-      stage,
-      log: this.#log,
-    })
-  }
-
-  #createSample(): Sample {
-    return new Sample({
-      ...this.#options,
-      inputPlan: this.#inputPlan,
-      driver: this.#driver,
-      history: this.#history,
-      kafka: this.#kafka,
-      traffic: this.#traffic,
-      effects: this.#effects,
-      external: this.#external,
-      app: this.#app,
-      trigger: this.#trigger,
-    })
   }
 
   async #test(): Promise<void> {
