@@ -1,5 +1,5 @@
 // The entries of a journal: what an application's requests did, in order.
-import type { TopicPartition } from '../../src/base/topic-partition.ts'
+import { keyOf, type TopicPartition } from '../../src/base/topic-partition.ts'
 import type { Commit, TransactionEnd } from './facts.ts'
 
 /** The parts of a record that can hold its ID. `ReadRecord` has these fields. */
@@ -167,4 +167,15 @@ export function fetchesOf(events: Events, record: RecordPosition): readonly Fetc
   return entriesOf(events, 'fetch')
     .filter((entry) => isSamePartition(entry, record))
     .filter(({ from, to }) => from <= record.offset && record.offset <= to)
+}
+
+/** The responses that begin at an offset which an earlier one had reached. */
+export function findRefetches(events: Events): readonly FetchEntry[] {
+  const reached = new Map<string, number>()
+
+  return entriesOf(events, 'fetch').filter((entry) => {
+    const last = reached.get(keyOf(entry)) ?? -1
+    reached.set(keyOf(entry), Math.max(last, entry.to))
+    return entry.from <= last
+  })
 }

@@ -217,11 +217,7 @@ class AppRun {
     if (!(await watch.settle())) return
 
     await workload?.finish()
-    this.#learned = {
-      isStateless: await isStateless(),
-      observations: await watch.conclude(),
-      latencyMs: watch.latencyMs,
-    }
+    this.#learned = await watch.conclude(await isStateless())
   }
 
   /** The faults must find a steady state, whose requests also show the application's habits. */

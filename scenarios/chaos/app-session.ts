@@ -262,7 +262,7 @@ export class AppSession {
     ]
     const watching = {
       ...parts,
-      reader: new Reader({ ...parts, acceptedMs: workload?.acceptedMs ?? new Map() }),
+      reader: new Reader(parts),
       isList: input !== null && typeof input.records === 'object' && !isGenerated(input),
       patienceMs: patienceMsOf(this.#options, rules),
       describeStall,

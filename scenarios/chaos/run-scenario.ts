@@ -77,20 +77,25 @@ export interface RunOptions {
   readonly rerun?: (seed: number, only: readonly number[] | null) => string
 }
 
-const optionsSchema = object({
+/** @internal The options that a simulation has too. */
+export const SHARED_OPTIONS = {
   seed: v.optional(integer(0, MAX_SEED)),
   runs: v.optional(integer(1, MAX_RUNS)),
-  only: v.optional(array(integer(1))),
   shrink: v.optional(duration),
-  repeats: v.optional(integer(0, MAX_RUNS)),
-  negativeControls: v.optional(boolean),
-  clusters: v.optional(integer(1, MAX_PARTS)),
   signal: v.optional(v.custom((value) => typeof value === 'object', expected('an AbortSignal'))),
   onProgress: v.optional(fn),
   onOutput: v.optional(fn),
   html: v.optional(nonEmptyString),
   viewer: v.optional(v.unknown()),
   rerun: v.optional(fn),
+}
+
+const optionsSchema = object({
+  ...SHARED_OPTIONS,
+  only: v.optional(array(integer(1))),
+  repeats: v.optional(integer(0, MAX_RUNS)),
+  negativeControls: v.optional(boolean),
+  clusters: v.optional(integer(1, MAX_PARTS)),
 })
 
 /**

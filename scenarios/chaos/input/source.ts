@@ -8,6 +8,8 @@ export interface Source {
   readonly isExhausted: boolean
   /** The number of inputs that have been offered after the last one that was accepted. */
   readonly offered: number
+  /** For a workload, when the service accepted each ID. */
+  readonly acceptedMs?: ReadonlyMap<string, number>
   /** Feeds inputs at a steady rate until `pause` is called. */
   run(): Promise<void>
   /** Makes the next share of a list available. */

@@ -5,17 +5,15 @@ import {
   array,
   assertValid,
   boolean,
-  expected,
   integer,
-  nonEmptyString,
   object,
   plainObject,
   string,
 } from '../../simulator/plan/schema.ts'
-import { MAX_JOBS, MAX_RUNS, MAX_SAMPLE, MAX_SEED, wrapSeed } from '../limits.ts'
+import { MAX_JOBS, MAX_SAMPLE, wrapSeed } from '../limits.ts'
 import type { RunReport, ScenarioReport } from '../report.ts'
-import { createViewer } from '../run-scenario.ts'
-import { duration, fn } from '../validate-faults.ts'
+import { createViewer, SHARED_OPTIONS } from '../run-scenario.ts'
+import { duration } from '../validate-faults.ts'
 import { parseReplay } from './run-plan.ts'
 import { Search } from './search/search.ts'
 import { selectKinds } from './search/sweep.ts'
@@ -41,8 +39,7 @@ const WORKER_BYTES = 768 * 1024 * 1024
 
 const { optional } = v
 const optionsSchema = object({
-  seed: optional(integer(0, MAX_SEED)),
-  runs: optional(integer(1, MAX_RUNS)),
+  ...SHARED_OPTIONS,
   budget: optional(duration),
   pairs: optional(integer(0)),
   sample: optional(integer(1, MAX_SAMPLE)),
@@ -52,14 +49,7 @@ const optionsSchema = object({
   duplicateInput: optional(boolean),
   transactionalInput: optional(boolean),
   outage: optional(duration),
-  shrink: optional(duration),
   replay: optional(string),
-  html: optional(nonEmptyString),
-  signal: optional(v.custom((value) => typeof value === 'object', expected('an AbortSignal'))),
-  onProgress: optional(fn),
-  onOutput: optional(fn),
-  viewer: optional(v.unknown()),
-  rerun: optional(fn),
 })
 
 /** Resolves with the report whatever its verdict. Throws `ConfigError`. */

@@ -1,7 +1,12 @@
 // Finds the step of the schedule at which an aggregate went wrong, and what happened in it.
 import { keyOf, type TopicPartition } from '../../../src/base/topic-partition.ts'
 import type { Evidence } from '../history/evidence.ts'
-import { fetchesOf, isSamePartition, type FetchEntry } from '../../../platform/history/entries.ts'
+import {
+  fetchesOf,
+  findRefetches,
+  isSamePartition,
+  type FetchEntry,
+} from '../../../platform/history/entries.ts'
 import { eventsOf, type History } from '../history/history.ts'
 import { groupsOf, hasCommitted } from '../history/reading.ts'
 import { idOf, type Item } from '../record-id.ts'
@@ -41,7 +46,8 @@ export function findWrongStep(
   const firstWrong = standings.findIndex((each, index) => index > lastRight && each !== 'undecided')
   const standing = standings[firstWrong] ?? 'different'
 
-  const redeliveries = findRedeliveries(history)
+  const input = history.contents.inputs[0]?.topic
+  const redeliveries = new Set(findRefetches(history.events).filter(({ topic }) => topic === input))
   const candidates = periods
     .slice(lastRight + 1, firstWrong < 0 ? undefined : firstWrong + 1)
     .filter(({ faults }) => faults.size > 0)
@@ -158,19 +164,6 @@ function compareAfterEach(
     .slice(0, Math.max(1, standings.lastIndexOf('right')))
     .every((each) => each === 'right' || each === 'undecided')
   return isReliable ? standings : []
-}
-
-function findRedeliveries(history: History): ReadonlySet<FetchEntry> {
-  const fetched = new Map<string, number>()
-  const repeated = new Set<FetchEntry>()
-
-  for (const entry of eventsOf(history, 'fetch')) {
-    if (entry.topic !== history.contents.inputs[0]?.topic) continue
-    if (isBelow(fetched, { ...entry, offset: entry.from })) repeated.add(entry)
-    advance(fetched, entry, entry.to + 1)
-  }
-
-  return repeated
 }
 
 /** Starts with the most specific signs. */

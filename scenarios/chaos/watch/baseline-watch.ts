@@ -2,6 +2,8 @@
 // predicts: an output that it has missed prevents a pass when it appears in a later run.
 import { present } from '../../../src/base/assert.ts'
 import { KafketteError } from '../../../src/base/errors.ts'
+import { findRefetches } from '../../../platform/history/entries.ts'
+import type { Learned } from '../app-outcome.ts'
 import { withOutput } from '../app/application.ts'
 import { eventsOf, type Contents } from '../history/history.ts'
 import { findTopicRoles } from '../history/topic-use.ts'
@@ -43,7 +45,7 @@ export type BaselineWatchOptions = FirstOutputOptions &
 
 export class BaselineWatch {
   /** How long outputs kept arriving after the input had been committed. */
-  latencyMs = 0
+  #latencyMs = 0
   readonly #options: BaselineWatchOptions
   /** The records before the first markers. */
   #sample: Contents | null = null
@@ -70,7 +72,7 @@ export class BaselineWatch {
       )
 
       if (isCommitted) consumedMs = Math.min(consumedMs, clock.nowMs())
-      if (quietMs === 0) this.latencyMs = Math.max(0, clock.nowMs() - consumedMs)
+      if (quietMs === 0) this.#latencyMs = Math.max(0, clock.nowMs() - consumedMs)
 
       const hasOutputs = observations.every((each) => primaryOf(each).length > 0)
       if (hasOutputs && (await this.#isComplete(observations, isCommitted, quietMs))) return true
@@ -85,7 +87,7 @@ export class BaselineWatch {
   }
 
   /** Stops the application gracefully. Throws unless each target then has outputs of the input. */
-  async conclude(): Promise<readonly Observation[]> {
+  async conclude(isStateless: boolean): Promise<Learned> {
     const { app, reader, history, outputs } = this.#options
     await app.stop(GRACE_MS)
     await reader.read()
@@ -103,8 +105,9 @@ export class BaselineWatch {
       throw new KafketteError('APPLICATION', withOutput(app, text))
     }
 
-    const hasRedelivery = this.#hasRepeatedFetch()
-    return observations.map((each) => ({ ...each, hasRedelivery }))
+    const hasRedelivery = findRefetches(history.events).length > 0
+    const concluded = observations.map((each) => ({ ...each, hasRedelivery }))
+    return { observations: concluded, latencyMs: this.#latencyMs, isStateless }
   }
 
   /** Markers tell a filter from a delay, and make a filter commit past the records that it skipped. */
@@ -124,7 +127,7 @@ export class BaselineWatch {
       return (
         isCommitted &&
         (this.#haveMarkersArrived(observations) ||
-          quietMs >= Math.max(MARKER_MS, 2 * this.latencyMs))
+          quietMs >= Math.max(MARKER_MS, 2 * this.#latencyMs))
       )
     }
     if (quietMs >= COMMIT_MS || !(isPlain || isList)) await this.#mark(observations)
@@ -181,16 +184,6 @@ export class BaselineWatch {
       ]
       return { target, inputs: sample.inputs, outputs }
     })
-  }
-
-  #hasRepeatedFetch(): boolean {
-    const byPartition = Map.groupBy(
-      eventsOf(this.#options.history, 'fetch'),
-      ({ topic, partition }) => `${partition} ${topic}`,
-    )
-    return [...byPartition.values()].some((all) =>
-      all.some(({ from }, index) => from <= (all[index - 1]?.to ?? -1)),
-    )
   }
 }
 

@@ -27,7 +27,6 @@ export interface ReaderOptions {
   readonly source: Source
   /** The source, if it is a topic. */
   readonly feed: InputFeed | null
-  readonly acceptedMs: Contents['acceptedMs']
   readonly timeoutMs: number
 }
 
@@ -44,8 +43,8 @@ export class Reader {
 
   /** Adds a reading to the history. If it rejects, the history is unchanged. */
   async read(): Promise<void> {
-    const { environment, history, rules, source, feed, acceptedMs, timeoutMs } = this.#options
-    const { isExhausted } = source
+    const { environment, history, rules, source, feed, timeoutMs } = this.#options
+    const { isExhausted, acceptedMs = new Map<string, number>() } = source
     const groups = await environment.readGroups()
     const tails = this.#findTails(groups)
     const written = await this.#readOutputs()

@@ -317,12 +317,7 @@ export class SimulatedRun {
     return {
       ...parts,
       app: this.#app,
-      reader: new Reader({
-        ...parts,
-        environment: this.#kafka,
-        progress,
-        acceptedMs: workload?.acceptedMs ?? new Map(),
-      }),
+      reader: new Reader({ ...parts, environment: this.#kafka, progress }),
       isList: input !== null && !isGenerated(input),
       lingerMs: Math.min(LINGER_MS, subject.timeoutMs / 2),
       patienceMs: patienceMsOf({ ...subject, baseline }, this.#rules),
@@ -340,11 +335,7 @@ export class SimulatedRun {
 
     this.#effects.close()
     await flow.source.finish()
-    this.#learned = {
-      observations: await watch.conclude(),
-      latencyMs: watch.latencyMs,
-      isStateless: true,
-    }
+    this.#learned = await watch.conclude(true)
   }
 
   readonly #log = (text: string, fault: number | null = null, isUndo = false): void => {
