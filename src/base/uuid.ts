@@ -21,7 +21,7 @@ export function isUuid(text: string): boolean {
 
 /** Generates a UUID. As in Kafka, it is never a reserved one and never starts with `-`. */
 export function randomUuid(bytes: (count: number) => Buffer): Uuid {
-  for (let attempt = 0; attempt < 100; attempt += 1) {
+  for (let attempts = 0; attempts < 100; attempts += 1) {
     const candidate = bytes(16)
     const isReserved =
       candidate.subarray(0, 15).every((byte) => byte === 0) && (candidate[15] ?? 0) < 100
