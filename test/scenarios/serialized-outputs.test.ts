@@ -23,7 +23,7 @@ const app: AppFunction = async ({ cluster, signal }) => {
     for (const { key } of records) {
       const invoice = { value: { id: Number(key) } }
       const [encoded] = await captureProduce(cluster, 'invoices', [invoice], { valueSchema })()
-      await producer.send({ topic: 'invoices', value: encoded!.value as Buffer }).catch(() => null)
+      await producer.send({ topic: 'invoices', value: encoded!.value }).catch(() => null)
     }
     if (records.length > 0) await consumer.commitSync()
   }

@@ -8,6 +8,7 @@ import { readResults } from './results.ts'
 
 type Interpreter<Body> = (body: Partial<Body>, request: InterpretedRequest) => ResponseFact[]
 
+type Acquired = Partial<ResponseOf<'ShareFetch'>['responses'][number]['partitions'][number]>
 type GroupHeartbeat = ResponseOf<'ConsumerGroupHeartbeat'> & { readonly activeTasks?: unknown }
 
 /** What a response without a top-level error says besides its results. */
@@ -25,7 +26,7 @@ const INTERPRETERS: { readonly [Name in ApiName]?: Interpreter<ResponseOf<Name>>
   StreamsGroupHeartbeat: readHeartbeat,
 
   Metadata: ({ topics = [] }) =>
-    topics.map(({ name, partitions = [] }) => {
+    topics.map(({ name, partitions = [] }: Partial<(typeof topics)[number]>) => {
       const inOrder = partitions.toSorted((a, b) => a.partitionIndex - b.partitionIndex)
       return { kind: 'described', topic: name ?? '', leaders: inOrder.map((each) => each.leaderId) }
     }),
@@ -42,7 +43,7 @@ export function interpretResponse(
 ): readonly ResponseFact[] {
   const results = readResults(request, body, mayHaveErrors)
 
-  const interpret = INTERPRETERS[request.api as ApiName] as Interpreter<object> | undefined
+  const interpret: Interpreter<object> | undefined = INTERPRETERS[request.api as ApiName]
   const { errorCode = 0 } = body as { readonly errorCode?: number }
   if (interpret === undefined || errorCode !== 0) return results
 
@@ -85,19 +86,20 @@ function readAcquired(
   { nameOf, isReadCommitted }: InterpretedRequest,
 ): ResponseFact[] {
   return responses.flatMap(({ topicId, partitions }) =>
-    partitions.flatMap(({ partitionIndex, records: bytes, acquiredRecords = [] }) =>
-      acquiredRecords.map(({ firstOffset, lastOffset }) => ({
-        kind: 'fetched',
-        topic: nameOf(topicId),
-        partition: partitionIndex,
-        bytes,
-        from: firstOffset,
-        to: lastOffset,
-        records: lastOffset - firstOffset + 1,
-        isReadCommitted,
-        isShare: true,
-        aborted: [],
-      })),
+    partitions.flatMap(
+      ({ partitionIndex = 0, records: bytes = null, acquiredRecords = [] }: Acquired) =>
+        acquiredRecords.map(({ firstOffset, lastOffset }) => ({
+          kind: 'fetched',
+          topic: nameOf(topicId),
+          partition: partitionIndex,
+          bytes,
+          from: firstOffset,
+          to: lastOffset,
+          records: lastOffset - firstOffset + 1,
+          isReadCommitted,
+          isShare: true,
+          aborted: [],
+        })),
     ),
   )
 }
