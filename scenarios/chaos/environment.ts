@@ -158,7 +158,7 @@ export class RunEnvironment {
 
   /** Returns null without a registry. */
   loadSchemas(topic: string, sends: readonly ProduceEntry[]): Promise<Decode> | null {
-    if (!('SCHEMA_REGISTRY_URL' in this.cluster.env)) return null
+    if (this.cluster.components.registry === null) return null
 
     const records = sends.flatMap((send) => send.records)
     return loadSchemas(this.cluster.registry, topic, records)
