@@ -1,7 +1,9 @@
 // Reads a process's resource usage from /proc, or else from `ps`. Every function returns NaN if
 // that is unavailable, as it is on Windows.
 import { spawnSync } from 'node:child_process'
-import { existsSync, readdirSync, readFileSync } from 'node:fs'
+import { existsSync, readdirSync } from 'node:fs'
+import { attempt } from '../../src/base/attempt.ts'
+import { contentOf } from '../../src/real/data-directory.ts'
 
 const KIB = 1024
 /** The indexes of utime and stime in /proc/PID/stat, counted from the end of the command name. */
@@ -26,17 +28,13 @@ export function anonymousResidentMib(pid: number): number {
 /** User and system CPU time since the process started. */
 export function cpuMs(pid: number): number {
   if (!HAS_PROC) return usageFromPs(pid).cpuMs
-  const stat = readProc(pid, 'stat')
+  const stat = contentOf(`/proc/${pid}/stat`)
   const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ')
   return CPU_FIELDS.reduce((sum, at) => sum + Number(fields[at]) * TICK_MS, 0)
 }
 
 export function openFiles(pid: number): number {
-  try {
-    return readdirSync(`/proc/${pid}/fd`).length
-  } catch {
-    return Number.NaN
-  }
+  return attempt(() => readdirSync(`/proc/${pid}/fd`).length) ?? Number.NaN
 }
 
 /** The time is `[[days-]hours:]minutes:seconds`. macOS and the BSDs add hundredths of a second. */
@@ -50,14 +48,7 @@ export function usageFromPs(pid: number): { readonly residentMib: number; readon
 }
 
 function statusMib(pid: number, field: string): number {
-  const [, kib] = new RegExp(`^${field}:\\s*(\\d+)`, 'm').exec(readProc(pid, 'status')) ?? []
+  const status = contentOf(`/proc/${pid}/status`)
+  const [, kib] = new RegExp(`^${field}:\\s*(\\d+)`, 'm').exec(status) ?? []
   return Number(kib) / KIB
-}
-
-function readProc(pid: number, file: string): string {
-  try {
-    return readFileSync(`/proc/${pid}/${file}`, 'utf8')
-  } catch {
-    return ''
-  }
 }

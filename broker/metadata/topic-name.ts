@@ -1,13 +1,12 @@
 export {
   isInternalTopic,
   isLegalTopicName,
+  METADATA_TOPIC,
   OFFSETS_TOPIC,
   SHARE_GROUP_STATE_TOPIC,
   TRANSACTION_STATE_TOPIC,
   validateTopicName,
 } from '../../src/base/topic-name.ts'
-
-export const METADATA_TOPIC = '__cluster_metadata'
 
 /** Names with the same key collide, because metric names replace '.' with '_'. */
 export function collisionKey(name: string): string {

@@ -13,7 +13,21 @@ const REBALANCING = new Set([
 /** A consumer cannot fetch until these have found its position. */
 const LOOKUPS = new Set(['OffsetFetch', 'ListOffsets', 'OffsetForLeaderEpoch'])
 
-export const LAG_PATTERNS = {
+export type StallPattern =
+  | 'not-assigned'
+  | 'rebalancing'
+  | 'not-fetched'
+  | 'request-loop'
+  | 'not-retried'
+  | 'refetching'
+  | 'empty-fetches'
+  | 'crashing-at-offset'
+  | 'crashing'
+  | 'fetched-not-processed'
+  | 'fetched-not-committed'
+  | 'committed-without-output'
+
+export const LAG_PATTERNS: Readonly<Record<StallPattern, string>> = {
   'not-assigned': 'not assigned to any member',
   rebalancing: 'its group is still rebalancing',
   'not-fetched': 'assigned but not fetched',
@@ -26,9 +40,7 @@ export const LAG_PATTERNS = {
   'fetched-not-processed': 'fetched but not processed',
   'fetched-not-committed': 'fetched but not committed',
   'committed-without-output': 'committed without output',
-} as const
-
-export type LagPattern = keyof typeof LAG_PATTERNS
+}
 
 /** One partition of one consumer or group. The lists are in order of time. */
 export interface Lag {
@@ -86,7 +98,7 @@ export function failsInLoop({ result, count }: LastRequestEntry): boolean {
   return result !== 'NONE' && count >= LOOP
 }
 
-export const LAGGING_CONSUMER: readonly Rule<Lag, LagPattern>[] = [
+export const LAGGING_CONSUMER: readonly Rule<Lag, StallPattern>[] = [
   { cause: 'committed-without-output', needs: [hasCommittedAll] },
   { cause: 'crashing-at-offset', needs: [crashesAtOneOffset] },
   { cause: 'crashing', needs: [keepsCrashing] },
@@ -100,6 +112,6 @@ export const LAGGING_CONSUMER: readonly Rule<Lag, LagPattern>[] = [
   { cause: 'empty-fetches', needs: [isFetching] },
 ]
 
-export function findLagPattern(lag: Lag): LagPattern {
+export function findLagPattern(lag: Lag): StallPattern {
   return LAGGING_CONSUMER.find((rule) => fits(rule, lag))?.cause ?? 'not-fetched'
 }

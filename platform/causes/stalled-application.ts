@@ -4,6 +4,7 @@ import type { Events, RecordPosition } from '../history/entries.ts'
 import { hasDefect, HAZARDS } from './library-defects.ts'
 import { isFatal, type Cause } from './record-rule.ts'
 import type { Condition, Rule } from './rule.ts'
+import type { StallPattern } from './lagging-consumer.ts'
 
 /** A client recovers from these errors by itself, by refreshing its metadata. */
 const STALE_METADATA = new Set(['NOT_LEADER_OR_FOLLOWER', 'FENCED_LEADER_EPOCH', 'NOT_COORDINATOR'])
@@ -36,20 +37,6 @@ export interface LastRequest {
   /** Whether the latest request has had no response. */
   readonly isPending: boolean
 }
-
-export type StallPattern =
-  | 'not-assigned'
-  | 'rebalancing'
-  | 'not-fetched'
-  | 'request-loop'
-  | 'not-retried'
-  | 'refetching'
-  | 'empty-fetches'
-  | 'crashing-at-offset'
-  | 'crashing'
-  | 'fetched-not-processed'
-  | 'fetched-not-committed'
-  | 'committed-without-output'
 
 export interface Stall {
   readonly events: Events

@@ -1,8 +1,7 @@
 import { isInternalTopic } from '../../src/base/topic-name.ts'
 import type { RecordCell } from './traffic.ts'
 
-/** The name and the fixed ID of the metadata log's topic. */
-export const METADATA_TOPIC = '__cluster_metadata'
+/** The fixed ID of the metadata log's topic. */
 export const METADATA_TOPIC_ID = 'AAAAAAAAAAAAAAAAAAAAAQ'
 
 /** The default names of the topics of Connect, the schema registry and MirrorMaker. */

@@ -4,6 +4,7 @@ import { tolerateLoss } from '../../src/base/data-loss.ts'
 import { rawJson } from '../../src/base/exact-json.ts'
 import { fitsDouble } from '../../src/base/record-json.ts'
 import { decodeUtf8, headerTexts, textOf } from '../../platform/history/records/record-text.ts'
+import { attempt } from '../../src/base/attempt.ts'
 import type { RecordPosition } from './report.ts'
 import type { RecordMatch } from './scenario.ts'
 
@@ -87,11 +88,7 @@ export function parseJson(bytes: Buffer | null): unknown {
   const text = bytes && decodeUtf8(bytes)
   if (text === null) return null
 
-  try {
-    return JSON.parse(text, keepLongNumbers)
-  } catch {
-    return null
-  }
+  return attempt((): unknown => JSON.parse(text, keepLongNumbers))
 }
 
 function jsonField(bytes: Buffer | null, path: string): string | null {

@@ -226,7 +226,8 @@ export interface ViolatingRecord {
 }
 
 export type { Cause, LaggingPartition, RecordPosition }
-export type { LastRequest, StallPattern } from '../../platform/causes/stalled-application.ts'
+export type { StallPattern } from '../../platform/causes/lagging-consumer.ts'
+export type { LastRequest } from '../../platform/causes/stalled-application.ts'
 
 export interface TimelineEntry {
   readonly atMs: number

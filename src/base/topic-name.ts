@@ -1,6 +1,7 @@
 const MAX_LENGTH = 249
 const LEGAL_CHARACTERS = /^[a-zA-Z0-9._-]+$/
 
+export const METADATA_TOPIC = '__cluster_metadata'
 export const OFFSETS_TOPIC = '__consumer_offsets'
 export const TRANSACTION_STATE_TOPIC = '__transaction_state'
 export const SHARE_GROUP_STATE_TOPIC = '__share_group_state'

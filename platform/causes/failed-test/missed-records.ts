@@ -1,5 +1,5 @@
 // Records that are in a consumer's topics, and that it did not get.
-import { LAG_PATTERNS, type LagPattern } from '../lagging-consumer.ts'
+import { LAG_PATTERNS, type StallPattern } from '../lagging-consumer.ts'
 import { settingsFor } from './activity.ts'
 import * as examine from './deliveries.ts'
 import { clientName, list, quote, records, recordsOf } from './phrases.ts'
@@ -198,6 +198,6 @@ function startedAt(expected: 'latest' | 'committed' | 'other') {
   return ({ origin }: { origin: string }): boolean => origin === expected
 }
 
-function lagOf(it: Parameters<typeof recordsOf>[0] & { partition: number; lag: LagPattern }) {
+function lagOf(it: Parameters<typeof recordsOf>[0] & { partition: number; lag: StallPattern }) {
   return `${recordsOf(it)} (${keyOf(it)}: ${LAG_PATTERNS[it.lag]})`
 }

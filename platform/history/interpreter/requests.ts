@@ -2,9 +2,10 @@
 import { readSubscription } from '../../../src/wire/embedded-protocol.ts'
 import type { ApiName, RequestOf } from '../../../src/wire/request.ts'
 import type { RequestedTopic } from '../../../src/wire/topic-layout.ts'
+import { METADATA_TOPIC } from '../../../src/base/topic-name.ts'
 import type { Commit, Fetcher, InterpretedRequest, Join, RequestFact, Sent } from '../facts.ts'
 import { readSentBatch } from '../records/sent-batch.ts'
-import { METADATA_TOPIC, METADATA_TOPIC_ID } from '../service-topics.ts'
+import { METADATA_TOPIC_ID } from '../service-topics.ts'
 
 export interface DecodedRequest {
   readonly api: string

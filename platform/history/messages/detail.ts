@@ -11,12 +11,8 @@ import { decodeMetadataRecord } from '../../../src/wire/metadata-record.ts'
 import { metadataRecordSchemas } from '../../../src/wire/records/metadata.ts'
 import { decodeFromBuffer, type MessageSchema } from '../../../src/wire/schema.ts'
 import type { Struct } from '../../../src/wire/topic-layout.ts'
-import {
-  isConnectSecret,
-  isInternal,
-  METADATA_TOPIC,
-  METADATA_TOPIC_ID,
-} from '../service-topics.ts'
+import { METADATA_TOPIC } from '../../../src/base/topic-name.ts'
+import { isConnectSecret, isInternal, METADATA_TOPIC_ID } from '../service-topics.ts'
 import type { MessageDetail } from '../traffic.ts'
 import { attempt } from '../../../src/base/attempt.ts'
 import { CODEC_NAMES, walkRecords, type BatchRecord, type Container } from '../records/batches.ts'

@@ -1,7 +1,8 @@
 // Decides from its facts what a message means to a viewer: its kind, its partitions and its records.
 import { topicPartitionKey, type TopicPartition } from '../../../src/base/topic-partition.ts'
+import { METADATA_TOPIC } from '../../../src/base/topic-name.ts'
 import type { Fact, Fetcher, InterpretedRequest, ResponseFact } from '../facts.ts'
-import { isInternal, METADATA_TOPIC } from '../service-topics.ts'
+import { isInternal } from '../service-topics.ts'
 import type { MessageKind, MessagePartition, MessageState } from '../traffic.ts'
 import { acquiredRecords, carriedRecords, changesMetadata } from './carried-records.ts'
 import { readHeader, type Header } from './decode.ts'

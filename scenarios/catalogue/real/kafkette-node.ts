@@ -1,5 +1,6 @@
 import type { NodeStatus } from '../../../broker/index.ts'
 import { Broker, type ProcessBroker } from '../../../fixture/internal.ts'
+import { signalProcess } from '../../../src/real/process-tree.ts'
 import { NodeDisks } from './node-disks.ts'
 import type { NodeAddresses, NodeOptions, ProcessNode } from './process-node.ts'
 
@@ -99,11 +100,6 @@ export class KafketteNode implements ProcessNode {
   }
 
   abandon(): void {
-    if (!this.isUp) return
-    try {
-      process.kill(this.#broker.pid, 'SIGKILL')
-    } catch {
-      // The process has already exited.
-    }
+    if (this.isUp) signalProcess(this.#broker.pid, 'SIGKILL')
   }
 }

@@ -1,5 +1,6 @@
 // Names the settings that explain a violation. The user of a bundled connector cannot change its code.
-import { isTrue, listOf, transformsOf, type Settings } from './systems/settings.ts'
+import { splitList } from '../../../src/base/split-list.ts'
+import { isTrue, transformsOf, type Settings } from './systems/settings.ts'
 import type { Change } from './systems/tables/change-log.ts'
 
 // These match the messages of PostgreSQL, MySQL and SQLite.
@@ -155,7 +156,7 @@ function deleteAdvice(settings: Settings, { row: { flow } }: Change): readonly A
     )
   })
 
-  const omitsTombstones = listOf(settings['tombstones.on.delete']).includes('false')
+  const omitsTombstones = splitList(settings['tombstones.on.delete']).includes('false')
   return isDropped
     ? [
         ...ofTransforms,

@@ -19,6 +19,7 @@ import type { RecordContent } from '../../../platform/history/entries.ts'
 import { HeldRecords } from '../watch/held-records.ts'
 import { formatMs } from '../format-ms.ts'
 import { securityEnvironment } from '../app/security-env.ts'
+import { quoteOutput } from '../app/application.ts'
 import { findIds } from './find-ids.ts'
 import { isDeadLetterTopic, redactorOf, type InitOptions, type Observation } from './observation.ts'
 import { TopicUsage } from './topic-usage.ts'
@@ -196,8 +197,8 @@ class ObservedRun {
 
   #failure(problem: string): KafketteError {
     const output = redactorOf(this.#options).redact(this.#app.output.trim())
-    const tail = output === '' ? '' : `\nIts output ends with:\n${output.replaceAll(/^/gm, '  ')}`
-    return new KafketteError('APPLICATION', `the application ${problem}${tail}`)
+    const lines = [`the application ${problem}`, ...quoteOutput(output)]
+    return new KafketteError('APPLICATION', lines.join('\n'))
   }
 }
 

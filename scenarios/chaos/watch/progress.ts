@@ -7,6 +7,7 @@ import type {
   Outcome,
   ProduceEntry,
 } from '../../../platform/history/entries.ts'
+import { getOrInsert } from '../../../src/base/get-or-insert.ts'
 import type { Outputs } from './outputs.ts'
 import type { Item } from '../record-id.ts'
 import { textOf } from '../../../platform/history/records/record-text.ts'
@@ -230,10 +231,7 @@ export class Progress {
   }
 
   #addToTransaction(entry: Write): void {
-    const { producerId = -1 } = entry
-    const writes = this.#transactions.get(producerId) ?? []
-    writes.push(entry)
-    this.#transactions.set(producerId, writes)
+    getOrInsert(this.#transactions, entry.producerId ?? -1, () => []).push(entry)
   }
 
   #endTransaction(end: EndTxnEntry): void {
@@ -274,10 +272,8 @@ export class Progress {
   }
 
   #countsOf(target: Target, place: string): Counts {
-    const places = this.#stored.get(target) ?? new Map<string, Counts>()
-    const counts = places.get(place) ?? new Map<string, number>()
-    this.#stored.set(target, places.set(place, counts))
-    return counts
+    const places = getOrInsert(this.#stored, target, () => new Map())
+    return getOrInsert(places, place, () => new Map())
   }
 }
 

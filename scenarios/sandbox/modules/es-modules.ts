@@ -1,8 +1,8 @@
 // Links and evaluates the imported modules of one process, in the order that ECMAScript specifies.
 import { present } from '../../../src/base/assert.ts'
+import { attempt } from '../../../src/base/attempt.ts'
 import { codedError } from '../coded-errors.ts'
 import type { Binding, Linker, Links } from './linker.ts'
-import { attempt } from './load-errors.ts'
 import { ModuleContext } from './module-context.ts'
 import type { Getter, Loader } from './module-context.ts'
 import type { ModuleFile } from './module-files.ts'

@@ -2,8 +2,8 @@
 import { hash } from 'node:crypto'
 import { createRequire } from 'node:module'
 import { join } from 'node:path'
+import { attempt } from '../../../src/base/attempt.ts'
 import { CONTEXT } from './body-rewriter.ts'
-import { attempt } from './load-errors.ts'
 import { readText } from './package-scope.ts'
 import type { PackageScope } from './package-scope.ts'
 

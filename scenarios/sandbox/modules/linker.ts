@@ -4,9 +4,11 @@ import { getLineInfo } from 'acorn'
 import type * as Lexer from 'cjs-module-lexer'
 import { present } from '../../../src/base/assert.ts'
 import { lazyPackage } from '../../../src/base/lazy-package.ts'
+import { attempt } from '../../../src/base/attempt.ts'
+import { getOrInsert } from '../../../src/base/get-or-insert.ts'
 import { runOutside } from '../process/context.ts'
 import { codedError } from '../coded-errors.ts'
-import { attempt, syntaxError } from './load-errors.ts'
+import { syntaxError } from './load-errors.ts'
 import type { EsModuleCode, ModuleFile } from './module-files.ts'
 import type { ImportEntry, ModuleRequest } from './module-transform.ts'
 import { isTypeScript } from './typescript-project.ts'
@@ -55,16 +57,13 @@ export class Linker {
 
   /** The module and everything that it imports, directly or not. */
   graphOf(root: ModuleFile): readonly ModuleFile[] {
-    const known = this.#graphs.get(root)
-    if (known !== undefined) return known
-
-    const files = new Set([root])
-    for (const file of files) {
-      for (const dependency of this.linksOf(file).dependencies) files.add(dependency)
-    }
-    const graph = [...files]
-    this.#graphs.set(root, graph)
-    return graph
+    return getOrInsert(this.#graphs, root, () => {
+      const files = new Set([root])
+      for (const file of files) {
+        for (const dependency of this.linksOf(file).dependencies) files.add(dependency)
+      }
+      return [...files]
+    })
   }
 
   /** Throws if a dependency or an imported name does not exist. */

@@ -4,12 +4,3 @@ export function syntaxError(message: string, file: string, line: number): Syntax
   error.stack = `${file}:${line}\n\nSyntaxError: ${message}`
   return error
 }
-
-/** Returns null if the action throws. */
-export function attempt<Result>(action: () => Result): Result | null {
-  try {
-    return action()
-  } catch {
-    return null
-  }
-}

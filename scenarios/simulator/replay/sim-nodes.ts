@@ -9,6 +9,7 @@ import type { Frame, ProcessState, WorkerState } from '../../../dashboard/model/
 import type { CutState } from '../../../platform/history/traffic.ts'
 import { topicPartitionKey } from '../../../src/base/topic-partition.ts'
 import type { KafketteEvent, NodeEvent } from '../../../src/ports/events.ts'
+import { attempt } from '../../../src/base/attempt.ts'
 import type { SimBackend } from '../cluster/sim-backend.ts'
 import type { SimCluster } from '../cluster/sim-cluster.ts'
 import type { PlanObserver } from './plan-observer.ts'
@@ -90,9 +91,5 @@ export function planWorkers({
 
 /** A node that has not finished its start, or that a bug has broken, must not fail the run here. */
 function tryReadStatus(view: NodeView): NodeStatus | null {
-  try {
-    return readNodeStatus(view, [])
-  } catch {
-    return null
-  }
+  return attempt(() => readNodeStatus(view, []))
 }

@@ -6,6 +6,7 @@ import {
   readBatchHeader,
   readRecords,
 } from '../../../src/wire/record-batch.ts'
+import { attempt } from '../../../src/base/attempt.ts'
 
 /**
  * A batch with a checksum chained over the log so far. Replicas with the same history share one
@@ -44,7 +45,7 @@ export function readBatch(bytes: Buffer, position: number, chain: number): Batch
   if (left < BATCH_HEADER_BYTES) return null
   const sizeBytes = batchSizeBytes(bytes, position)
   if (sizeBytes < BATCH_HEADER_BYTES || sizeBytes > left) return null
-  const header = headerOf(bytes, position)
+  const header = attempt(() => readBatchHeader(bytes, position))
   if (header === null) return null
   const { baseOffset: base, lastOffsetDelta, partitionLeaderEpoch: epoch, crc } = header
   return {
@@ -90,20 +91,8 @@ export function hasBatch(batches: readonly Batch[], batch: Batch): boolean {
 }
 
 function endsWell(bytes: Buffer, position: number): boolean | null {
-  try {
-    const type = controlTypeOf(readRecords(bytes, position)[0] ?? { key: null })
-    return type === ControlType.COMMIT ? true : type === ControlType.ABORT ? false : null
-  } catch {
-    return null
-  }
-}
-
-function headerOf(bytes: Buffer, position: number): ReturnType<typeof readBatchHeader> | null {
-  try {
-    return readBatchHeader(bytes, position)
-  } catch {
-    return null
-  }
+  const type = attempt(() => controlTypeOf(readRecords(bytes, position)[0] ?? { key: null }))
+  return type === ControlType.COMMIT ? true : type === ControlType.ABORT ? false : null
 }
 
 function linked(chain: number, value: number): number {

@@ -5,13 +5,12 @@ import type { NodeEvent } from '../../../src/ports/events.ts'
 import { decodeMetadataRecord } from '../../../src/wire/metadata-record.ts'
 import { readRecords } from '../../../src/wire/record-batch.ts'
 import type { MetadataRecord } from '../../../src/wire/records/metadata.ts'
+import { METADATA_TOPIC } from '../../../src/base/topic-name.ts'
 import { batchSizeBytes, hasBatch, indexAt, type Batch } from './batch.ts'
 import type { PartitionModel } from './partition-model.ts'
 import { LogModel, type LogProblem } from './log-model.ts'
 import { nodeIdOf } from './node-names.ts'
 import type { ClusterState, StateCheck, StateReport } from './state-check.ts'
-
-const METADATA_TOPIC = '__cluster_metadata'
 
 /** A node's quorum state after its last event. */
 export interface QuorumModel {

@@ -2,6 +2,7 @@ import { fromStored } from '../../../broker/controller/quorum/election-state.ts'
 import { QUORUM_STATE_KEY } from '../../../broker/controller/quorum/quorum-state.ts'
 import type { NodeView } from '../../../broker/index.ts'
 import type { NodeEvent } from '../../../src/ports/events.ts'
+import { getOrInsert } from '../../../src/base/get-or-insert.ts'
 import { nodeIdOf } from './node-names.ts'
 import type { ClusterState, StateCheck, StateReport } from './state-check.ts'
 
@@ -142,10 +143,6 @@ export class QuorumElectionsCheck implements StateCheck {
   }
 
   #voterOf(nodeId: number): Voter {
-    const known = this.#voters.get(nodeId)
-    if (known !== undefined) return known
-    const voter = new Voter()
-    this.#voters.set(nodeId, voter)
-    return voter
+    return getOrInsert(this.#voters, nodeId, () => new Voter())
   }
 }

@@ -7,10 +7,9 @@ import {
 } from '../../wire/messages/55-describe-quorum.ts'
 import { addRaftVoterApi } from '../../wire/messages/80-add-raft-voter.ts'
 import { removeRaftVoterApi } from '../../wire/messages/81-remove-raft-voter.ts'
+import { METADATA_TOPIC } from '../../base/topic-name.ts'
 import { AdminOperations } from './admin-channel.ts'
 import { firstError } from '../kafka-error.ts'
-
-const METADATA_TOPIC = '__cluster_metadata'
 
 export interface QuorumReplica {
   readonly id: BrokerId

@@ -6,6 +6,7 @@ import {
   readSchemaId,
 } from '../../../platform/registry/client/wire-format.ts'
 import { jsonText, type Json } from '../../../src/base/exact-json.ts'
+import { attempt } from '../../../src/base/attempt.ts'
 import type { FixtureHost } from '../runner/fixture-host.ts'
 
 const REFRESH_MS = 1500
@@ -96,9 +97,5 @@ function describeRecord(record: ReadRecord): SerializedRecord {
 }
 
 function decode(record: ReadRecord): string | null {
-  try {
-    return jsonText(record.decoded as Json).slice(0, SHOWN_LENGTH)
-  } catch {
-    return null
-  }
+  return attempt(() => jsonText(record.decoded as Json).slice(0, SHOWN_LENGTH))
 }

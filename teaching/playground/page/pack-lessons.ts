@@ -5,6 +5,7 @@ import { fileURLToPath, pathToFileURL } from 'node:url'
 import type { Literal } from 'acorn'
 import * as api from '../../lessons/index.ts'
 import { ConfigError } from '../../../src/base/errors.ts'
+import { attempt } from '../../../src/base/attempt.ts'
 import { linkModule, MODULES, type Namespace } from './link-module.ts'
 import { LOADER } from './packed-lessons.ts'
 import { findPageProblems } from './page-problems.ts'
@@ -99,9 +100,5 @@ function describeMissing(file: string, specifier: string): string {
 }
 
 function isFile(path: string): boolean {
-  try {
-    return statSync(path).isFile()
-  } catch {
-    return false
-  }
+  return attempt(() => statSync(path).isFile()) ?? false
 }

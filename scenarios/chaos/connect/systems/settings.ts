@@ -1,5 +1,6 @@
 // Reads and changes the settings of a connector.
 import { withPrefix } from '../../../../src/base/with-prefix.ts'
+import { splitList } from '../../../../src/base/split-list.ts'
 
 export const SCRATCH_PREFIX = 'kafkette_chaos_'
 
@@ -28,10 +29,6 @@ export function isTrue(value: string | undefined): boolean {
   return value?.trim().toLowerCase() === 'true'
 }
 
-export function listOf(text = ''): readonly string[] {
-  return text.split(',').flatMap((each) => each.trim() || [])
-}
-
 export interface Transform {
   readonly alias: string
   /** The simple name of its class, such as `Cast$Value`. */
@@ -41,7 +38,7 @@ export interface Transform {
 }
 
 export function transformsOf(settings: Settings): readonly Transform[] {
-  return listOf(settings['transforms']).map((alias) => {
+  return splitList(settings['transforms']).map((alias) => {
     const values = withPrefix(settings, `transforms.${alias}.`)
     return { alias, values, type: values['type']?.replace(/.*\./, '') ?? '' }
   })

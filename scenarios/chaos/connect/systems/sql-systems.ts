@@ -2,6 +2,7 @@
 import { randomInt } from 'node:crypto'
 import { ConfigError } from '../../../../src/base/errors.ts'
 import { poll } from '../../../../src/real/until.ts'
+import { splitList } from '../../../../src/base/split-list.ts'
 import { parseDatabase } from '../../external/sql-sink.ts'
 import type { RetryTimer } from '../retry-timers.ts'
 import {
@@ -14,7 +15,7 @@ import {
   type Scratch,
   type SystemPlan,
 } from './external-system.ts'
-import { capped, isTrue, listOf, without, type Changes, type Settings } from './settings.ts'
+import { capped, isTrue, without, type Changes, type Settings } from './settings.ts'
 import { sqlFollowers } from './sql-followers.ts'
 import { ScratchDatabase } from './tables/scratch-database.ts'
 import { TableSink } from './tables/table-sink.ts'
@@ -65,7 +66,7 @@ export function jdbcSink(plan: SystemPlan): ExternalSystem {
   return {
     ...sqlSink(plan, false),
     retryTimers: [SINK_RETRIES, CONNECTION_RETRIES],
-    needsStructKey: isKeyed(settings['pk.mode']) && listOf(settings['pk.fields']).length !== 1,
+    needsStructKey: isKeyed(settings['pk.mode']) && splitList(settings['pk.fields']).length !== 1,
   }
 }
 

@@ -6,6 +6,7 @@ import {
 } from '../../../../connect/index.ts'
 import { messageOf } from '../../../../src/base/errors.ts'
 import type { Clock } from '../../../../src/ports/clock.ts'
+import { attempt } from '../../../../src/base/attempt.ts'
 import type { History } from '../../history/history.ts'
 import { DEAD_LETTERS } from '../../plan/poison.ts'
 import type { ConnectGroupPlan, ConnectorStep } from '../../plan/workload-plan.ts'
@@ -142,11 +143,7 @@ export function connectorNamesOf({ name }: ConnectGroupPlan): readonly [string, 
 
 /** Returns null if the connector does not exist or has no status yet. */
 export function reportOf(herder: Herder, connector: string): ConnectorReport | null {
-  try {
-    return herder.report(connector)
-  } catch {
-    return null
-  }
+  return attempt(() => herder.report(connector))
 }
 
 function propertiesOf(plan: ConnectGroupPlan, connector: string): Properties {

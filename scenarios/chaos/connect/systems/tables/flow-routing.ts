@@ -1,6 +1,7 @@
 // Surrounds the user's transforms, so that they see the topics of production. A header says which
 // table a record belongs to, whatever they do to its topic.
-import { listOf, type Changes, type Settings } from '../settings.ts'
+import { splitList } from '../../../../../src/base/split-list.ts'
+import { type Changes, type Settings } from '../settings.ts'
 import type { Flow, SinkTable } from './table-flow.ts'
 import type { TableSink } from './table-sink.ts'
 import type { TableSource } from './table-sources.ts'
@@ -69,7 +70,7 @@ function hasHeader(name: string): Settings {
 
 function surround(settings: Settings, before: readonly Step[], after: readonly Step[]): Changes {
   const changes: Record<string, string> = {}
-  const predicates = [...listOf(settings['predicates'])]
+  const predicates = [...splitList(settings['predicates'])]
   const define = (prefix: string, values: Settings): void => {
     for (const [name, value] of Object.entries(values)) changes[`${prefix}.${name}`] = value
   }
@@ -82,6 +83,6 @@ function surround(settings: Settings, before: readonly Step[], after: readonly S
     return alias
   })
 
-  const transforms = aliases.toSpliced(before.length, 0, ...listOf(settings['transforms']))
+  const transforms = aliases.toSpliced(before.length, 0, ...splitList(settings['transforms']))
   return { ...changes, transforms: transforms.join(), predicates: predicates.join() || null }
 }

@@ -1,6 +1,7 @@
 // Fills an outbox table as Debezium's EventRouter expects.
 import { findColumn } from '../../../../../connect/bundled/jdbc/table-names.ts'
-import { listOf, type Settings } from '../settings.ts'
+import { splitList } from '../../../../../src/base/split-list.ts'
+import { type Settings } from '../settings.ts'
 import { TEXT, type ColumnTypes } from './stand-in-table.ts'
 import { isNumeric, type Field } from './table-flow.ts'
 import type { TableShape } from './table-shape.ts'
@@ -21,7 +22,7 @@ export class Outbox {
     const { 'route.topic.replacement': format = 'outbox.event.${routedByValue}' } = values
     const [prefix = '', suffix = ''] = format.split(/\$\{\w+\}|\$\d/)
     const wanted = sinks
-      .flatMap((settings) => listOf(settings['topics']))
+      .flatMap((settings) => splitList(settings['topics']))
       .find((topic) => topic.startsWith(prefix) && topic.endsWith(suffix))
 
     this.#values = values

@@ -4,8 +4,9 @@ import type { TableId } from '../../../../../connect/bundled/jdbc/dialect.ts'
 import { findColumn, plainNameOf } from '../../../../../connect/bundled/jdbc/table-names.ts'
 import { ConfigError } from '../../../../../src/base/errors.ts'
 import { JavaPattern } from '../../../../../src/base/patterns/java-pattern.ts'
+import { splitList } from '../../../../../src/base/split-list.ts'
 import { converterOf } from '../../sample-records.ts'
-import { listOf, SCRATCH_PREFIX, transformsOf, type Settings } from '../settings.ts'
+import { SCRATCH_PREFIX, transformsOf, type Settings } from '../settings.ts'
 import { fillRoute } from './flow-fields.ts'
 import { Outbox } from './outbox.ts'
 import type { ScratchDatabase } from './scratch-database.ts'
@@ -310,7 +311,9 @@ export class RoutePlanner {
       ? sink.keyFields.flatMap((each) => findColumn(shape.columns, each)?.name ?? [])
       : []
     const key = named.length > 0 ? named : shape.key
-    const listed = listOf(sink.settings['fields.whitelist'] ?? sink.settings['field.include.list'])
+    const listed = splitList(
+      sink.settings['fields.whitelist'] ?? sink.settings['field.include.list'],
+    )
     const isLeftOut = (column: Column): boolean => {
       if ((hasKey && key.includes(column.name)) || listed.includes(column.name)) return false
       if (column.kind === 'other') return !column.isRequired || column.filling !== 'none'
@@ -352,7 +355,7 @@ export class RoutePlanner {
   /** For `topics.regex`, the names that match it and lead to an existing table. */
   async #topicsOf(sink: TableSink): Promise<readonly string[]> {
     const { settings } = sink
-    const listed = listOf(settings['topics'])
+    const listed = splitList(settings['topics'])
     if (listed.length > 0) return listed
 
     const example = exampleOf(settings['topics.regex'] ?? '') ?? this.#options.topic
@@ -426,7 +429,9 @@ export class RoutePlanner {
 
 function subscribes(sink: Settings, topic: string): boolean {
   const regex = sink['topics.regex'] ?? ''
-  return regex === '' ? listOf(sink['topics']).includes(topic) : new JavaPattern(regex).test(topic)
+  return regex === ''
+    ? splitList(sink['topics']).includes(topic)
+    : new JavaPattern(regex).test(topic)
 }
 
 /** A topic that matches the expression. An unescaped dot usually stands for itself. */

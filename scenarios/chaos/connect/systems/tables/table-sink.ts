@@ -1,7 +1,8 @@
 // Which table a JDBC sink writes a topic to, and which changes it is meant to apply.
 import type { ListedTable, TableId } from '../../../../../connect/bundled/jdbc/dialect.ts'
 import { splitTableName } from '../../../../../connect/bundled/jdbc/table-names.ts'
-import { isTrue, listOf, SCRATCH_PREFIX, type Changes, type Settings } from '../settings.ts'
+import { splitList } from '../../../../../src/base/split-list.ts'
+import { isTrue, SCRATCH_PREFIX, type Changes, type Settings } from '../settings.ts'
 import type { ScratchDatabase } from './scratch-database.ts'
 import { readTable } from './table-copy.ts'
 import type { TableShape } from './table-shape.ts'
@@ -32,7 +33,7 @@ export class TableSink {
     this.insertMode = settings['insert.mode']?.toLowerCase() ?? 'insert'
     this.keyMode = settings[`${key}.mode`]?.toLowerCase() ?? 'none'
     this.keySetting = `${key}.fields`
-    this.keyFields = this.keyMode === 'none' ? [] : listOf(settings[this.keySetting])
+    this.keyFields = this.keyMode === 'none' ? [] : splitList(settings[this.keySetting])
     this.createsTables = isDebezium
       ? settings['schema.evolution']?.toLowerCase() === 'basic'
       : isTrue(settings['auto.create'])
@@ -51,14 +52,14 @@ export class TableSink {
   trace(start: Trace, key: readonly string[] = []): Trace {
     const { settings, keyMode, keyFields } = this
     const unit = settings['timestamp.precision.mode']?.toLowerCase() ?? 'microseconds'
-    const times = listOf(settings['timestamp.fields.list'])
+    const times = splitList(settings['timestamp.fields.list'])
     const trace = convertFields(traceTransforms(settings, start), times, {
       to: 'time',
       unit,
       format: "yyyy-MM-dd'T'HH:mm:ss'Z'",
     })
     const namesIn = (setting: string): readonly string[] =>
-      listOf(settings[setting])
+      splitList(settings[setting])
         .filter((entry) => !entry.includes(':') || entry.startsWith(`${trace.topic}:`))
         .map((entry) => entry.replace(/.*:/, ''))
 

@@ -12,7 +12,8 @@ import {
 } from '../../../../../connect/bundled/jdbc/source/source-settings.ts'
 import { selectTables } from '../../../../../connect/bundled/jdbc/source/table-filters.ts'
 import { plainNameOf } from '../../../../../connect/bundled/jdbc/table-names.ts'
-import { listOf, type Changes, type Settings } from '../settings.ts'
+import { splitList } from '../../../../../src/base/split-list.ts'
+import { type Changes, type Settings } from '../settings.ts'
 import type { ScratchDatabase } from './scratch-database.ts'
 import type { TableCopy } from './table-copy.ts'
 import type { TableShape } from './table-shape.ts'
@@ -182,7 +183,7 @@ export class DebeziumSource implements TableSource {
     const identity = this.#identityOf(shape)
     const hasKey = shape.key.length > 0 || (keyed.length > 0 && identity === 'FULL')
     const limitOf = (code: string): string | undefined => {
-      if (listOf(settings['skipped.operations']).includes(code))
+      if (splitList(settings['skipped.operations']).includes(code))
         return 'they are in skipped.operations'
       if (identity === 'NOTHING') return 'the table has REPLICA IDENTITY NOTHING'
       return hasKey ? undefined : 'the table has no primary key'
@@ -303,6 +304,6 @@ function columnsOf(
 /** The first entry of a list, if it is a name rather than a pattern. */
 function guessTable(list: string | undefined): TableId {
   const [, schema = null, name = 'records'] =
-    /^(?:([\w-]+)\\?\.)?([\w-]+)$/.exec(listOf(list)[0] ?? '') ?? []
+    /^(?:([\w-]+)\\?\.)?([\w-]+)$/.exec(splitList(list)[0] ?? '') ?? []
   return { schema, name }
 }

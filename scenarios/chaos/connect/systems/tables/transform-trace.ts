@@ -4,7 +4,8 @@ import {
   extractStateSettings,
 } from '../../../../../connect/bundled/debezium/transforms/extract-state-settings.ts'
 import { JavaPattern } from '../../../../../src/base/patterns/java-pattern.ts'
-import { isTrue, listOf, transformsOf, type Settings, type Transform } from '../settings.ts'
+import { splitList } from '../../../../../src/base/split-list.ts'
+import { isTrue, transformsOf, type Settings, type Transform } from '../settings.ts'
 
 /** These keep the fields of the value, or only add to them. */
 const NEUTRAL =
@@ -145,7 +146,7 @@ function applyTransform(trace: Trace, transform: Transform): Trace {
 }
 
 function changeRow(trace: Trace, { type, values }: Transform): Trace | null {
-  const named = listOf(values['fields'] ?? values['field'])
+  const named = splitList(values['fields'] ?? values['field'])
   const columns = columnsOf(trace, named)
 
   switch (type) {
@@ -168,8 +169,8 @@ function changeRow(trace: Trace, { type, values }: Transform): Trace | null {
         unit: values['unix.precision'],
       })
     case 'ReplaceField$Value': {
-      const included = listOf(values['include'] ?? values['whitelist'])
-      const excluded = listOf(values['exclude'] ?? values['blacklist'])
+      const included = splitList(values['include'] ?? values['whitelist'])
+      const excluded = splitList(values['exclude'] ?? values['blacklist'])
       const renames = new Map(pairsOf(values['renames']).map(([from, to]) => [from, to]))
       const rename = (field: string): string => renames.get(field) ?? field
       const { fields, added } = selectFields(trace, included, excluded)
@@ -242,5 +243,5 @@ function blocked(trace: Trace, { alias }: Transform): Trace {
 }
 
 export function pairsOf(list: string | undefined): readonly (readonly string[])[] {
-  return listOf(list).map((entry) => entry.split(':').map((part) => part.trim()))
+  return splitList(list).map((entry) => entry.split(':').map((part) => part.trim()))
 }
