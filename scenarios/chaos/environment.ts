@@ -16,7 +16,7 @@ import { ConfigError } from '../../src/base/errors.ts'
 import { topicPartitionKey } from '../../src/base/topic-partition.ts'
 import { ClientWatch } from './faults/client-watch.ts'
 import { SASL_SESSION_MS, wrapSeed } from './limits.ts'
-import type { ProduceEntry } from '../../platform/history/entries.ts'
+import { type RecordContent } from '../../platform/history/entries.ts'
 import { loadSchemas } from './watch/record-decoding.ts'
 import type { Decode, Item } from './record-id.ts'
 import type { GroupReading, MemberReading } from './history/reading.ts'
@@ -157,10 +157,9 @@ export class RunEnvironment {
   }
 
   /** Returns null without a registry. */
-  loadSchemas(topic: string, sends: readonly ProduceEntry[]): Promise<Decode> | null {
+  loadSchemas(topic: string, records: readonly RecordContent[]): Promise<Decode> | null {
     if (this.cluster.components.registry === null) return null
 
-    const records = sends.flatMap((send) => send.records)
     return loadSchemas(this.cluster.registry, topic, records)
   }
 

@@ -1,9 +1,9 @@
 // Learns from the requests which instance has which group members and transactional IDs.
-import { interpretRequest } from '../../../platform/history/interpreter/requests.ts'
 import { interpretResponse } from '../../../platform/history/interpreter/responses.ts'
 import type { RequestFact } from '../../../platform/history/facts.ts'
 import type { Cluster, ObservedRequest, ObserverResult } from '../../../fixture/index.ts'
 import { acceptsConnections } from '../../../src/real/direct-socket.ts'
+import { interpretOnce } from '../watch/observed-facts.ts'
 import type { Instance } from './instance.ts'
 import type { RunClock } from '../run-clock.ts'
 import { findSocketOwner } from './socket-owner.ts'
@@ -52,7 +52,7 @@ export class InstanceTracker {
       api: 'AddOffsetsToTxn',
       clientId,
       onResponse: ({ request, body }) => {
-        const asked = interpretRequest(request)
+        const asked = interpretOnce(request)
         if (interpretResponse(asked, body).some(({ kind }) => kind === 'rejected')) return
         this.#noteOffsets(asked.transactionalId ?? '', this.#clock.nowMs())
       },
@@ -90,7 +90,7 @@ export class InstanceTracker {
 
   #identify(observed: ObservedRequest): ObserverResult {
     const { clientPort } = observed
-    const { transactionalId, memberId, facts } = interpretRequest(observed)
+    const { transactionalId, memberId, facts } = interpretOnce(observed)
     this.#noteOffsets(transactionalId ?? '', null)
 
     const step = facts[0]?.kind

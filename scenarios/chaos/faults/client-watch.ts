@@ -1,7 +1,7 @@
 // Follows the application's connections from its start, for the faults that depend on its clients.
-import { interpretRequest } from '../../../platform/history/interpreter/requests.ts'
 import type { Cluster, ObservedRequest, ObserverResult } from '../../../fixture/index.ts'
 import type { Codec } from '../scenario.ts'
+import { interpretOnce } from '../watch/observed-facts.ts'
 import { CODECS } from './fault-kinds.ts'
 
 /** `held` delays new fetches. `sealed` also drops the responses to earlier ones. */
@@ -57,7 +57,7 @@ export class ClientWatch {
     const connection = connectionOf(request)
     this.requests.set(connection, (this.requests.get(connection) ?? 0) + 1)
 
-    for (const sent of interpretRequest(request).facts.filter((fact) => fact.kind === 'sent')) {
+    for (const sent of interpretOnce(request).facts.filter((fact) => fact.kind === 'sent')) {
       this.producer = { clientId, timeoutMs: sent.timeoutMs }
 
       const codec = CODECS[sent.codec - 1]

@@ -1,12 +1,12 @@
 // Adds a partition to the input. No timer can tell a client that never notices it from one that checks
 // every ten minutes, so only a client that is known to have no such check must react without help.
-import { interpretRequest } from '../../../platform/history/interpreter/requests.ts'
 import { interpretResponse } from '../../../platform/history/interpreter/responses.ts'
 import { hasDefect } from '../../../platform/causes/library-defects.ts'
 import { findTopicRoles } from '../history/topic-use.ts'
 import { inPartition } from '../input/input-records.ts'
 import { quote } from '../record-id.ts'
 import { commandOf } from '../scenario-fields.ts'
+import { interpretOnce } from '../watch/observed-facts.ts'
 import { awaitProgress, feedOf } from './consumer-lag.ts'
 import type { Firing, InjectorOptions } from './firing.ts'
 import { rotateLeaders } from './replica-sizes.ts'
@@ -36,7 +36,7 @@ export async function addPartition(
   const observer = cluster.observe({
     api: 'Metadata',
     onResponse: ({ request, body }) => {
-      const isInformed = interpretResponse(interpretRequest(request), body).some(
+      const isInformed = interpretResponse(interpretOnce(request), body).some(
         (fact) => fact.kind === 'described' && fact.topic === topic && fact.leaders.length > added,
       )
       if (isInformed) informed.add(request.clientId)

@@ -1,7 +1,7 @@
 // Gives a client a reason to recover, and aims a second fault at each request with which it does.
-import { interpretRequest } from '../../../platform/history/interpreter/requests.ts'
 import type { ObservedRequest, ObserverResult } from '../../../fixture/index.ts'
 import type { ErrorFault, RecoveryFault, RequestName } from '../scenario.ts'
+import { interpretOnce } from '../watch/observed-facts.ts'
 import type { AppFaults } from './app-faults.ts'
 import { RECOVERY_CAUSES } from './describe-fault.ts'
 import { warnOfDefect, type Firing, type InjectorOptions } from './firing.ts'
@@ -153,7 +153,7 @@ export class InterruptedRecovery {
       api: 'JoinGroup',
       clientId,
       onRequest: async (request) => {
-        const { group, memberId } = interpretRequest(request)
+        const { group, memberId } = interpretOnce(request)
         const abandoned = this.#interrupted
         if (memberId) this.#joined = memberId
         if (memberId !== '' || abandoned === '') return
@@ -170,7 +170,7 @@ export class InterruptedRecovery {
   #lose(request: ObservedRequest): ObserverResult {
     const { api } = request
     // The group would wait a session timeout for a member that has never learned its ID.
-    if (interpretRequest(request).memberId === '') return undefined
+    if (interpretOnce(request).memberId === '') return undefined
     return this.#claim(api, `The connection breaks, and the ${api} response is lost`)
       ? 'drop'
       : undefined

@@ -1,11 +1,11 @@
 // The faults that remove records from the input topic. Each resolves when its fault has ended, with
 // null or with the reason why it did not apply. They remove only copies that the application has never
 // seen, and inputs that it has finished, so every input still needs its output.
-import { interpretRequest } from '../../../platform/history/interpreter/requests.ts'
 import { interpretResponse } from '../../../platform/history/interpreter/responses.ts'
 import type { InputLog } from '../input/input-log.ts'
 import { quote, type Item } from '../record-id.ts'
 import type { CompactionFault, RetentionFault } from '../scenario.ts'
+import { interpretOnce } from '../watch/observed-facts.ts'
 import {
   awaitProgress,
   catchUpUnder,
@@ -49,7 +49,7 @@ export async function disconnectStaleLookups(
     api: 'ListOffsets',
     clientId,
     onResponse: ({ request, body }) => {
-      const isStale = interpretResponse(interpretRequest(request), body).some(
+      const isStale = interpretResponse(interpretOnce(request), body).some(
         (fact) => fact.kind === 'rejected' && fact.error === 'NOT_LEADER_OR_FOLLOWER',
       )
       return isStale ? 'drop' : undefined

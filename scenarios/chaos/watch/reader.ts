@@ -1,4 +1,6 @@
 // Takes the readings of a run.
+import { getOrInsert } from '../../../src/base/get-or-insert.ts'
+import type { RecordContent } from '../../../platform/history/entries.ts'
 import type { RunEnvironment } from '../environment.ts'
 import { eventsOf, type Contents } from '../history/history.ts'
 import { groupsOf, type GroupReading, type Reading } from '../history/reading.ts'
@@ -16,6 +18,7 @@ import { HeldRecords } from './held-records.ts'
 import type { Outputs } from './outputs.ts'
 import type { Progress } from './progress.ts'
 import type { RunClock } from '../run-clock.ts'
+import { schemaIdsOf } from './record-decoding.ts'
 
 export interface ReaderOptions {
   readonly environment: Pick<RunEnvironment, 'readGroups' | 'readOutput' | 'loadSchemas'>
@@ -36,6 +39,9 @@ export class Reader {
   readonly #inputs = new Map<string, Item>()
   /** Whether each input that has left the log had been committed. */
   readonly #wasCommitted = new WeakMap<Item, boolean>()
+  /** By topic, one sent record for each pair of key and value schemas. */
+  readonly #schemaSamples = new Map<string, Map<string, RecordContent>>()
+  #sampledSends = 0
 
   constructor(options: ReaderOptions) {
     this.#options = options
@@ -105,10 +111,22 @@ export class Reader {
 
     const read = { outputs: compared, others: (await Promise.all(others)).flat() }
 
+    return { ...read, decoders: await this.#loadDecoders() }
+  }
+
+  async #loadDecoders(): Promise<Contents['decoders']> {
+    const { environment, history } = this.#options
+    const sends = eventsOf(history, 'produce')
+    for (const { topic, records } of sends.slice(this.#sampledSends)) {
+      const samples = getOrInsert(this.#schemaSamples, topic, () => new Map())
+      for (const record of records) samples.set(schemaIdsOf(record), record)
+    }
+    this.#sampledSends = sends.length
+
     const decoders = new Map<string, Decode | null>()
-    for (const [topic, sends] of Map.groupBy(eventsOf(history, 'produce'), (send) => send.topic))
-      decoders.set(topic, await environment.loadSchemas(topic, sends))
-    return { ...read, decoders }
+    for (const [topic, samples] of this.#schemaSamples)
+      decoders.set(topic, await environment.loadSchemas(topic, [...samples.values()]))
+    return decoders
   }
 
   /** A sink that the application itself serves ends with it, and keeps the rows that it last had. */

@@ -12,7 +12,6 @@ import { topicPartitionKey } from '../../../src/base/topic-partition.ts'
 import { describeUnsupported, listClients } from '../history/clients.ts'
 import type { InterpretedRequest, NodeFact } from '../../../platform/history/facts.ts'
 import { interpretEvent } from '../../../platform/history/interpreter/nodes.ts'
-import { interpretRequest } from '../../../platform/history/interpreter/requests.ts'
 import { interpretResponse } from '../../../platform/history/interpreter/responses.ts'
 import { Journal, type OpenRequest } from '../../../platform/history/journal/journal.ts'
 import { budget, tooLarge } from '../../../src/real/memory-budget.ts'
@@ -23,6 +22,7 @@ import type { FaultTiming, RequestName } from '../scenario.ts'
 import { requestsOf } from '../scenario-fields.ts'
 import { WATCHED_APIS } from './watched-apis.ts'
 import { LoopThrottle } from './loop-throttle.ts'
+import { interpretOnce } from './observed-facts.ts'
 
 const UNSUPPORTED_ATTEMPTS = 3
 const JOURNAL_PURPOSE = {
@@ -205,7 +205,7 @@ export class Traffic {
     this.#freezeIfGivenUp()
 
     const atMs = this.#clock.nowMs()
-    const request = interpretRequest(observed, (id) => this.#topicNames.get(id) ?? '')
+    const request = interpretOnce(observed)
     const open = this.#journal.addRequest({ ...observed, atMs, site }, request)
     this.#open.set(observed, { ...request, ...open })
 
@@ -227,7 +227,10 @@ export class Traffic {
 
   onResponse({ request: observed, body }: ObservedResponse, isLost = false): ObserverResult {
     const request = present(this.#open.get(observed), 'the request of a response')
-    const facts = interpretResponse(request, body)
+    // In a share session, a response can have a topic that its request omits.
+    const nameOf = (id: string): string =>
+      observed.topics.find((topic) => topic.id === id)?.name ?? this.#topicNames.get(id) ?? ''
+    const facts = interpretResponse({ ...request, nameOf }, body)
 
     request.respond(facts, this.#clock.nowMs())
     this.#hasCommitted ||= facts.some(({ kind }) => kind === 'committed')

@@ -1,10 +1,10 @@
 // The connectors whose other end the runner provides itself: files, HTTP and generated records.
-import { interpretRequest } from '../../../../platform/history/interpreter/requests.ts'
 import { decodeSent } from '../../../../platform/history/records/sent-batch.ts'
 import { appendFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { SINK_URL } from '../../scenario-fields.ts'
+import { interpretOnce } from '../../watch/observed-facts.ts'
 import {
   entryOf,
   findNotedId,
@@ -52,7 +52,7 @@ export function datagenSource({ settings, fields }: SystemPlan): ExternalSystem 
       api: 'Produce',
       clientId: /^connector-producer-/,
       onRequest: (request) => {
-        for (const fact of interpretRequest(request).facts) {
+        for (const fact of interpretOnce(request).facts) {
           for (const { bytes } of fact.kind === 'sent' ? decodeSent(fact.bytes) : []) {
             highest = Math.max(highest, Number(findNotedId(bytes?.toString('latin1') ?? '') ?? 0))
           }

@@ -1,11 +1,11 @@
 // The brokers' side of the service's requests: it records the evidence, and applies errors.
-import { interpretRequest } from '../../../../platform/history/interpreter/requests.ts'
 import type { RequestFact } from '../../../../platform/history/facts.ts'
 import { ERROR_CODES, type RequestExchange } from '../../../../broker/index.ts'
 import type { ObservedRequest, ObservedResponse, RecordedEvent } from '../../../../fixture/index.ts'
 import { describeRequest, isWithinSession } from '../../../../fixture/internal.ts'
 import type { SimCluster } from '../../../simulator/cluster/sim-cluster.ts'
 import type { Traffic } from '../../watch/traffic.ts'
+import { interpretOnce } from '../../watch/observed-facts.ts'
 import type { Incarnation } from './incarnation.ts'
 import type { Fate } from './tapped-connection.ts'
 
@@ -62,7 +62,7 @@ export class BrokerTap {
 
     const { sender, fate, site } = sent
     const request = { ...describeRequest(exchange, broker), clientPort, body } as ObservedRequest
-    const { facts, fetcher, group } = interpretRequest(request)
+    const { facts, fetcher, group } = interpretOnce(request)
     const claim = facts.find((fact) => fact.kind === 'initializing')
     if (claim && !this.onTransactionalId(claim.transactionalId, sender)) return respond('close')
 

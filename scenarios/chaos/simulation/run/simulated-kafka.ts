@@ -16,7 +16,7 @@ import { SimCluster } from '../../../simulator/cluster/sim-cluster.ts'
 import type { GroupReading } from '../../history/reading.ts'
 import type { InputCluster } from '../../input/input-cluster.ts'
 import type { InputRecord } from '../../input/input-records.ts'
-import type { ProduceEntry } from '../../../../platform/history/entries.ts'
+import { type RecordContent } from '../../../../platform/history/entries.ts'
 import type { Decode, Item } from '../../record-id.ts'
 import type { RecordPosition } from '../../report.ts'
 import { ClusterReader } from './cluster-reader.ts'
@@ -211,10 +211,9 @@ export class SimulatedKafka implements InputCluster {
       : this.#driver.hold(this.#registry.loadSchemas(topic, items).then((it) => items.map(it)))
   }
 
-  loadSchemas(topic: string, sends: readonly ProduceEntry[]): Promise<Decode> | null {
+  loadSchemas(topic: string, records: readonly RecordContent[]): Promise<Decode> | null {
     if (this.#registry === null) return null
 
-    const records = sends.flatMap((send) => send.records)
     return this.#driver.hold(this.#registry.loadSchemas(topic, records))
   }
 
