@@ -434,6 +434,7 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
     'broker/index.ts',
     ...DASHBOARD,
     'scenarios/simulator',
+    'scenarios/sandbox/sandbox-process.ts',
     'fixture',
     'fixture/launch',
   ],

@@ -1,5 +1,3 @@
-import type { Clock, Timer } from '../../../src/ports/clock.ts'
-import type { Address, Connection, ConnectionHandler, Network } from '../../../src/ports/network.ts'
 import type { NodePorts } from '../../../src/ports/ports.ts'
 import type { NodeEvent } from '../../../src/ports/events.ts'
 import { MemoryDisk } from '../../../src/real/memory-disk.ts'
@@ -8,6 +6,7 @@ import { NodeClock } from '../../../src/real/node-clock.ts'
 import { NodeNetwork } from '../../../src/real/node-network.ts'
 import { ScopedPorts } from '../../../src/real/scoped-ports.ts'
 import type { Random } from '../../../src/ports/random.ts'
+import { SandboxProcess, type Boundary } from '../../sandbox/sandbox-process.ts'
 
 /**
  * The host of one workload client, with real time and sockets in this process. A crash drops all
@@ -41,10 +40,10 @@ export class ClientHost {
   start(): NodePorts {
     this.crash()
     this.#incarnation += 1
-    const clock = new GatedClock(new NodeClock(), this.#gate)
+    const clock = new NodeClock()
     this.#scope = new ScopedPorts({
       clock,
-      network: new GatedNetwork(new NodeNetwork(), this.#gate),
+      network: new NodeNetwork(),
       disk: this.#disk,
       store: this.#store,
       random: this.#random.fork(`incarnation ${this.#incarnation}`),
@@ -54,7 +53,7 @@ export class ClientHost {
         },
       },
     })
-    return this.#scope.ports
+    return new SandboxProcess(this.#scope.ports, this.#gate).ports
   }
 
   crash(): void {
@@ -73,13 +72,17 @@ export class ClientHost {
 }
 
 /** Runs callbacks immediately while open, and queues them in order while closed. */
-class Gate {
+class Gate implements Boundary {
   isClosed = false
   #waiting: (() => void)[] = []
 
-  run(fn: () => void): void {
+  enter(fn: () => void): void {
     if (this.isClosed || this.#waiting.length > 0) this.#waiting.push(fn)
     else fn()
+  }
+
+  leave<T>(fn: () => T): T {
+    return fn()
   }
 
   close(): void {
@@ -98,65 +101,5 @@ class Gate {
   drop(): void {
     this.isClosed = false
     this.#waiting = []
-  }
-}
-
-class GatedClock implements Clock {
-  readonly steady: Clock = this
-  readonly #inner: Clock
-  readonly #gate: Gate
-  readonly #cancelled = new WeakSet<Timer>()
-
-  constructor(inner: Clock, gate: Gate) {
-    this.#inner = inner
-    this.#gate = gate
-  }
-
-  monoMs(): number {
-    return this.#inner.monoMs()
-  }
-
-  wallMs(): number {
-    return this.#inner.wallMs()
-  }
-
-  after(delayMs: number, tag: string, fn: () => void): Timer {
-    const timer: Timer = this.#inner.after(delayMs, tag, () => {
-      this.#gate.run(() => {
-        // An earlier queued callback may have cancelled this timer.
-        if (!this.#cancelled.has(timer)) fn()
-      })
-    })
-    return timer
-  }
-
-  cancel(timer: Timer): void {
-    this.#cancelled.add(timer)
-    this.#inner.cancel(timer)
-  }
-}
-
-/** Gates outgoing connections only, because clients do not listen. */
-class GatedNetwork implements Network {
-  readonly #inner: Network
-  readonly #gate: Gate
-
-  constructor(inner: Network, gate: Gate) {
-    this.#inner = inner
-    this.#gate = gate
-  }
-
-  listen(...parameters: Parameters<Network['listen']>): void {
-    this.#inner.listen(...parameters)
-  }
-
-  connect(address: Address, handler: ConnectionHandler): Connection {
-    const gate = this.#gate
-    return this.#inner.connect(address, {
-      onOpen: () => gate.run(() => handler.onOpen?.()),
-      onData: (bytes) => gate.run(() => handler.onData(bytes)),
-      onDrain: () => gate.run(() => handler.onDrain?.()),
-      onClose: (error) => gate.run(() => handler.onClose(error)),
-    })
   }
 }

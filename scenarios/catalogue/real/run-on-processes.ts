@@ -20,6 +20,7 @@ import type { Actor } from '../../simulator/run/backend.ts'
 import { createActors, type CreateActorsContext } from '../../simulator/workload/create-actors.ts'
 import { FinalReader, finalReadersOf } from '../../simulator/workload/consumer/final-reader.ts'
 import { VerificationProduce } from '../../simulator/workload/producer/verification-produce.ts'
+import { finalVerdict } from '../../simulator/run/verdict.ts'
 import type { ProcessBackend } from './process-backend.ts'
 
 const WARM_UP_LIMIT_MS = 20_000
@@ -191,7 +192,9 @@ class ProcessRun {
     const { failure } = this.#backend
     if (failure !== null) return this.#result('fail', 'CRASH', failure, [])
     this.#options.onPhase?.('checks')
-    return this.#verdictOf(this.#check(this.#isFinalReadComplete))
+    const outcomes = this.#check(this.#isFinalReadComplete)
+    const { verdict, invariant, reason, atMs } = finalVerdict(null, outcomes, this.#backend.nowMs())
+    return this.#result(verdict, invariant, reason, outcomes, atMs)
   }
 
   #check(isFinalReadComplete: boolean): readonly CheckOutcome[] {
@@ -202,18 +205,6 @@ class ProcessRun {
       isFinalReadComplete,
       chaosAtMs: this.#chaosAtMs,
     })
-  }
-
-  #verdictOf(outcomes: readonly CheckOutcome[]): RunResult {
-    const broken = outcomes.find(({ verdict }) => verdict === 'invalid')
-    const first = broken?.violations[0]
-    if (broken !== undefined) {
-      return this.#result('fail', broken.invariant, first?.message ?? null, outcomes, first?.atMs)
-    }
-    const unknown = outcomes.find(({ verdict }) => verdict === 'unknown')
-    if (unknown === undefined) return this.#result('pass', null, null, outcomes)
-    const reason = `${unknown.invariant} could not be checked, because the final read did not finish`
-    return this.#result('harness-error', unknown.invariant, reason, outcomes)
   }
 
   /** Describes a consumer or group that has not reached the end of the log, if any. */
