@@ -3,7 +3,7 @@
 import { launchChromium } from '../bench/support/chromium.ts'
 import { parseArgs } from 'node:util'
 import { createPage } from '../teaching/playground/page/playground-page.ts'
-import { createKafkajsFactory } from '../scenarios/campaigns/kafkajs/kafkajs-actor.ts'
+import { createKafkajs } from '../scenarios/campaigns/kafkajs/kafkajs-actor.ts'
 import { withGzip } from '../teaching/playground/scenarios/page-compression.ts'
 import { PLANS } from '../scenarios/catalogue/catalogue.ts'
 import { runPlanAsync } from '../scenarios/simulator/run/run-plan.ts'
@@ -26,7 +26,6 @@ ensureDashboard()
 await using browser = await launchChromium()
 const page = await browser.newPage()
 await page.setContent((await createPage([], undefined)).html)
-const createKafkajs = createKafkajsFactory()
 let failures = 0
 for (const scenario of scenarios) {
   const { verdict, traceHash, notes } = await playScenario(page, scenario.name, seed)
@@ -34,7 +33,7 @@ for (const scenario of scenarios) {
   // Unless the page says that it has adapted the plan, it must match `kafkette scenario`.
   const isAdapted = notes.length > 0
   const inNode = await runPlanAsync(isAdapted ? withGzip(plan) : plan, {
-    createKafkajs: (client, context) => [createKafkajs(client, context)],
+    createKafkajs,
   })
   const isEqual = traceHash === inNode.traceHash
   if (!isEqual) failures += 1

@@ -1,29 +1,21 @@
 import { present } from '../../../src/base/assert.ts'
 import { messageOf } from '../../../src/base/errors.ts'
 import { encodeRow, type Trace } from '../../../src/sim/trace.ts'
-import { createKafkajsFactory, type KafkajsFactory } from '../kafkajs/kafkajs-actor.ts'
-import { usesKafkajs } from '../../simulator/plan/client-names.ts'
+import { usesPromises } from '../../simulator/run/client-roles.ts'
+import { createKafkajs } from '../kafkajs/kafkajs-actor.ts'
 import type { Plan } from '../../simulator/plan/plan.ts'
 import { runPlan, runPlanAsync, type RunOptions } from '../../simulator/run/run-plan.ts'
 import type { RunResult } from '../../simulator/run/run-result.ts'
 import { planOfSeed } from '../../simulator/swarm/plan-of-seed.ts'
 import type { Swarm } from '../../simulator/swarm/swarm-profile.ts'
 import type { SeedTrace } from './determinism-messages.ts'
-import { harnessError, needsTurns, outcomeOf, type SeedOutcome } from './seed-outcome.ts'
+import { harnessError, outcomeOf, type SeedOutcome } from './seed-outcome.ts'
 import type { SeedRequest } from './worker-process.ts'
-
-let sharedKafkajs: KafkajsFactory | null = null
 
 /** Simulates a plan, asynchronously if its clients use promises. */
 export async function runAnyPlan(plan: Plan, options: RunOptions = {}): Promise<RunResult> {
-  if (!needsTurns(plan)) return runPlan(plan, options)
-  if (!plan.workload.some(usesKafkajs)) return runPlanAsync(plan, options)
-  // kafkajs is optional, so it is compiled on first use and shared within the process.
-  const create = (sharedKafkajs ??= createKafkajsFactory())
-  return runPlanAsync(plan, {
-    createKafkajs: (client, context) => [create(client, context)],
-    ...options,
-  })
+  if (!plan.workload.some(usesPromises)) return runPlan(plan, options)
+  return runPlanAsync(plan, { createKafkajs, ...options })
 }
 
 /** Runs one seed of a campaign. An exception in the harness becomes its verdict. */

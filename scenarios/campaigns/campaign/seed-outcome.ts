@@ -1,6 +1,5 @@
 import type { FaultKind } from '../../simulator/plan/fault.ts'
-import type { Plan, Profile } from '../../simulator/plan/plan.ts'
-import { usesPromises } from '../../simulator/run/client-roles.ts'
+import type { Profile } from '../../simulator/plan/plan.ts'
 import type { RunResult, Verdict } from '../../simulator/run/run-result.ts'
 
 /** How often faults of one kind took effect, and how often they did not apply. */
@@ -79,9 +78,4 @@ export function harnessError(seed: number, reason: string, wallMs: number): Seed
     probes: {},
     faults: {},
   }
-}
-
-/** Whether the plan has promise-based clients, which need the real event loop. */
-export function needsTurns(plan: Plan): boolean {
-  return plan.workload.some(usesPromises)
 }

@@ -1,7 +1,5 @@
 import type { RunViewer } from '../../../dashboard/server/replay/run-viewer.ts'
-import { createKafkajsFactory } from '../../campaigns/kafkajs/kafkajs-actor.ts'
-import { usesKafkajs } from '../../simulator/plan/client-names.ts'
-import type { RunOptions } from '../../simulator/run/run-plan.ts'
+import { createKafkajs } from '../../campaigns/kafkajs/kafkajs-actor.ts'
 import { runAnyPlan } from '../../campaigns/campaign/run-seed.ts'
 import type { CheckOutcome } from '../../simulator/checks/history-check.ts'
 import type { HistoryEntry } from '../../simulator/history/history.ts'
@@ -173,7 +171,6 @@ async function runIn(
     return runAnyPlan(plan, {
       observer,
       onEvent: (event) => onEvent({ atMs: event.atMs, event }),
-      ...kafkajsClients(plan),
     })
   }
 
@@ -182,7 +179,7 @@ async function runIn(
   try {
     await using _watch = viewer && (await watchBackend(plan, backend, viewer))
     return await runOnProcesses(plan, backend, {
-      ...kafkajsClients(plan),
+      createKafkajs,
       probes: PROBES,
       onEvent: (event, atMs) => onEvent({ atMs, event }),
       onPhase: (phase) => {
@@ -192,13 +189,6 @@ async function runIn(
   } finally {
     await backend.close()
   }
-}
-
-/** The run options for a plan's kafkajs clients. kafkajs is loaded only if the plan has any. */
-function kafkajsClients(plan: Plan): Pick<RunOptions, 'createKafkajs'> {
-  if (!plan.workload.some(usesKafkajs)) return {}
-  const create = createKafkajsFactory()
-  return { createKafkajs: (client, context) => [create(client, context)] }
 }
 
 async function watchBackend(

@@ -5,13 +5,10 @@ import type { Trace } from '../../../src/sim/trace.ts'
 import type { Plan } from '../plan/plan.ts'
 import { PROBES } from '../probes/index.ts'
 import { validatePlan } from '../plan/validate-plan.ts'
-import type { KafkajsProgramPlan } from '../plan/workload-plan.ts'
-import type { WorkloadContext } from '../workload/workload-actor.ts'
 import { HarnessError } from './harness-error.ts'
 import type { RunResult } from './run-result.ts'
 import { usesPromises } from './client-roles.ts'
-import { SimRun } from './sim-run.ts'
-import type { Actor } from './backend.ts'
+import { SimRun, type SimRunOptions } from './sim-run.ts'
 
 /** Watches a run. It must not change the simulation. */
 export interface RunObserver {
@@ -30,7 +27,7 @@ export interface RunOptions {
   readonly onEvent?: (event: NodeEvent) => void
   readonly observer?: RunObserver
   /** Creates the actors of `kafkajs` plans. */
-  readonly createKafkajs?: (plan: KafkajsProgramPlan, context: WorkloadContext) => readonly Actor[]
+  readonly createKafkajs?: SimRunOptions['createKafkajs']
 }
 
 /**
@@ -82,7 +79,7 @@ function prepared(plan: Plan, options: RunOptions): SimRun {
     probes: PROBES,
     keepGoing: options.keepGoing ?? false,
     onEvent: options.onEvent ?? null,
-    createKafkajs: options.createKafkajs ?? null,
+    createKafkajs: options.createKafkajs,
   })
   options.onTrace?.(run.world.trace)
   options.observer?.onStart(run)

@@ -1,5 +1,4 @@
 import { invariantCode } from '../invariants.ts'
-import { ConfigError } from '../../../src/base/errors.ts'
 import type { NodeEvent } from '../../../src/ports/events.ts'
 import { SimWorld } from '../../../src/sim/sim-world.ts'
 import type { CheckOutcome } from '../checks/history-check.ts'
@@ -8,15 +7,14 @@ import { History } from '../history/history.ts'
 import { hasTransactions } from '../plan/client-names.ts'
 import { budgetOf, type FaultBudget } from '../plan/fault-budget.ts'
 import type { Plan } from '../plan/plan.ts'
-import type { KafkajsProgramPlan, WorkloadPlan } from '../plan/workload-plan.ts'
+import type { WorkloadPlan } from '../plan/workload-plan.ts'
 import type { EventProbe } from '../probes/index.ts'
 import { SimBackend } from '../cluster/sim-backend.ts'
 import { createStateChecks } from '../state/create-state-checks.ts'
 import type { ClusterState } from '../state/state-check.ts'
-import { createActors } from '../workload/create-actors.ts'
+import { createActors, type CreateActorsContext } from '../workload/create-actors.ts'
 import { FinalReader, finalReadersOf } from '../workload/consumer/final-reader.ts'
 import { VerificationProduce } from '../workload/producer/verification-produce.ts'
-import type { WorkloadContext } from '../workload/workload-actor.ts'
 import { ClientProgress } from './client-progress.ts'
 import { isCopier, isMember, isSource, isWriter, usesPromises } from './client-roles.ts'
 import { asHarness, harnessErrorOf } from './harness-error.ts'
@@ -61,9 +59,7 @@ export interface SimRunOptions {
   readonly onEvent: ((event: NodeEvent) => void) | null
   /** Called as each phase begins. */
   readonly onPhase?: (phase: string) => void
-  readonly createKafkajs:
-    | ((plan: KafkajsProgramPlan, context: WorkloadContext) => readonly Actor[])
-    | null
+  readonly createKafkajs?: CreateActorsContext['createKafkajs']
 }
 
 /** One simulated run of a plan. The caller advances the simulation as `steps` requests. */
@@ -77,7 +73,7 @@ export class SimRun {
   readonly #watch: StateWatch
   readonly #probes: ProbeCounter
   readonly #progress: ClientProgress
-  readonly #context: WorkloadContext
+  readonly #context: CreateActorsContext
   readonly #clients: { readonly plan: WorkloadPlan; readonly actor: Actor }[] = []
   #isFinalReadComplete = false
   readonly #times: { chaosAtMs?: number; healedAtMs?: number; membersStoppedAtMs?: number } = {}
@@ -98,6 +94,7 @@ export class SimRun {
       history: this.history,
       bootstrap: this.backend.bootstrap,
       random: world.random('workload'),
+      createKafkajs: options.createKafkajs,
     }
     this.#connect()
   }
@@ -228,7 +225,7 @@ export class SimRun {
     const unhealthy = yield* this.#settled(SETUP_LIMIT_MS, 0, () => backend.pending())
     if (unhealthy !== null) return this.#stuck(unhealthy, 'the topics did not become ready: ')
     for (const plan of this.plan.workload) {
-      for (const actor of this.#actorsOf(plan)) {
+      for (const actor of createActors(plan, this.#context)) {
         this.#clients.push({ plan, actor })
         if (usesPromises(plan)) this.world.node(actor.name).mayAwait = true
         backend.startClient(actor)
@@ -359,17 +356,6 @@ export class SimRun {
       this.#watch.atEnd()
     })
     return null
-  }
-
-  #actorsOf(plan: WorkloadPlan): readonly Actor[] {
-    const { createKafkajs } = this.#options
-    if (plan.kind === 'kafkajs' && createKafkajs === null) {
-      throw new ConfigError(`Client "${plan.name}" uses kafkajs; pass the createKafkajs option`)
-    }
-    return createActors(plan, {
-      ...this.#context,
-      ...(createKafkajs === null ? {} : { createKafkajs }),
-    })
   }
 
   /** Stops the selected clients. Returns the problem of one that did not stop in time, or null. */

@@ -18,7 +18,7 @@ import type { WorkloadContext } from './workload-actor.ts'
 
 export interface CreateActorsContext extends WorkloadContext {
   /** Injected because the kafkajs sandbox is not part of the core. */
-  readonly createKafkajs?: (plan: KafkajsProgramPlan, context: WorkloadContext) => readonly Actor[]
+  readonly createKafkajs?: (plan: KafkajsProgramPlan, context: WorkloadContext) => Actor
 }
 
 /** Creates the clients of one workload entry. Each runs on its own machine, named after it. */
@@ -29,7 +29,7 @@ export function createActors(plan: WorkloadPlan, context: CreateActorsContext): 
         `workload "${plan.name}" uses kafkajs, which is not available in this run`,
       )
     }
-    return context.createKafkajs(plan, context)
+    return [context.createKafkajs(plan, context)]
   }
   switch (plan.kind) {
     case 'producer':

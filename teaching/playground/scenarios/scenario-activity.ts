@@ -1,4 +1,4 @@
-import { createKafkajsFactory } from '../../../scenarios/campaigns/kafkajs/kafkajs-actor.ts'
+import { createKafkajs } from '../../../scenarios/campaigns/kafkajs/kafkajs-actor.ts'
 import { describeCheck } from '../../../dashboard/frames/describe-check.ts'
 import type { Action, ActivityState, Catalogue } from '../../model/playground.ts'
 import type { Outcome } from '../../../dashboard/model/recording.ts'
@@ -67,7 +67,6 @@ class ScenarioActivity implements Activity {
       ...(scenario.simulate === null ? [] : [NOTES.sweep]),
       ...(plan.workload.some(needsNativeCodec) ? [NOTES.gzip] : []),
     ]
-    const createKafkajs = createKafkajsFactory()
     const run = new SimRun(withGzip(plan), {
       probes: PROBES,
       keepGoing: false,
@@ -77,7 +76,7 @@ class ScenarioActivity implements Activity {
       onPhase: (phase) => {
         if (phase === 'chaos') this.phase = 'running'
       },
-      createKafkajs: (client, context) => [createKafkajs(client, context)],
+      createKafkajs,
     })
     this.stage = { backend: run.backend, observer: new SimObserver(run.backend, new RunFeed()) }
     this.#sandbox = new Sandbox(this.stage)

@@ -1,10 +1,7 @@
 // Unmodified kafkajs runs deterministically in the simulation, including through crashes of a
 // partition leader and of the client.
 import { describe, expect, it } from 'vitest'
-import {
-  createKafkajsFactory,
-  type KafkajsFactory,
-} from '../../../../../scenarios/campaigns/kafkajs/kafkajs-actor.ts'
+import { createKafkajs } from '../../../../../scenarios/campaigns/kafkajs/kafkajs-actor.ts'
 import { History } from '../../../../../scenarios/simulator/history/history.ts'
 import type { KafkajsPlan } from '../../../../../scenarios/simulator/plan/workload-plan.ts'
 import { SimClient } from '../../../../support/sim/sim-client.ts'
@@ -23,7 +20,7 @@ const PLAN: KafkajsPlan = {
   everyMs: 50,
 }
 
-async function run(factory: KafkajsFactory, seed: number, plan = PLAN) {
+async function run(seed: number, plan = PLAN) {
   const cluster = new SimCluster({ seed, brokers: 3 })
   const { world } = cluster
   cluster.waitReady()
@@ -39,7 +36,7 @@ async function run(factory: KafkajsFactory, seed: number, plan = PLAN) {
     }),
   )
   const random = world.random('workload')
-  const actor = factory(plan, { history, bootstrap: cluster.bootstrap(), random })
+  const actor = createKafkajs(plan, { history, bootstrap: cluster.bootstrap(), random })
   actor.start(world.node('k').ports)
   await settleFor(world, 5000)
   cluster.crash(2)
@@ -55,7 +52,7 @@ async function run(factory: KafkajsFactory, seed: number, plan = PLAN) {
 
 describe('kafkajs in the simulated world', () => {
   it('produces and consumes despite a leader crash and its own, and then stops', async () => {
-    const { history, pending } = await run(createKafkajsFactory(), 1)
+    const { history, pending } = await run(1)
     const acked = history.entries.filter(
       ({ kind, operation }) => kind === 'ok' && operation.op === 'send',
     )
@@ -72,10 +69,9 @@ describe('kafkajs in the simulated world', () => {
   })
 
   it('has the same trace for the same seed, with other seeds in between', LONG, async () => {
-    const factory = createKafkajsFactory()
-    const first = await run(factory, 3)
-    const other = await run(factory, 4)
-    const again = await run(factory, 3)
+    const first = await run(3)
+    const other = await run(4)
+    const again = await run(3)
     expect(again.hash).toBe(first.hash)
     expect(other.hash).not.toBe(first.hash)
   })

@@ -21,7 +21,6 @@ function runWith(
     probes: [],
     keepGoing,
     onEvent: null,
-    createKafkajs: null,
   })
   run.world.scheduler.after(TROUBLE_AT_US, 'trouble', () => trouble(run))
   return drive(run)

@@ -80,7 +80,8 @@ describe('create actors', () => {
       ...shared,
     }
     expect(() => createActors(plan, world.context)).toThrow('kafkajs')
-    const made = createActors(plan, { ...world.context, createKafkajs: () => [] })
-    expect(made).toEqual([])
+    const actor = { name: 'k', start: () => undefined, stop: () => undefined, pending: () => null }
+    const made = createActors(plan, { ...world.context, createKafkajs: () => actor })
+    expect(made).toEqual([actor])
   })
 })

@@ -147,7 +147,7 @@ describe('the record counter', () => {
   })
 
   it("counts a scenario's records as its own history and final read do", LONG, () => {
-    const options = { probes: [], keepGoing: false, onEvent: null, createKafkajs: null }
+    const options = { probes: [], keepGoing: false, onEvent: null }
     const run = new SimRun(uncleanElection.plan(1), options)
     const { ledger } = new SandboxCounter(run.backend, () => [])
     const steps = run.steps()
