@@ -6,7 +6,13 @@ import type { AdminOperation } from '../history/operation.ts'
 import type { AdminPlan } from '../plan/workload-plan.ts'
 import type { Actor } from '../run/backend.ts'
 import { ClientLink } from './client-link.ts'
-import { errorNameOf, errorOfCode, outcomeOf } from './outcome.ts'
+import {
+  beginOperation,
+  errorNameOf,
+  errorOfCode,
+  outcomeOf,
+  type EndOperation,
+} from './outcome.ts'
 import {
   createActor,
   jitter,
@@ -31,7 +37,8 @@ class AdminIncarnation implements Incarnation {
   /** Topics that may exist, oldest first. */
   readonly #topics: string[] = []
   #created = 0
-  #open: { readonly index: number; readonly operation: AdminOperation } | null = null
+  #open: { readonly end: EndOperation<AdminOperation>; readonly operation: AdminOperation } | null =
+    null
   #isDescribing = false
   #isStopped = false
 
@@ -56,11 +63,8 @@ class AdminIncarnation implements Incarnation {
 
   abandon(): void {
     this.#link.abandon()
-    const open = this.#open
+    this.#open?.end('crashed')
     this.#open = null
-    if (open === null) return
-    const { history, process } = this.#context
-    history.end(open.index, process, 'info', { ...open.operation, error: 'CLIENT_CRASHED' })
   }
 
   #wait(): void {
@@ -135,21 +139,16 @@ class AdminIncarnation implements Incarnation {
   }
 
   #invoke(operation: AdminOperation): void {
-    const { history, process } = this.#context
-    this.#open = { index: history.invoke(process, operation), operation }
+    const end = beginOperation(this.#context, operation, (error) => outcomeOf('admin', error))
+    this.#open = { end, operation }
   }
 
   #end(error: Error | null): void {
     const open = this.#open
     this.#open = null
     if (open === null) return
-    const { history, process } = this.#context
-    if (error === null) history.end(open.index, process, 'ok', open.operation)
-    else {
-      const kind = outcomeOf('admin', error)
-      history.end(open.index, process, kind, { ...open.operation, error: errorNameOf(error) })
-      this.#forgetRejected(open.operation, error)
-    }
+    open.end(error)
+    if (error !== null) this.#forgetRejected(open.operation, error)
     this.#wait()
   }
 

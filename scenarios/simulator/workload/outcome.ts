@@ -107,6 +107,9 @@ export function outcomeOf(table: OutcomeTable, error: Error): Unsuccessful {
   return TABLES[table].has(error.errorCode) ? 'fail' : 'info'
 }
 
+/** `crashed` leaves the outcome unknown. */
+export type EndOperation<Op> = (error: Error | 'crashed' | null, result?: Partial<Op>) => void
+
 /**
  * Records the invocation, and returns the function that records the completion. `onError` is the
  * outcome of every error, or classifies each one. `result` is added on success.
@@ -115,12 +118,13 @@ export function beginOperation<Op extends Operation>(
   { history, process }: Pick<IncarnationContext, 'history' | 'process'>,
   operation: Op,
   onError: Unsuccessful | ((error: Error) => Unsuccessful),
-): (error: Error | null, result?: Partial<Op>) => void {
+): EndOperation<Op> {
   const index = history.invoke(process, operation)
   const end = (kind: 'ok' | Unsuccessful, fields: object): void =>
     history.end(index, process, kind, { ...operation, ...fields })
   return (error, result = {}) => {
     if (error === null) end('ok', result)
+    else if (error === 'crashed') end('info', { error: 'CLIENT_CRASHED' })
     else end(typeof onError === 'string' ? onError : onError(error), { error: errorNameOf(error) })
   }
 }

@@ -5,9 +5,16 @@ import {
   PROBE_OFFSET,
   type CommitOperation,
   type CommittedOperation,
+  type Operation,
 } from '../../history/operation.ts'
 import type { ClientLink } from '../client-link.ts'
-import { errorNameOf, errorOfCode, outcomeOf } from '../outcome.ts'
+import {
+  beginOperation,
+  errorOfCode,
+  outcomeOf,
+  type EndOperation,
+  type Unsuccessful,
+} from '../outcome.ts'
 import type { IncarnationContext } from '../workload-actor.ts'
 
 export interface CommittedOffsetsOptions {
@@ -19,15 +26,10 @@ export interface CommittedOffsetsOptions {
   readonly isMemberEpoch?: boolean
 }
 
-interface Invoked<Op> {
-  readonly index: number
-  readonly operation: Op
-}
-
 /** Records the client's OffsetCommit and OffsetFetch requests, one operation per partition. */
 export class CommittedOffsets {
   readonly #options: CommittedOffsetsOptions
-  readonly #open = new Set<Invoked<CommitOperation | CommittedOperation>>()
+  readonly #open = new Set<EndOperation<never>>()
 
   constructor(options: CommittedOffsetsOptions) {
     this.#options = options
@@ -35,13 +37,12 @@ export class CommittedOffsets {
 
   readonly commitObserver: CommitObserver = (offsets, { generation }) => {
     const { link, context, groupId: group, isMemberEpoch = false } = this.#options
-    const { history, process } = context
     if (link.isClosed) return () => undefined
     const invoked = offsets.map(({ topic, partition, offset }) => {
       const operation: CommitOperation = {
         op: 'commit',
         group,
-        member: process,
+        member: context.process,
         generation,
         topic,
         partition,
@@ -49,16 +50,14 @@ export class CommittedOffsets {
         ...(offset >= PROBE_OFFSET && { expects: 'refused' }),
         ...(isMemberEpoch && { isMemberEpoch }),
       }
-      const each = { index: history.invoke(process, operation), operation }
-      this.#open.add(each)
-      return each
+      return { partition, end: this.#begin(operation, (error) => outcomeOf('commit', error)) }
     })
     return (error, response) => {
       const results = response?.topics.flatMap(({ partitions }) => partitions)
-      for (const each of invoked) {
-        const result = results?.find((one) => one.partitionIndex === each.operation.partition)
-        if (result !== undefined) this.#end(each, errorOfCode(result.errorCode))
-        else this.#end(each, error ?? new ConnectionError('the response omits the partition'))
+      for (const { partition, end } of invoked) {
+        const result = results?.find((one) => one.partitionIndex === partition)
+        if (result !== undefined) end(errorOfCode(result.errorCode))
+        else end(error ?? new ConnectionError('the response omits the partition'))
       }
     }
   }
@@ -69,50 +68,44 @@ export class CommittedOffsets {
     partitions: readonly number[],
     done: (error: Error | null, offsets: ReadonlyMap<number, number>) => void,
   ): void {
-    const { link, context, groupId, topic } = this.#options
-    const { history, process } = context
-    const invoked = partitions.map((partition): Invoked<CommittedOperation> => {
-      const operation = { op: 'committed', group: groupId, topic, partition } as const
-      const each = { index: history.invoke(process, operation), operation }
-      this.#open.add(each)
-      return each
+    const { link, groupId, topic } = this.#options
+    const invoked = partitions.map((partition) => {
+      const operation: CommittedOperation = { op: 'committed', group: groupId, topic, partition }
+      return { partition, end: this.#begin(operation, () => 'fail') }
     })
     const requested = partitions.map((partition) => ({ topic, partition }))
     source.fetch(requested, (error, found) => {
       if (link.isClosed) return
       const offsets = new Map<number, number>()
-      for (const each of invoked) {
-        const { index, operation } = each
-        this.#open.delete(each)
+      for (const { partition, end } of invoked) {
         if (error !== null) {
-          history.end(index, process, 'fail', { ...operation, error: errorNameOf(error) })
+          end(error)
           continue
         }
-        const { partition } = operation
+
         const committed = found?.get(topicPartitionKey(topic, partition))
         const offset = committed?.offset ?? -1
         link.sawEpoch(topic, partition, committed?.leaderEpoch ?? -1)
         offsets.set(partition, offset)
-        history.end(index, process, 'ok', { ...operation, offset })
+        end(null, { offset })
       }
       done(error, offsets)
     })
   }
 
   abandon(): void {
-    const { history, process } = this.#options.context
-    for (const { index, operation } of this.#open) {
-      history.end(index, process, 'info', { ...operation, error: 'CLIENT_CRASHED' })
-    }
+    for (const end of this.#open) end('crashed')
     this.#open.clear()
   }
 
-  #end(each: Invoked<CommitOperation>, problem: Error | null): void {
-    const { history, process } = this.#options.context
-    const { index, operation } = each
-    if (!this.#open.delete(each)) return
-    if (problem === null) return history.end(index, process, 'ok', operation)
-    const error = errorNameOf(problem)
-    history.end(index, process, outcomeOf('commit', problem), { ...operation, error })
+  #begin<Op extends Operation>(
+    operation: Op,
+    onError: (error: Error) => Unsuccessful,
+  ): EndOperation<Op> {
+    const end = beginOperation(this.#options.context, operation, onError)
+    this.#open.add(end)
+    return (error, result) => {
+      if (this.#open.delete(end)) end(error, result)
+    }
   }
 }

@@ -4,7 +4,7 @@ import type { CommittedOperation } from '../../history/operation.ts'
 import type { LagWatcherPlan } from '../../plan/workload-plan.ts'
 import type { Actor } from '../../run/backend.ts'
 import { GroupToolIncarnation, valueOrError, type GroupTool } from './group-tool.ts'
-import { errorNameOf } from '../outcome.ts'
+import { beginOperation } from '../outcome.ts'
 import { WorkloadActor, type WorkloadContext } from '../workload-actor.ts'
 
 /** Extra rounds after `stop`, because the members stop at the same time and commit once more. */
@@ -24,17 +24,15 @@ async function poll(
   { groupId: group, topic, partitions }: LagWatcherPlan,
   { admin, context, isGone }: GroupTool,
 ): Promise<void> {
-  const { history, process } = context
   const requested = partitions.map((partition) => {
-    const operation = { op: 'committed', group, topic, partition } as const
-    return { operation, index: history.invoke(process, operation) }
+    const operation: CommittedOperation = { op: 'committed', group, topic, partition }
+    return { operation, end: beginOperation(context, operation, 'fail') }
   })
   const result = await valueOrError(admin.consumerGroups.lag(group))
   if (isGone()) return
-  for (const { operation, index } of requested) {
-    if (result instanceof Error) {
-      history.end(index, process, 'fail', { ...operation, error: errorNameOf(result) })
-    } else history.end(index, process, 'ok', seen(operation, result))
+  for (const { operation, end } of requested) {
+    if (result instanceof Error) end(result)
+    else end(null, seen(operation, result))
   }
 }
 
