@@ -5,7 +5,7 @@ import { BodyRewriter, CONTEXT } from './body-rewriter.ts'
 import { syntaxError } from './load-errors.ts'
 import { isDependency } from './package-scope.ts'
 import { SourceEdits } from './source-edits.ts'
-import { declaredNames } from './syntax-scopes.ts'
+import { declaredNames, nameOf } from './syntax-scopes.ts'
 
 export interface ModuleRequest {
   readonly specifier: string
@@ -108,10 +108,6 @@ export function transformEsModule(file: string, source: string): Transformed & M
   const keyword = result.isAsync ? 'async function*' : 'function*'
   edits.prepend(0, `return (${keyword} () {'use strict';yield $$declare();`)
   return { ...result, code: `${edits.apply()}\n${footer}})`, edits }
-}
-
-function nameOf(node: Syntax.Identifier | Syntax.Literal): string {
-  return node.type === 'Identifier' ? node.name : String(node.value)
 }
 
 /** Records the import and export statements of a module, and erases them. */

@@ -1,10 +1,14 @@
 // Finds the names that each construct of strict-mode JavaScript declares.
-import type { AnyNode } from 'acorn'
+import type { AnyNode, Identifier, Literal } from 'acorn'
 
 type OptionalNode = AnyNode | null | undefined
 
 function isNode(value: unknown): value is AnyNode {
   return typeof value === 'object' && value !== null && 'type' in value
+}
+
+export function nameOf(node: Identifier | Literal): string {
+  return node.type === 'Identifier' ? node.name : String(node.value)
 }
 
 export function forEachChild(node: AnyNode, visit: (child: AnyNode) => void): void {

@@ -1,8 +1,9 @@
 // Turns an ES module into a statement of a classic script. A page from `file://` cannot start a
 // module worker, and the content security policy allows neither `import()` nor `eval`.
-import type { AnyNode, Identifier, Literal } from 'acorn'
+import type { AnyNode, Literal } from 'acorn'
 import { present } from '../../../src/base/assert.ts'
-import { allNodes, declaredNames, type ParsedModule } from './parse-module.ts'
+import { declaredNames, nameOf } from '../../../scenarios/sandbox/modules/syntax-scopes.ts'
+import { allNodes, type ParsedModule } from './parse-module.ts'
 
 /** The script's array of module namespaces. */
 export const MODULES = '__kafketteModules'
@@ -91,7 +92,7 @@ class Linker {
   }
 
   #exportDefault({ start, end }: AnyNode, value: AnyNode): readonly Edit[] {
-    const [name] = declaredNames(value)
+    const [name] = value.type === 'Identifier' ? [] : declaredNames(value)
     this.exports.set('default', name ?? DEFAULT)
     if (name !== undefined) return [[start, value.start, '']]
     // The value's range excludes its own parentheses.
@@ -115,10 +116,6 @@ class Linker {
 function importedName(specifier: AnyNode): string | null {
   if (specifier.type === 'ImportSpecifier') return nameOf(specifier.imported)
   return specifier.type === 'ImportDefaultSpecifier' ? 'default' : null
-}
-
-function nameOf(node: Identifier | Literal): string {
-  return node.type === 'Identifier' ? node.name : String(node.value)
 }
 
 function renderGetters(bindings: Bindings): string {

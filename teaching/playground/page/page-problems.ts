@@ -1,6 +1,7 @@
 // Finds code that works in Node, but fails in a page or makes a run impossible to repeat.
 import type { AnyNode } from 'acorn'
-import { allNodes, declaredNames, locate, patternNames, type ParsedModule } from './parse-module.ts'
+import { declaredNames } from '../../../scenarios/sandbox/modules/syntax-scopes.ts'
+import { allNodes, locate, type ParsedModule } from './parse-module.ts'
 
 const NODE_ONLY = 'exists only in Node'
 const COMMONJS = 'is CommonJS; use import and export'
@@ -59,9 +60,12 @@ export function findPageProblems(module: ParsedModule): PageProblems {
 }
 
 function ownNames(node: AnyNode): readonly string[] {
-  if (node.type === 'CatchClause') return patternNames(node.param)
+  if (node.type === 'CatchClause') return declaredNames(node.param)
   if (node.type === 'UnaryExpression' && node.operator === 'typeof') return nameOf(node.argument)
-  return [...declaredNames(node), ...('params' in node ? node.params.flatMap(patternNames) : [])]
+  if (node.type === 'ImportDeclaration') return node.specifiers.map(({ local }) => local.name)
+
+  const own = node.type.endsWith('Declaration') ? declaredNames(node) : []
+  return [...own, ...('params' in node ? node.params.flatMap(declaredNames) : [])]
 }
 
 /** Describes the node in the notation of the tables' keys. */

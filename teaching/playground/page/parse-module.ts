@@ -1,7 +1,8 @@
 import modules from 'node:module'
-import { getLineInfo, parse, type AnyNode, type Pattern, type Program } from 'acorn'
+import { getLineInfo, parse, type AnyNode, type Program } from 'acorn'
 import { ConfigError, messageOf } from '../../../src/base/errors.ts'
 import { readLimitedText } from '../../../src/real/input-file.ts'
+import { forEachChild } from '../../../scenarios/sandbox/modules/syntax-scopes.ts'
 
 /** A teacher's file as an ES module. */
 export interface ParsedModule {
@@ -44,46 +45,6 @@ export function locate(
 /** The node and all its descendants, in source order. */
 export function allNodes(root: AnyNode): readonly AnyNode[] {
   const nodes = new Set([root])
-  for (const node of nodes) {
-    for (const child of Object.values(node).flat()) if (isNode(child)) nodes.add(child)
-  }
+  for (const node of nodes) forEachChild(node, (child) => nodes.add(child))
   return [...nodes].sort((a, b) => a.start - b.start)
-}
-
-function isNode(value: unknown): value is AnyNode {
-  return typeof value === 'object' && value !== null && 'type' in value && 'start' in value
-}
-
-/** The names that a declaration binds, without the parameters of a function. */
-export function declaredNames(node: AnyNode): readonly string[] {
-  switch (node.type) {
-    case 'VariableDeclaration':
-      return node.declarations.flatMap(({ id }) => patternNames(id))
-    case 'FunctionDeclaration':
-    case 'ClassDeclaration':
-      return patternNames(node.id)
-    case 'ImportDeclaration':
-      return node.specifiers.map(({ local }) => local.name)
-    default:
-      return []
-  }
-}
-
-export function patternNames(pattern: Pattern | null | undefined): readonly string[] {
-  switch (pattern?.type) {
-    case 'Identifier':
-      return [pattern.name]
-    case 'ObjectPattern':
-      return pattern.properties.flatMap((each) =>
-        patternNames(each.type === 'Property' ? each.value : each),
-      )
-    case 'ArrayPattern':
-      return pattern.elements.flatMap(patternNames)
-    case 'AssignmentPattern':
-      return patternNames(pattern.left)
-    case 'RestElement':
-      return patternNames(pattern.argument)
-    default:
-      return []
-  }
 }
