@@ -51,7 +51,7 @@ export class ChildCalls<Served extends Methods> {
   #lastId = 0
   #failure: Error | null = null
 
-  /** `entry` is a file beside `moduleUrl`, without its extension. `signal` kills the process. */
+  /** `entry` is a file beside `moduleUrl`, as for `programUrl`. `signal` kills the process. */
   constructor(entry: string, moduleUrl: string, signal: AbortSignal, options: ChildOptions = {}) {
     const { execArgv = [], env, onLine } = options
     this.#child = fork(programUrl(entry, moduleUrl), [String(process.pid)], {

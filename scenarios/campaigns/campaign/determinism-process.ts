@@ -2,9 +2,9 @@ import { execFile } from 'node:child_process'
 import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
 import { messageOf } from '../../../src/base/errors.ts'
-import type { DeterminismTask } from './determinism-messages.ts'
-import { PLAIN, type Environment } from './determinism.ts'
+import { PLAIN, type DeterminismTask, type Environment } from './determinism.ts'
 import type { PlainSources } from './plain-sources.ts'
+import type { SeedTrace } from './run-seed.ts'
 
 const MAIN = fileURLToPath(new URL('determinism-main.ts', import.meta.url))
 const ROOT = fileURLToPath(new URL('../../..', import.meta.url))
@@ -15,11 +15,11 @@ const OTHER_NODES = [22, 24, 26] as const
 const run = promisify(execFile)
 
 /** Runs a task in a fresh process. */
-export async function runInProcess<Result>(
+export async function runInProcess(
   task: DeterminismTask,
   where: Environment,
   { plain, signal }: { readonly plain: PlainSources; readonly signal: AbortSignal },
-): Promise<Result> {
+): Promise<readonly SeedTrace[]> {
   const main = where.isPlain ? plain.pathOf(MAIN) : MAIN
   const args = [
     ...where.execArgv,
@@ -34,7 +34,7 @@ export async function runInProcess<Result>(
     timeout: LIMIT_MS,
     signal,
   })
-  return JSON.parse(stdout) as Result
+  return JSON.parse(stdout) as readonly SeedTrace[]
 }
 
 /** Returns the other supported Node versions, with a message for each one that is unavailable. */

@@ -1,6 +1,7 @@
 import { messageOf } from '../../../src/base/errors.ts'
+import { present } from '../../../src/base/assert.ts'
 import type { Swarm } from '../../simulator/swarm/swarm-profile.ts'
-import type { DeterminismTask, SeedHash, SeedTrace } from './determinism-messages.ts'
+import type { SeedTrace } from './run-seed.ts'
 
 /** Processes start slowly, so long checks use large batches and short ones use small batches. */
 const BATCHES = 50
@@ -12,6 +13,14 @@ const VARIANT_SAMPLE = 20
 const ROWS_PER_CHECKPOINT = 10_000
 const ROWS_SHOWN = 3
 const LINES_OF_FAILURE = 12
+
+/** The JSON argument of a process, which runs the seeds in order and returns their traces. */
+export interface DeterminismTask {
+  readonly swarm: Swarm
+  readonly seeds: readonly number[]
+  /** The rows to include in the last trace. */
+  readonly rows?: { readonly fromRow: number; readonly toRow: number }
+}
 
 /** A process environment that must not affect the trace. */
 export interface Environment {
@@ -60,7 +69,7 @@ export interface DeterminismOptions {
   readonly workers: number
   readonly environments: readonly Environment[]
   /** Runs a task in a process of its own. */
-  readonly runTask: <Result>(task: DeterminismTask, where: Environment) => Promise<Result>
+  readonly runTask: (task: DeterminismTask, where: Environment) => Promise<readonly SeedTrace[]>
   /** Reports how many of `totalRuns` are done. */
   readonly onRuns: (count: number) => void
   readonly onDifference: (difference: Difference) => void
@@ -160,9 +169,9 @@ async function differencesIn(
   const { swarm } = options
   const { order, names, where } = batch
   const found: Difference[] = []
-  let hashes: readonly SeedHash[]
+  let hashes: readonly SeedTrace[]
   try {
-    hashes = await options.runTask({ kind: 'hashes', swarm, seeds: order }, where)
+    hashes = await options.runTask({ swarm, seeds: order }, where)
   } catch (error) {
     if (options.signal.aborted) return []
     // A failed process proves nothing, so it must not count as equal.
@@ -187,19 +196,19 @@ async function explain(
   where: Environment,
   { runTask, swarm }: DeterminismOptions,
 ): Promise<readonly string[]> {
-  const trace = (rows: { readonly fromRow: number; readonly toRow: number }, isOther: boolean) =>
-    runTask<SeedTrace>(
-      { kind: 'trace', swarm, before: isOther ? before : [], seed, ...rows },
-      isOther ? where : PLAIN,
-    )
-  const none = { fromRow: 0, toRow: 0 }
-  const [one, other] = await Promise.all([trace(none, false), trace(none, true)])
+  const trace = async (isOther: boolean, rows?: DeterminismTask['rows']): Promise<SeedTrace> => {
+    const seeds = isOther ? [...before, seed] : [seed]
+    const traces = await runTask({ swarm, seeds, rows }, isOther ? where : PLAIN)
+    return present(traces.at(-1), 'the last trace')
+  }
+
+  const [one, other] = await Promise.all([trace(false), trace(true)])
   if (one.hash === other.hash) return ['the difference did not recur when both runs were repeated']
   const length = Math.max(one.checkpoints.length, other.checkpoints.length)
   let block = 0
   while (block < length && one.checkpoints[block] === other.checkpoints[block]) block += 1
   const rows = { fromRow: block * ROWS_PER_CHECKPOINT, toRow: (block + 1) * ROWS_PER_CHECKPOINT }
-  const [left, right] = await Promise.all([trace(rows, false), trace(rows, true)])
+  const [left, right] = await Promise.all([trace(false, rows), trace(true, rows)])
   return firstDifference(left.rows, right.rows, rows.fromRow)
 }
 

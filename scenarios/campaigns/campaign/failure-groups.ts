@@ -1,3 +1,4 @@
+import { getOrInsert } from '../../../src/base/get-or-insert.ts'
 import { isFailure, type SeedOutcome } from './seed-outcome.ts'
 
 const SEEDS_SHOWN = 5
@@ -19,21 +20,16 @@ export interface FailureGroup {
 
 /** Groups by invariant, role of the node named in the reason, and the reason's first sentence; largest first. */
 export function groupFailures(outcomes: readonly SeedOutcome[]): readonly FailureGroup[] {
-  const groups = new Map<string, { first: SeedOutcome; seeds: number[] }>()
-  for (const outcome of outcomes) {
-    if (!isFailure(outcome)) continue
-    const { verdict, invariant, reason } = outcome
-    const key = [verdict, invariant, roleIn(reason ?? ''), sentenceOf(reason ?? '')].join('\n')
-    const group = groups.get(key)
-    if (group === undefined) groups.set(key, { first: outcome, seeds: [outcome.seed] })
-    else group.seeds.push(outcome.seed)
+  const groups = new Map<string, Omit<FailureGroup, 'count'> & { seeds: number[] }>()
+  for (const { seed, verdict, invariant, reason } of outcomes.filter(isFailure)) {
+    const text = reason ?? ''
+    const kind = { verdict, invariant, role: roleIn(text), sentence: sentenceOf(text) }
+    getOrInsert(groups, JSON.stringify(kind), () => ({ ...kind, seeds: [] })).seeds.push(seed)
   }
+
   return [...groups.values()]
-    .map(({ first, seeds }) => ({
-      verdict: first.verdict,
-      invariant: first.invariant,
-      role: roleIn(first.reason ?? ''),
-      sentence: sentenceOf(first.reason ?? ''),
+    .map(({ seeds, ...kind }) => ({
+      ...kind,
       count: seeds.length,
       seeds: seeds.slice(0, SEEDS_SHOWN),
     }))

@@ -8,9 +8,15 @@ import { runPlan, runPlanAsync, type RunOptions } from '../../simulator/run/run-
 import type { RunResult } from '../../simulator/run/run-result.ts'
 import { planOfSeed } from '../../simulator/swarm/plan-of-seed.ts'
 import type { Swarm } from '../../simulator/swarm/swarm-profile.ts'
-import type { SeedTrace } from './determinism-messages.ts'
 import { harnessError, outcomeOf, type SeedOutcome } from './seed-outcome.ts'
-import type { SeedRequest } from './worker-process.ts'
+
+/** A request to a worker process. */
+export interface SeedRequest {
+  readonly seed: number
+  readonly swarm: Swarm
+  /** Continues after a violation, to see which other invariants detect it. */
+  readonly keepGoing: boolean
+}
 
 /** Simulates a plan, asynchronously if its clients use promises. */
 export async function runAnyPlan(plan: Plan, options: RunOptions = {}): Promise<RunResult> {
@@ -30,11 +36,20 @@ export async function runSeed({ seed, swarm, keepGoing }: SeedRequest): Promise<
   }
 }
 
+export interface SeedTrace {
+  readonly seed: number
+  readonly hash: string
+  /** Hash after every 10,000 rows. */
+  readonly checkpoints: readonly string[]
+  /** Canonical text of the requested rows that are still retained. */
+  readonly rows: readonly string[]
+}
+
 /** Returns a seed's trace with the retained rows in [fromRow, toRow). */
 export async function traceSeed(
   seed: number,
   swarm: Swarm,
-  { fromRow, toRow }: { readonly fromRow: number; readonly toRow: number },
+  { fromRow, toRow } = { fromRow: 0, toRow: 0 },
 ): Promise<SeedTrace> {
   let trace: Trace | null = null
   const { verdict, reason } = await runAnyPlan(planOfSeed(seed, swarm), {
@@ -45,9 +60,9 @@ export async function traceSeed(
   const found: Trace = present<Trace>(trace, 'the trace of a simulated run')
   const rows = found.rows().filter(({ seq }) => seq >= fromRow && seq < toRow)
   return {
+    seed,
     // The reason is not part of the trace, but must be deterministic too.
     hash: `${found.hash()} ${verdict} ${reason ?? ''}`,
-    rowCount: found.rowCount,
     checkpoints: found.checkpoints(),
     rows: rows.map((row) => encodeRow(row).trimEnd()),
   }

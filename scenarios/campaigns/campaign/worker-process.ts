@@ -1,23 +1,11 @@
-import { fork, type ChildProcess } from 'node:child_process'
-import { fileURLToPath } from 'node:url'
-import { KafketteError, messageOf } from '../../../src/base/errors.ts'
+import { ConnectionError, KafketteError, messageOf } from '../../../src/base/errors.ts'
+import { ChildCalls } from '../../../src/real/child-calls.ts'
+import { within } from '../../../src/real/until.ts'
 import type { Swarm } from '../../simulator/swarm/swarm-profile.ts'
 import { harnessError, type SeedOutcome } from './seed-outcome.ts'
+import type { WorkerCalls } from './worker-main.ts'
 
-const MAIN = fileURLToPath(new URL('worker-main.ts', import.meta.url))
-const STDERR_KEPT_CHARS = 4000
-
-/** A request to a worker process. Responses arrive in request order. */
-export interface SeedRequest {
-  readonly seed: number
-  readonly swarm: Swarm
-  /** Continues after a violation, to see which other invariants detect it. */
-  readonly keepGoing: boolean
-}
-
-export interface RunnerModule {
-  readonly runSeed: (request: SeedRequest) => Promise<SeedOutcome>
-}
+const OUTPUT_KEPT_CHARS = 4000
 
 /** Runs seeds one at a time. */
 export interface SeedWorker {
@@ -39,63 +27,42 @@ export interface WorkerProcessOptions {
 
 /** Runs seeds in a child process, so that a crash or leak cannot affect the campaign. */
 export class WorkerProcess implements SeedWorker {
-  readonly #child: ChildProcess
-  readonly #wallLimitMs: number
-  readonly #keepGoing: boolean
-  #stderr = ''
-  #waiting: PromiseWithResolvers<SeedOutcome> | null = null
-  #ended: string | null = null
+  readonly #options: WorkerProcessOptions
+  readonly #closed = new AbortController()
+  readonly #child: ChildCalls<WorkerCalls>
+  #output = ''
 
   constructor(options: WorkerProcessOptions) {
-    this.#wallLimitMs = options.wallLimitMs
-    this.#keepGoing = options.keepGoing ?? false
-    this.#child = fork(MAIN, options.runner === undefined ? [] : [options.runner], {
+    this.#options = options
+    this.#child = new ChildCalls('worker-main.ts', import.meta.url, this.#closed.signal, {
       execArgv: ['--disable-warning=TimeoutNegativeWarning', ...(options.execArgv ?? [])],
-      env: options.env ?? process.env,
-      stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
+      env: options.env,
+      onLine: (line) => (this.#output = `${this.#output}${line}\n`.slice(-OUTPUT_KEPT_CHARS)),
     })
-    this.#child.stderr?.on('data', (text: Buffer) => {
-      this.#stderr = (this.#stderr + text.toString()).slice(-STDERR_KEPT_CHARS)
-    })
-    this.#child.on('message', (outcome) => this.#settle((it) => it.resolve(outcome as SeedOutcome)))
-    this.#child.on('error', (error) => this.#end(error.message))
-    this.#child.on('close', (code, signal) => this.#end(`exited with ${signal ?? `code ${code}`}`))
   }
 
   async run(seed: number, swarm: Swarm): Promise<SeedOutcome> {
-    if (this.#ended !== null) throw new KafketteError('WORKER', this.#ended)
-    const waiting = Promise.withResolvers<SeedOutcome>()
-    this.#waiting = waiting
-    const timer = setTimeout(() => {
-      this.#end(`did not respond within ${this.#wallLimitMs} ms and was killed`)
-      this.#child.kill('SIGKILL')
-    }, this.#wallLimitMs)
-    const request: SeedRequest = { seed, swarm, keepGoing: this.#keepGoing }
-    this.#child.send(request, (error) => {
-      if (error !== null) this.#end(error.message)
-    })
+    const { wallLimitMs, runner, keepGoing = false } = this.#options
+    const running = this.#child.call('run', { seed, swarm, keepGoing }, runner)
     try {
-      return await waiting.promise
-    } finally {
-      clearTimeout(timer)
+      const outcome = await within({ timeoutMs: wallLimitMs }, running)
+      if (outcome !== undefined) return outcome
+    } catch (error) {
+      if (!(error instanceof ConnectionError)) throw error
+      throw this.#failure(`ended with ${await this.#child.ended}`)
     }
+
+    this.close()
+    throw this.#failure(`did not respond within ${wallLimitMs} ms and was killed`)
   }
 
   close(): void {
-    this.#child.kill('SIGKILL')
+    this.#closed.abort()
   }
 
-  #end(how: string): void {
-    const text = this.#stderr.trim()
-    this.#ended ??= `the worker process ${how}${text === '' ? '' : `: ${text}`}`
-    const message = this.#ended
-    this.#settle((it) => it.reject(new KafketteError('WORKER', message)))
-  }
-
-  #settle(how: (waiting: PromiseWithResolvers<SeedOutcome>) => void): void {
-    const waiting = this.#waiting
-    this.#waiting = null
-    if (waiting !== null) how(waiting)
+  #failure(how: string): KafketteError {
+    const text = this.#output.trim()
+    return new KafketteError('WORKER', `the worker process ${how}${text === '' ? '' : `: ${text}`}`)
   }
 }
 

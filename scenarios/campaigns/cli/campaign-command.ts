@@ -23,7 +23,7 @@ export async function campaignCommand(options: SimOptions, signal: AbortSignal):
   const header = { ...swarm, commit: currentCommit() }
   const { state, done } =
     options.resume === true
-      ? CampaignState.resume(folder, header)
+      ? await CampaignState.resume(folder, header)
       : { state: CampaignState.create(folder, header), done: [] }
   const wanted = new Set(seeds)
   const known = done.filter(({ seed }) => wanted.has(seed))

@@ -90,15 +90,9 @@ export const DETAILS: readonly Option[] = [
   new Option('--runner <module>', 'module that runs the seeds, for tests').hideHelp(),
 ]
 
-const MODE_NAMES = ['seeds', 'seed', 'replay', 'determinism', 'mutants', 'listMutants'] as const
-
 /** Returns the flags of the selected modes. */
 export function selectedModes(options: SimOptions): readonly string[] {
-  return MODE_NAMES.filter((name) => options[name] !== undefined).map(flagOf)
-}
-
-function flagOf(name: (typeof MODE_NAMES)[number]): string {
-  return name === 'listMutants' ? '--list-mutants' : `--${name}`
+  return MODES.filter((mode) => mode.attributeName() in options).map((mode) => `--${mode.name()}`)
 }
 
 function parseSafeInteger(text: string): number {

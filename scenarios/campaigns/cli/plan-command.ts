@@ -11,30 +11,14 @@ import { runWithReport, verdictOf } from './run-report.ts'
 import { type Plan } from '../../simulator/plan/plan.ts'
 import { planOfSeed } from '../../simulator/swarm/plan-of-seed.ts'
 
-/** Runs the plan of one seed. Returns true on a pass. */
-export function seedCommand(
+/** Runs or shrinks the plan of a seed or a schedule file. Returns true on a pass. */
+export async function planCommand(
   options: SimOptions,
-  seed: number,
+  source: number | string,
   observer?: RunObserver,
 ): Promise<boolean> {
-  return planCommand(options, { plan: planOfSeed(seed, options) }, observer)
-}
-
-/** Runs a schedule file and compares the verdict with the expected one. Returns true on a pass. */
-export function replayCommand(
-  options: SimOptions,
-  file: string,
-  observer?: RunObserver,
-): Promise<boolean> {
-  return planCommand(options, readSchedule(file), observer)
-}
-
-/** Runs a plan and prints its timeline, or shrinks it. */
-async function planCommand(
-  options: SimOptions,
-  { plan, expect }: { readonly plan: Plan; readonly expect?: Expectation },
-  observer?: RunObserver,
-): Promise<boolean> {
+  const { plan, expect }: { readonly plan: Plan; readonly expect?: Expectation } =
+    typeof source === 'number' ? { plan: planOfSeed(source, options) } : readSchedule(source)
   if (options.shrink !== undefined) return shrinkCommand(options, plan, observer)
   if (options.json === true) {
     const { history: _, ...result } = await runAnyPlan(plan, { observer })

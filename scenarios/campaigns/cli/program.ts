@@ -1,7 +1,6 @@
 import { Command, CommanderError } from 'commander'
 import { ConfigError, KafketteError, messageOf } from '../../../src/base/errors.ts'
 import { MUTANT_VARIABLE } from '../mutants/mutant-process.ts'
-import type { RunObserver } from '../../simulator/run/run-plan.ts'
 import { selectedModes, DETAILS, MODES, type SimOptions } from './options.ts'
 
 const FAILED = 1
@@ -61,8 +60,8 @@ async function dispatch(
 ): Promise<number> {
   const modes = selectedModes(options)
   if (modes.length > 1) throw new ConfigError(`${modes.join(' and ')} cannot be used together`)
-  const { html, seed, replay } = options
-  if (html !== undefined && seed === undefined && replay === undefined) {
+  const source = options.seed ?? options.replay
+  if (options.html !== undefined && source === undefined) {
     throw new ConfigError('--html requires --seed or --replay')
   }
   if (options.mutant !== undefined && process.env[MUTANT_VARIABLE] !== options.mutant) {
@@ -74,14 +73,7 @@ async function dispatch(
     const { campaignCommand } = await import('./campaign-command.ts')
     return (await campaignCommand(options, signal)) ? 0 : FAILED
   }
-  if (seed !== undefined) {
-    const { seedCommand } = await import('./plan-command.ts')
-    return await runOne(options, (observer) => seedCommand(options, seed, observer))
-  }
-  if (replay !== undefined) {
-    const { replayCommand } = await import('./plan-command.ts')
-    return await runOne(options, (observer) => replayCommand(options, replay, observer))
-  }
+  if (source !== undefined) return await runOne(options, source)
   if (options.shrink !== undefined) throw new ConfigError('--shrink requires --seed or --replay')
   if (options.determinism !== undefined) {
     const { determinismCommand } = await import('./determinism-command.ts')
@@ -97,16 +89,15 @@ async function dispatch(
   return 0
 }
 
-/** Runs a command that simulates one plan, and writes its replay if `--html` is set. */
-async function runOne(
-  { html, shrink, mutant }: SimOptions,
-  command: (observer?: RunObserver) => Promise<boolean>,
-): Promise<number> {
-  if (html === undefined) return (await command()) ? 0 : FAILED
+/** Simulates the plan of a seed or a file, and writes its replay if `--html` is set. */
+async function runOne(options: SimOptions, source: number | string): Promise<number> {
+  const { html, shrink, mutant } = options
+  const { planCommand } = await import('./plan-command.ts')
+  if (html === undefined) return (await planCommand(options, source)) ? 0 : FAILED
   const { RunViewer } = await import('../../../dashboard/server/replay/run-viewer.ts')
   const { SimRecording } = await import('../../simulator/replay/sim-recording.ts')
   const viewer = new RunViewer({ file: { path: html, option: '--html' } })
-  const hasPassed = await command(new SimRecording(viewer))
+  const hasPassed = await planCommand(options, source, new SimRecording(viewer))
   viewer.keep(
     ...(shrink === undefined || hasPassed ? [] : ['This is the run of the shrunk schedule.']),
     ...(mutant === undefined ? [] : [`The mutant ${mutant} was applied.`]),

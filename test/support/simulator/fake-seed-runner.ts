@@ -1,5 +1,5 @@
 import type { SeedOutcome } from '../../../scenarios/campaigns/campaign/seed-outcome.ts'
-import type { SeedRequest } from '../../../scenarios/campaigns/campaign/worker-process.ts'
+import type { SeedRequest } from '../../../scenarios/campaigns/campaign/run-seed.ts'
 
 // A fake runner for campaign workers. The seed determines the outcome.
 

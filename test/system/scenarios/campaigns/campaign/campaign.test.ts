@@ -25,8 +25,8 @@ describe('runCampaign', () => {
       'fail',
     ])
     const [, died, hung, threw] = outcomes
-    expect(died?.reason).toMatch(/^the worker process exited with code 9/)
+    expect(died?.reason).toMatch(/^the worker process ended with exit code 9/)
     expect(hung?.reason).toBe('the worker process did not respond within 4000 ms and was killed')
-    expect(threw?.reason).toMatch(/exited with code 1: [^]*no such seed/)
+    expect(threw?.reason).toBe('no such seed')
   })
 })

@@ -14,50 +14,52 @@ beforeEach(() => {
 afterEach(() => rmSync(folder, { recursive: true }))
 
 describe('CampaignState', () => {
-  it('resumes with the stored outcomes', () => {
+  it('resumes with the stored outcomes', async () => {
     const state = CampaignState.create(folder, HEADER)
     state.add(outcome(1))
     state.add(outcome(2, { verdict: 'fail', invariant: 'log-matching' }))
-    const { done } = CampaignState.resume(folder, HEADER)
+    const { done } = await CampaignState.resume(folder, HEADER)
     expect(done).toEqual([outcome(1), outcome(2, { verdict: 'fail', invariant: 'log-matching' })])
   })
 
-  it('drops a partially written line, and appends after the complete ones', () => {
+  it('drops a partially written line, and appends after the complete ones', async () => {
     const state = CampaignState.create(folder, HEADER)
     state.add(outcome(1))
     appendFileSync(state.path, '{"seed":2,"verd')
-    const resumed = CampaignState.resume(folder, HEADER)
+    const resumed = await CampaignState.resume(folder, HEADER)
     expect(resumed.done.map(({ seed }) => seed)).toEqual([1])
     resumed.state.add(outcome(3))
     expect(readFileSync(state.path, 'utf8').split('\n')).toHaveLength(4)
-    expect(CampaignState.resume(folder, HEADER).done.map(({ seed }) => seed)).toEqual([1, 3])
+    expect((await CampaignState.resume(folder, HEADER)).done.map(({ seed }) => seed)).toEqual([
+      1, 3,
+    ])
   })
 
-  it('reads lines that are longer than its buffer', () => {
+  it('reads lines that are longer than its buffer', async () => {
     const state = CampaignState.create(folder, HEADER)
     const long = outcome(1, { verdict: 'fail', reason: 'ä'.repeat(1_500_000) })
     state.add(long)
     state.add(outcome(2))
-    expect(CampaignState.resume(folder, HEADER).done).toEqual([long, outcome(2)])
-    expect(CampaignState.resume(folder, HEADER).done).toHaveLength(2)
+    expect((await CampaignState.resume(folder, HEADER)).done).toEqual([long, outcome(2)])
+    expect((await CampaignState.resume(folder, HEADER)).done).toHaveLength(2)
   })
 
-  it('starts empty without a state file, or without --resume', () => {
-    expect(CampaignState.resume(join(folder, 'new'), HEADER).done).toEqual([])
+  it('starts empty without a state file, or without --resume', async () => {
+    expect((await CampaignState.resume(join(folder, 'new'), HEADER)).done).toEqual([])
     CampaignState.create(folder, HEADER).add(outcome(1))
     CampaignState.create(folder, HEADER)
-    expect(CampaignState.resume(folder, HEADER).done).toEqual([])
+    expect((await CampaignState.resume(folder, HEADER)).done).toEqual([])
   })
 
-  it('rejects the state of another profile, size or commit', () => {
+  it('rejects the state of another profile, size or commit', async () => {
     CampaignState.create(folder, HEADER)
-    expect(() => CampaignState.resume(folder, { ...HEADER, commit: 'def' })).toThrow(
+    await expect(CampaignState.resume(folder, { ...HEADER, commit: 'def' })).rejects.toThrow(
       /contains profile data at commit abc, not profile data at commit def/,
     )
-    expect(() => CampaignState.resume(folder, { ...HEADER, profile: 'all' })).toThrow(
+    await expect(CampaignState.resume(folder, { ...HEADER, profile: 'all' })).rejects.toThrow(
       /not profile all at/,
     )
-    expect(() => CampaignState.resume(folder, { ...HEADER, size: 'small' })).toThrow(
+    await expect(CampaignState.resume(folder, { ...HEADER, size: 'small' })).rejects.toThrow(
       /contains profile data at commit abc, not profile data \(small\) at commit abc/,
     )
   })

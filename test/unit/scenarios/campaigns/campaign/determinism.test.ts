@@ -8,11 +8,6 @@ import {
   VARIANTS,
   type DeterminismOptions,
 } from '../../../../../scenarios/campaigns/campaign/determinism.ts'
-import type {
-  DeterminismTask,
-  SeedHash,
-  SeedTrace,
-} from '../../../../../scenarios/campaigns/campaign/determinism-messages.ts'
 import type { Environment } from '../../../../../scenarios/campaigns/campaign/determinism.ts'
 
 const SEEDS = [1, 2, 3, 4, 5, 6, 7]
@@ -21,29 +16,18 @@ const SEEDS = [1, 2, 3, 4, 5, 6, 7]
 type HashOf = (seed: number, before: readonly number[], where: Environment) => string
 
 async function check(hashOf: HashOf, environments: readonly Environment[] = VARIANTS) {
-  const runTask = async (task: DeterminismTask, where: Environment): Promise<unknown> => {
-    if (task.kind === 'hashes') {
-      const hashes: SeedHash[] = task.seeds.map((seed, index) => ({
-        seed,
-        hash: hashOf(seed, task.seeds.slice(0, index), where),
-      }))
-      return hashes
-    }
-    const hash = hashOf(task.seed, task.before, where)
-    const trace: SeedTrace = {
-      hash,
-      rowCount: 20_000,
-      checkpoints: ['same', hash],
-      rows: task.fromRow === 10_000 ? ['equal', `row of ${hash}`] : ['wrong window'],
-    }
-    return trace
-  }
+  const runTask: DeterminismOptions['runTask'] = async ({ seeds, rows }, where) =>
+    seeds.map((seed, index) => {
+      const hash = hashOf(seed, seeds.slice(0, index), where)
+      const shown = rows?.fromRow === 10_000 ? ['equal', `row of ${hash}`] : ['wrong window']
+      return { seed, hash, checkpoints: ['same', hash], rows: shown }
+    })
   const options: DeterminismOptions = {
     swarm: { profile: 'data', size: 'full' },
     seeds: SEEDS,
     workers: 2,
     environments,
-    runTask: runTask as DeterminismOptions['runTask'],
+    runTask,
     onRuns: () => undefined,
     onDifference: () => undefined,
     signal: new AbortController().signal,
