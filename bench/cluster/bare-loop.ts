@@ -3,18 +3,15 @@ import { join } from 'node:path'
 import { HOST } from '../../fixture/launch/process/properties.ts'
 import { KafketteError } from '../../src/base/errors.ts'
 import { removeDirectory, temporaryDirectory } from '../../src/real/data-directory.ts'
-import type { BareRequest } from '../load/bare-process.ts'
+import type { BareCalls } from '../load/bare-process.ts'
 import { ChildProgram } from '../load/child-program.ts'
 import { batchValues, encodeBatch } from '../load/payload.ts'
 import { produceRequest } from '../load/raw-producer.ts'
 import type { Run } from '../report/report.ts'
 import { cpuMs, residentMib } from '../support/process-figures.ts'
-import { programUrl } from '../../src/real/program-url.ts'
 import { limitedLinks, type LoadCase } from './load-case.ts'
 import { measure, payloadOf, produceJob, toRun, type LoadRunOptions } from './load-run.ts'
 import { newTopicName } from './target.ts'
-
-const PROGRAM = programUrl('../load/bare-process', import.meta.url)
 
 /** The bare loop serves only the raw producer, and is a limit only for a saturated broker. */
 export function hasBareLoop(settings: LoadCase): boolean {
@@ -28,19 +25,19 @@ export function hasBareLoop(settings: LoadCase): boolean {
 }
 
 /** Controls the process that only writes Produce requests to files. */
-export class BareLoop extends ChildProgram<BareRequest, number> {
+export class BareLoop extends ChildProgram<BareCalls> {
   readonly name = 'bare loop'
 
   constructor(signal: AbortSignal) {
-    super('the bare loop', PROGRAM, signal)
+    super('../load/bare-process', import.meta.url, signal)
   }
 
   cpuMs(): number {
-    return cpuMs(this.pid)
+    return cpuMs(this.pid!)
   }
 
   residentMib(): number {
-    return residentMib(this.pid)
+    return residentMib(this.pid!)
   }
 
   /** The loop has no background work. */
@@ -56,11 +53,11 @@ export class BareLoop extends ChildProgram<BareRequest, number> {
     const [directory, topic] = [temporaryDirectory(), newTopicName()]
     try {
       const served = { partitions, recordsPerBatch: values.length, responds: acks !== '0' }
-      const port = await this.call({ topic: { ...served, directory, topic } })
+      const port = await this.call('serve', { ...served, directory, topic })
       const leader = { host: HOST, port, partitions: [...Array(partitions).keys()] }
       const job = produceJob(options, { name: topic, leaders: [leader] }, batch.length)
       const measurement = await measure({ ...options, target: this }, job)
-      await this.call({ topic: null })
+      await this.call('serve', null)
       const frameBytes = produceRequest(topic, acks, batch).length
       measurement.sentBatches!.forEach((batches, partition) => {
         const { size } = statSync(join(directory, String(partition)))

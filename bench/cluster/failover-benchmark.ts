@@ -65,7 +65,7 @@ async function failOver(
   return await target.withTopic({ ...placement, configs }, async (topic) => {
     const old = (await openTopic(target, topic, 1)).leaders[0]!
     const { bootstrapServers, security } = target
-    await generator.prepare({
+    await generator.call('prepare', {
       kind: 'failover',
       client,
       bootstrapServers,
@@ -92,11 +92,11 @@ async function failOver(
       const elected = target.until('elect a new leader', hasNewLeader, settings.timeoutMs)
       const [electedMs] = await Promise.all([elected.then(() => performance.now()), stopLeader()])
       await sleep(STEADY_MS, null, { signal: session.signal })
-      generator.stop()
+      await generator.call('stop')
       return session.isExternal ? Number.NaN : electedMs - stoppedMs
     }
-    const [result, electionMs] = await Promise.all([generator.run(), disrupt()])
-    await generator.close()
+    const [result, electionMs] = await Promise.all([generator.call('run'), disrupt()])
+    await generator.call('close')
     const [value] = batchValues(payload)
     const verification = await verifyNumbered(
       target,

@@ -158,7 +158,7 @@ export async function measure(
   { target, generator, network, settings, isWarmUp }: LoadRunOptions<Measured>,
   job: Job,
 ): Promise<Measurement> {
-  await generator.prepare(job)
+  await generator.call('prepare', job)
   if (!isWarmUp) await target.untilQuiet()
   const isSaturating = job.kind === 'produce' && job.rate === null
   if (!isWarmUp && isSaturating && settings.brokers !== null)
@@ -170,16 +170,16 @@ export async function measure(
   const sampler = setInterval(sampleRss, RSS_INTERVAL_MS)
   const cpuBeforeMs = target.cpuMs()
   const run = async (): Promise<GeneratorResult & Pick<Measurement, 'proxy'>> => {
-    if (network === null || isWarmUp) return await generator.run()
+    if (network === null || isWarmUp) return await generator.call('run')
     const { result, ...proxy } = await network.withLimits(networkLimits(settings), () =>
-      generator.run(),
+      generator.call('run'),
     )
     return { ...result, proxy }
   }
   const result = await run().finally(() => clearInterval(sampler))
   const brokerCpuMs = target.cpuMs() - cpuBeforeMs
   sampleRss()
-  await generator.close()
+  await generator.call('close')
   return { ...result, brokerCpuMs, rssMib }
 }
 

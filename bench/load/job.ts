@@ -77,7 +77,3 @@ export interface Load {
   run(stop: AbortSignal): Promise<LoadResult>
   close(): Promise<void>
 }
-
-export type GeneratorRequest =
-  | { readonly type: 'prepare'; readonly job: Job }
-  | { readonly type: 'run' | 'stop' | 'close' }

@@ -3,15 +3,14 @@ import { connect, createServer, type AddressInfo } from 'node:net'
 import { HOST } from '../../fixture/launch/process/properties.ts'
 import { apiVersionsApi } from '../../src/wire/messages/18-api-versions.ts'
 import { encodeRequest } from '../../src/wire/request.ts'
+import { KafketteError } from '../../src/base/errors.ts'
 import { ChildProgram } from '../load/child-program.ts'
 import { CLIENT_ID } from '../load/client.ts'
 import { spreadOf, type LinkCheck } from '../report/report.ts'
 import { cpuMs } from '../support/process-figures.ts'
-import { programUrl } from '../../src/real/program-url.ts'
-import type { ProxyRequest } from './proxy-process.ts'
+import type { ProxyCalls } from './proxy-process.ts'
 import { NO_LIMITS, type LinkName, type NetworkLimits, type Traffic } from './shaping-proxy.ts'
 
-const PROGRAM = programUrl('proxy-process', import.meta.url)
 const PROBE = {
   ms: 250,
   minPings: 5,
@@ -22,25 +21,25 @@ const PROBE = {
 }
 
 /** Controls the proxy's process. Outside `withLimits`, it forwards at full speed. */
-export class Network extends ChildProgram<ProxyRequest, number | Traffic> {
+export class Network extends ChildProgram<ProxyCalls> {
   constructor(signal: AbortSignal) {
-    super('the network proxy', PROGRAM, signal)
+    super('proxy-process', import.meta.url, signal)
   }
 
   /** Returns the port that a broker advertises in place of `port`. */
-  async listen(port: number): Promise<number> {
-    return (await this.call({ port })) as number
+  listen(port: number): Promise<number> {
+    return this.call('listen', port)
   }
 
   async withLimits<T>(
     limits: NetworkLimits,
     action: () => Promise<T>,
   ): Promise<{ readonly result: T; readonly traffic: Traffic; readonly cpuMs: number }> {
-    await this.call({ limits })
-    const beforeMs = cpuMs(this.pid)
+    await this.call('setLimits', limits)
+    const beforeMs = cpuMs(this.pid!)
     const result = await action()
-    const traffic = (await this.call({ limits: NO_LIMITS })) as Traffic
-    return { result, traffic, cpuMs: cpuMs(this.pid) - beforeMs }
+    const traffic = await this.call('setLimits', NO_LIMITS)
+    return { result, traffic, cpuMs: cpuMs(this.pid!) - beforeMs }
   }
 
   /** Measures the named links against an echo server. */
@@ -74,8 +73,8 @@ export class Network extends ChildProgram<ProxyRequest, number | Traffic> {
       const echoed = new Promise<null>((resolve) => (onEcho = () => resolve(null)))
       missing = bytes.length
       socket.write(bytes)
-      const exit = await Promise.race([echoed, this.exited])
-      if (exit !== null) throw exit
+      const exit = await Promise.race([echoed, this.ended])
+      if (exit !== null) throw new KafketteError('PROCESS', `the network proxy ended with ${exit}`)
       return performance.now() - startMs
     }
     try {

@@ -190,7 +190,7 @@ async function produce(
 ): Promise<void> {
   const { partitions, slices, durationMs, rate, ...payload } = load
   const all = Array.from({ length: partitions }, (_, partition) => partition)
-  await generator.prepare({
+  await generator.call('prepare', {
     kind: 'produce',
     client: 'raw',
     bootstrapServers: `127.0.0.1:${server.port}`,
@@ -206,11 +206,11 @@ async function produce(
     consumers: [],
   })
   const startCpuMs = cpuMs(server.pid)
-  const { records, elapsedMs } = await generator.run()
+  const { records, elapsedMs } = await generator.call('run')
   usage.cpuMs += cpuMs(server.pid) - startCpuMs
   usage.records += records
   usage.elapsedMs += elapsedMs
-  await generator.close()
+  await generator.call('close')
 }
 
 async function recreateTopic({ admin }: Server, { partitions }: Case): Promise<void> {

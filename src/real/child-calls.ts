@@ -15,7 +15,7 @@ const WATCHDOG = `
     process.kill(process.pid, 'SIGKILL')
   }, 500)`
 
-type Methods = Readonly<Record<string, (...args: never[]) => unknown>>
+export type Methods = Readonly<Record<string, (...args: never[]) => unknown>>
 
 interface Request {
   readonly id: number
