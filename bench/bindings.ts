@@ -7,12 +7,11 @@
 // a group. In half of the cases it also kills a broker. The first test after installation runs
 // once.
 import { execFileSync } from 'node:child_process'
-import { cpSync, mkdtempSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { cpSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { temporaryDirectory } from '../src/real/data-directory.ts'
 import { median, type Figures } from './support/figures.ts'
 import { countOption, parseMeasurements } from './support/options.ts'
-import { removeTree } from '../src/real/remove-files.ts'
 
 const ROOT = join(import.meta.dirname, '..')
 const PROGRAMS = join(import.meta.dirname, 'bindings')
@@ -60,36 +59,32 @@ const { names, options } = parseMeasurements<{ runs: number; tests: number }>(
     countOption('--tests <count>', 'later tests in each process', 8),
   ],
 )
-const project = mkdtempSync(join(tmpdir(), 'kafkette-bench-'))
-try {
-  const standalone = join(ROOT, 'tools/standalone/main.ts')
-  const build = run(`'${process.execPath}' '${standalone}' --out build`).trim().split('\n').at(-1)!
-  // All packages are built before a test can write to the build's code cache.
-  const commands = names.map((name) => [name, LANGUAGES[name]!(build)] as const)
-  const commit = [join(build, 'kafkette'), ...COMMIT.split(' '), '--bootstrap-server'].join('\t')
-  for (const [name, command] of commands) {
-    const starts = (brokers: number, kill: boolean, tests: number): number[] => {
-      const variables = { BROKERS: `${brokers}`, KILL: `${kill}`, TESTS: `${tests}` }
-      const output = run(command, { ...variables, COMMIT: commit })
-      const found = [...output.matchAll(/start_ms=([\d.]+)/g)].map(([, ms]) => Number(ms))
-      if (found.length !== tests) throw new Error(`Expected ${tests} starts:\n${output}`)
-      return found
-    }
-    const afterInstall = Math.round(starts(3, false, 1)[0]!)
-    console.log(`${name}: the first test after installation, 3 brokers: ${afterInstall} ms`)
-    const rows: Record<string, Figures> = {}
-    for (const brokers of [1, 3]) {
-      for (const kill of [false, true]) {
-        const runs = Array.from({ length: options.runs }, () =>
-          starts(brokers, kill, options.tests + 1),
-        )
-        rows[`brokers: ${brokers}${kill ? ', one killed' : ''}`] = summarize(runs)
-      }
-    }
-    console.table(rows)
+const project = temporaryDirectory()
+const standalone = join(ROOT, 'tools/standalone/main.ts')
+const build = run(`'${process.execPath}' '${standalone}' --out build`).trim().split('\n').at(-1)!
+// All packages are built before a test can write to the build's code cache.
+const commands = names.map((name) => [name, LANGUAGES[name]!(build)] as const)
+const commit = [join(build, 'kafkette'), ...COMMIT.split(' '), '--bootstrap-server'].join('\t')
+for (const [name, command] of commands) {
+  const starts = (brokers: number, kill: boolean, tests: number): number[] => {
+    const variables = { BROKERS: `${brokers}`, KILL: `${kill}`, TESTS: `${tests}` }
+    const output = run(command, { ...variables, COMMIT: commit })
+    const found = [...output.matchAll(/start_ms=([\d.]+)/g)].map(([, ms]) => Number(ms))
+    if (found.length !== tests) throw new Error(`Expected ${tests} starts:\n${output}`)
+    return found
   }
-} finally {
-  removeTree(project)
+  const afterInstall = Math.round(starts(3, false, 1)[0]!)
+  console.log(`${name}: the first test after installation, 3 brokers: ${afterInstall} ms`)
+  const rows: Record<string, Figures> = {}
+  for (const brokers of [1, 3]) {
+    for (const kill of [false, true]) {
+      const runs = Array.from({ length: options.runs }, () =>
+        starts(brokers, kill, options.tests + 1),
+      )
+      rows[`brokers: ${brokers}${kill ? ', one killed' : ''}`] = summarize(runs)
+    }
+  }
+  console.table(rows)
 }
 
 function summarize(runs: readonly (readonly number[])[]): Figures {

@@ -11,7 +11,7 @@ import type { Properties } from '../connect/api/plugin-types.ts'
 import type { CheckReport } from '../connect/check/index.ts'
 import { assert } from '../src/base/assert.ts'
 import { WRITTEN_CACHES } from '../src/real/code-cache.ts'
-import { removeDirectory, temporaryDirectory } from '../src/real/data-directory.ts'
+import { temporaryDirectory } from '../src/real/data-directory.ts'
 import { buildPackage, BUILT_MAIN } from './support/contenders.ts'
 import { median, rounded, type Figures } from './support/figures.ts'
 import { positiveInteger } from './support/options.ts'
@@ -36,15 +36,11 @@ const samples = JSON.parse(
 
 buildPackage()
 const directory = temporaryDirectory()
-try {
-  console.table({
-    samples: measure((index) => ({ ...samples[index % samples.length] })),
-    'JSON pipelines': measure(pipelineConfig),
-    'Avro pipelines': measure((index) => ({ ...pipelineConfig(index), ...AVRO })),
-  })
-} finally {
-  removeDirectory(directory)
-}
+console.table({
+  samples: measure((index) => ({ ...samples[index % samples.length] })),
+  'JSON pipelines': measure(pipelineConfig),
+  'Avro pipelines': measure((index) => ({ ...pipelineConfig(index), ...AVRO })),
+})
 
 function measure(configAt: (index: number) => Properties): Figures {
   const files = Array.from({ length: FILES }, (_, index) => {

@@ -8,25 +8,26 @@
 //
 // It also times how long three in-process Kafkette workers take to assign 100 connectors with 500
 // idle tasks: when the connectors are created one by one, and after a restart.
-import { mkdtempSync, statSync, writeFileSync } from 'node:fs'
-import { EOL, tmpdir } from 'node:os'
+import { statSync, writeFileSync } from 'node:fs'
+import { EOL } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
 import { Command } from 'commander'
+import { once } from 'node:events'
 import type { SourceConnectorPlugin } from '../connect/index.ts'
 import { ConfigDef } from '../src/base/config-def.ts'
-import { createClient } from '../src/client/index.ts'
 import { startCluster, type Cluster } from '../fixture/index.ts'
 import { until } from '../src/real/until.ts'
 import type { Distribution } from '../fixture/launch/process/distribution.ts'
+import { temporaryDirectory } from '../src/real/data-directory.ts'
 import { contenders } from './support/contenders.ts'
 import { median, printFigures, rounded, type Figures } from './support/figures.ts'
 import { putConnector, startWorker } from './support/measured-worker.ts'
 import { positiveInteger } from './support/options.ts'
 import { cpuMs, residentMib } from './support/process-figures.ts'
 import { showProgress } from './support/progress.ts'
-import { realPorts } from '../fixture/launch/real-ports.ts'
-import { removeTree } from '../src/real/remove-files.ts'
+import { endOffsets } from './cluster/bench-topic.ts'
+import { adminOf } from './support/measured-server.ts'
 
 const STARTS = 3
 const LINES = 300_000
@@ -37,7 +38,7 @@ const CONNECTORS = 100
 const TASKS = 5
 const WORKERS = 3
 
-/** The tasks that are currently running. */
+/** The signals of the tasks that are currently running. */
 const running = new Set<object>()
 const idlePlugin: SourceConnectorPlugin = {
   kind: 'source',
@@ -46,43 +47,32 @@ const idlePlugin: SourceConnectorPlugin = {
   config: new ConfigDef([]),
   create: () => ({ taskConfigs: (most) => Array.from({ length: most }, () => ({})) }),
   createTask: () => {
-    const task = {}
+    let signal: AbortSignal
     return {
       start: (_, context) => {
-        running.add(task)
-        stops.set(task, context.signal)
+        signal = context.signal
+        running.add(signal)
       },
-      poll: () =>
-        new Promise((resolve) => {
-          const signal = stops.get(task)
-          if (signal?.aborted !== false) resolve(null)
-          else signal.addEventListener('abort', () => resolve(null))
-        }),
-      stop: () => void running.delete(task),
+      poll: async () => (signal.aborted ? null : once(signal, 'abort').then(() => null)),
+      stop: () => void running.delete(signal),
     }
   },
 }
-const stops = new Map<object, AbortSignal>()
 
 const program = new Command('npm run bench connect --')
   .argument('[lines]', 'the number of lines to copy', positiveInteger, LINES)
   .option('--no-kafka', 'measure Kafkette only')
   .parse(process.argv.slice(3), { from: 'user' })
 const [lines] = program.processedArgs as [number]
-const root = mkdtempSync(join(tmpdir(), 'kafkette-bench-'))
-const ports = realPorts()
-try {
-  await using cluster = await startCluster()
-  const byContender = new Map<string, Figures>()
-  for (const contender of await contenders(program.opts<{ kafka: boolean }>().kafka)) {
-    byContender.set(contender.name, await measure(contender, cluster))
-  }
-  showProgress('')
-  printFigures(byContender)
-  console.table(await measureGroup())
-} finally {
-  removeTree(root)
+const root = temporaryDirectory()
+await using cluster = await startCluster()
+const byContender = new Map<string, Figures>()
+for (const contender of await contenders(program.opts<{ kafka: boolean }>().kafka)) {
+  byContender.set(contender.name, await measure(contender, cluster))
 }
+showProgress('')
+printFigures(byContender)
+console.table(await measureGroup())
 
 async function measure(contender: Distribution, { bootstrapServers }: Cluster): Promise<Figures> {
   const group = contender.name.replaceAll(/[^A-Za-z]/g, '')
@@ -93,8 +83,8 @@ async function measure(contender: Distribution, { bootstrapServers }: Cluster): 
   const idleMib = residentMib(worker.pid)
   const [from, to, topic] = [join(root, 'from'), join(root, `${group}-to`), `${group}-lines`]
   writeFileSync(from, LINE.repeat(lines))
-  const client = createClient({ bootstrapServers, ports })
-  await client.admin().createTopics([{ name: topic, partitions: 1, replicationFactor: 1 }])
+  await using admin = adminOf({ bootstrapServers })
+  await admin.createTopics([{ name: topic, partitions: 1, replicationFactor: 1 }])
   showProgress(`${contender.name}: ${lines} lines from a file to a topic`)
   const cpuFromMs = cpuMs(worker.pid)
   const sourceMs = await timed(async () => {
@@ -103,10 +93,7 @@ async function measure(contender: Distribution, { bootstrapServers }: Cluster): 
       file: from,
       topic,
     })
-    const consumer = client.consumer()
-    const partition = { topic, partition: 0 }
-    const end = async (): Promise<number> =>
-      [...(await consumer.endOffsets([partition])).values()][0] ?? 0
+    const end = async (): Promise<number> => (await endOffsets(admin, topic, 1))[0]!
     await until(
       { ...POLLING, what: 'the source to copy every line' },
       async () => (await end()) >= lines,
@@ -126,7 +113,6 @@ async function measure(contender: Distribution, { bootstrapServers }: Cluster): 
   })
   const usedCpuMs = cpuMs(worker.pid) - cpuFromMs
   const memoryMib = residentMib(worker.pid)
-  await client.close()
   await worker.stop('SIGKILL')
   return {
     'first startup, ms': rounded(first.readyMs),

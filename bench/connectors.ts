@@ -17,7 +17,7 @@
 import { Command } from 'commander'
 import { installServers } from '../test/launch/servers/server-software.ts'
 import { startCluster } from '../fixture/index.ts'
-import { removeDirectory, temporaryDirectory } from '../src/real/data-directory.ts'
+import { temporaryDirectory } from '../src/real/data-directory.ts'
 import { CAPTURED_DATABASES } from './connectors/captured-databases.ts'
 import { captureMemory, compareCapture } from './connectors/change-capture.ts'
 import { ConnectorBench } from './connectors/connector-bench.ts'
@@ -48,33 +48,29 @@ if (unknown !== undefined) program.error(`Unknown name "${unknown}": use ${NAMES
 await installServers()
 const distributions = await contenders(true)
 const directory = temporaryDirectory()
-try {
-  await using cluster = await startCluster({
-    registry: {},
-    properties: { 'auto.create.topics.enable': true },
-  })
-  const rows = Math.ceil(options.rows / 30_000) * 30_000
-  const bench = new ConnectorBench({
-    cluster,
-    directory,
-    distributions,
-    rows,
-    pairs: options.pairs,
-  })
-  const measureCapture = options.memory ? captureMemory : compareCapture
-  const measureSink = options.memory ? sinkMemory : compareSink
-  for (const [name, start] of Object.entries(CAPTURED_DATABASES)) {
-    if (!names.includes(name)) continue
-    await using database = await start()
-    report(name, await measureCapture(bench, database))
-  }
-  for (const [name, start] of Object.entries(SINK_TARGETS)) {
-    if (!names.includes(name)) continue
-    await using target = await start()
-    report(name, await measureSink(bench, target))
-  }
-} finally {
-  removeDirectory(directory)
+await using cluster = await startCluster({
+  registry: {},
+  properties: { 'auto.create.topics.enable': true },
+})
+const rows = Math.ceil(options.rows / 30_000) * 30_000
+const bench = new ConnectorBench({
+  cluster,
+  directory,
+  distributions,
+  rows,
+  pairs: options.pairs,
+})
+const measureCapture = options.memory ? captureMemory : compareCapture
+const measureSink = options.memory ? sinkMemory : compareSink
+for (const [name, start] of Object.entries(CAPTURED_DATABASES)) {
+  if (!names.includes(name)) continue
+  await using database = await start()
+  report(name, await measureCapture(bench, database))
+}
+for (const [name, start] of Object.entries(SINK_TARGETS)) {
+  if (!names.includes(name)) continue
+  await using target = await start()
+  report(name, await measureSink(bench, target))
 }
 
 function report(name: string, figures: Figures): void {

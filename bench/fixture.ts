@@ -12,9 +12,10 @@ import { existsSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { parseArgs } from 'node:util'
 import { buildPackage } from './support/contenders.ts'
-import { median, rounded } from './support/figures.ts'
-import type { Cost, Figures } from './support/fixture-once.ts'
+import { median, rounded, type Figures } from './support/figures.ts'
+import type { Cost } from './support/fixture-once.ts'
 import { removeTree } from '../src/real/remove-files.ts'
+import { positiveInteger } from './support/options.ts'
 
 const ROOT = resolve(import.meta.dirname, '..')
 const ONCE = join(import.meta.dirname, 'support/fixture-once.ts')
@@ -34,10 +35,7 @@ const { values, positionals } = parseArgs({
   allowPositionals: true,
 })
 const [repeatsText = '20', baseline] = positionals
-const repeats = Number(repeatsText)
-if (!Number.isInteger(repeats) || repeats < 1) {
-  throw new Error(`REPEATS must be a positive integer, but is "${repeatsText}"`)
-}
+const repeats = positiveInteger(repeatsText)
 
 interface Subject {
   readonly root: string

@@ -1,9 +1,6 @@
 // Measures the append and read throughput of one partition log, on disk and in memory.
 //
 //   npm run bench log
-import { mkdtempSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
 import { Bench } from 'tinybench'
 import type { Disk } from '../src/ports/disk.ts'
 import { MemoryDisk } from '../src/real/memory-disk.ts'
@@ -11,7 +8,7 @@ import { NodeDisk } from '../src/real/node-disk.ts'
 import { writeBatch } from '../src/wire/record-batch.ts'
 import { DEFAULT_LOG_CONFIG } from '../broker/log/log-config.ts'
 import { PartitionLog } from '../broker/log/partition-log.ts'
-import { removeTree } from '../src/real/remove-files.ts'
+import { temporaryDirectory } from '../src/real/data-directory.ts'
 
 const NOW_MS = 1_700_000_000_000
 const TIME_MS = 500
@@ -75,41 +72,37 @@ const SHAPES = [
   { name: '100 B batches', count: 1, valueBytes: 100 },
 ]
 
-const directory = mkdtempSync(join(tmpdir(), 'kafkette-bench-'))
-try {
-  const bench = new Bench({ time: TIME_MS, warmupTime: 100 })
-  const bytesOf = new Map<string, number>()
-  const disks: readonly (readonly [string, Disk])[] = [
-    ['disk', new NodeDisk(directory)],
-    ['memory', new MemoryDisk()],
-  ]
-  for (const [where, disk] of disks) {
-    for (const { name, count, valueBytes } of SHAPES) {
-      const batch = batchOf(count, valueBytes)
-      const writer = new Workbench(disk, `w-${count}`)
-      const append = `append ${name}, ${where}`
-      bytesOf.set(append, batch.length)
-      bench.add(append, () => writer.append(batch))
-      const reader = new Workbench(disk, `r-${count}`)
-      reader.fill(batch, Math.min(64 * MB, 200_000 * batch.length))
-      const read = `read 1 MiB of ${name}, ${where}`
-      bytesOf.set(read, reader.readNext(batch.length, count))
-      bench.add(read, () => {
-        reader.readNext(batch.length, count)
-      })
-    }
+const directory = temporaryDirectory()
+const bench = new Bench({ time: TIME_MS, warmupTime: 100 })
+const bytesOf = new Map<string, number>()
+const disks: readonly (readonly [string, Disk])[] = [
+  ['disk', new NodeDisk(directory)],
+  ['memory', new MemoryDisk()],
+]
+for (const [where, disk] of disks) {
+  for (const { name, count, valueBytes } of SHAPES) {
+    const batch = batchOf(count, valueBytes)
+    const writer = new Workbench(disk, `w-${count}`)
+    const append = `append ${name}, ${where}`
+    bytesOf.set(append, batch.length)
+    bench.add(append, () => writer.append(batch))
+    const reader = new Workbench(disk, `r-${count}`)
+    reader.fill(batch, Math.min(64 * MB, 200_000 * batch.length))
+    const read = `read 1 MiB of ${name}, ${where}`
+    bytesOf.set(read, reader.readNext(batch.length, count))
+    bench.add(read, () => {
+      reader.readNext(batch.length, count)
+    })
   }
-  await bench.run()
-  console.table(
-    bench.tasks.map((task) => {
-      const throughput = 'throughput' in task.result ? task.result.throughput.mean : 0
-      return {
-        task: task.name,
-        'ops/s': Math.round(throughput),
-        'MB/s': Math.round((throughput * (bytesOf.get(task.name) ?? 0)) / MB),
-      }
-    }),
-  )
-} finally {
-  removeTree(directory)
 }
+await bench.run()
+console.table(
+  bench.tasks.map((task) => {
+    const throughput = 'throughput' in task.result ? task.result.throughput.mean : 0
+    return {
+      task: task.name,
+      'ops/s': Math.round(throughput),
+      'MB/s': Math.round((throughput * (bytesOf.get(task.name) ?? 0)) / MB),
+    }
+  }),
+)

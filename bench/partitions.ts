@@ -6,7 +6,6 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { Command } from 'commander'
 import type { Admin } from '../src/client/index.ts'
-import { produceApi } from '../src/wire/messages/00-produce.ts'
 import { fetchApi } from '../src/wire/messages/01-fetch.ts'
 import { metadataApi } from '../src/wire/messages/03-metadata.ts'
 import { writeBatch } from '../src/wire/record-batch.ts'
@@ -26,6 +25,7 @@ import { cpuMs, openFiles, residentMib } from './support/process-figures.ts'
 import { showProgress } from './support/progress.ts'
 import { printCurve, sizeList, type CurvePoint } from './support/scaling-curve.ts'
 import { StallProbe } from './support/stall-probe.ts'
+import { BY_TOPIC_NAME, produce } from './cluster/bench-topic.ts'
 
 const IDLE_MS = 3000
 const LISTS = 5
@@ -33,8 +33,6 @@ const LISTS = 5
 const PARTITIONS_PER_REQUEST = 1000
 /** The controller accepts 10,000 records per request, and the topic itself takes one. */
 const MAX_PER_TOPIC = 9999
-/** The last Produce and Fetch version that identifies topics by name. */
-const LAST_VERSION_WITH_NAMES = 12
 
 const program = new Command('npm run bench partitions --')
   .description('Measure the time, memory and stalls of a broker as the partition count grows.')
@@ -123,25 +121,14 @@ async function measure(contender: Distribution, size: number): Promise<Figures> 
 
 async function writeEverywhere(admin: Admin, topics: readonly MeasuredTopic[]): Promise<void> {
   const value = Buffer.from('one')
-  const { body } = await admin.request(
-    produceApi,
-    {
-      acks: -1,
-      timeoutMs: 60_000,
-      topicData: topics.map(({ name, partitions }) => ({
-        name,
-        partitionData: Array.from({ length: partitions }, (_, index) => ({
-          index,
-          records: writeBatch({ records: [{ key: null, value }], timestampMs: Date.now() }),
-        })),
-      })),
-    },
-    1,
-    { limits: { max: LAST_VERSION_WITH_NAMES }, timeoutMs: 120_000 },
-  )
-  const responses = body.responses.flatMap((topic) => topic.partitionResponses)
-  const failed = responses.find(({ errorCode }) => errorCode !== 0)
-  if (failed !== undefined) throw new Error(`Produce failed with error code ${failed.errorCode}`)
+  const topicData = topics.map(({ name, partitions }) => ({
+    name,
+    partitionData: Array.from({ length: partitions }, (_, index) => ({
+      index,
+      records: writeBatch({ records: [{ key: null, value }], timestampMs: Date.now() }),
+    })),
+  }))
+  await produce(admin, 1, topicData)
 }
 
 async function readEverywhere(admin: Admin, topics: readonly MeasuredTopic[]): Promise<void> {
@@ -160,7 +147,7 @@ async function readEverywhere(admin: Admin, topics: readonly MeasuredTopic[]): P
       })),
     },
     1,
-    { limits: { max: LAST_VERSION_WITH_NAMES } },
+    BY_TOPIC_NAME,
   )
   const empty = body.responses
     .flatMap((topic) => topic.partitions)

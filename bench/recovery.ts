@@ -10,7 +10,6 @@ import { randomInt } from 'node:crypto'
 import { statfsSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import type { Admin } from '../src/client/index.ts'
-import { produceApi } from '../src/wire/messages/00-produce.ts'
 import { fetchApi } from '../src/wire/messages/01-fetch.ts'
 import { batchBaseOffset, writeBatch } from '../src/wire/record-batch.ts'
 import type { Distribution } from '../fixture/launch/process/distribution.ts'
@@ -23,12 +22,11 @@ import { residentMib } from './support/process-figures.ts'
 import { showProgress } from './support/progress.ts'
 import { printCurve, sizeList, type CurvePoint } from './support/scaling-curve.ts'
 import { StallProbe } from './support/stall-probe.ts'
+import { BY_TOPIC_NAME, produce } from './cluster/bench-topic.ts'
 
 const GIB = 1024 ** 3
 const RECORD_BYTES = 1024
 const TOPIC = 'filled'
-/** The last Produce and Fetch version that identifies topics by name. */
-const LAST_VERSION_WITH_NAMES = 12
 /** The number of requests in flight. */
 const WRITERS = 3
 const FETCHES = 101
@@ -117,9 +115,7 @@ async function medianFetchMs(admin: Admin, endOffset: number): Promise<number> {
     const partitions = [{ partition, fetchOffset, partitionMaxBytes: batch.length }]
     const request = { maxWaitMs: 0, minBytes: 1, topics: [{ topic: TOPIC, partitions }] }
     const sentMs = performance.now()
-    const { body } = await admin.request(fetchApi, request, 1, {
-      limits: { max: LAST_VERSION_WITH_NAMES },
-    })
+    const { body } = await admin.request(fetchApi, request, 1, BY_TOPIC_NAME)
     timesMs.push(performance.now() - sentMs)
     const { records, errorCode } = body.responses[0]?.partitions[0] ?? {}
     const expected = fetchOffset - (fetchOffset % recordsPerBatch)
@@ -137,19 +133,11 @@ async function fill(admin: Admin, requests: number): Promise<void> {
     index,
     records: batch,
   }))
-  const body = { acks: -1, timeoutMs: 60_000, topicData: [{ name: TOPIC, partitionData }] }
   let next = 0
   const write = async (): Promise<void> => {
     while (next < requests) {
       next += 1
-      const { body: response } = await admin.request(produceApi, body, 1, {
-        limits: { max: LAST_VERSION_WITH_NAMES },
-      })
-      const failed = response.responses[0]?.partitionResponses.find(
-        ({ errorCode }) => errorCode !== 0,
-      )
-      if (failed !== undefined)
-        throw new Error(`Produce failed with error code ${failed.errorCode}`)
+      await produce(admin, 1, [{ name: TOPIC, partitionData }])
     }
   }
   await Promise.all(Array.from({ length: WRITERS }, write))

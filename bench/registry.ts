@@ -18,7 +18,7 @@ import { join, resolve } from 'node:path'
 import { fileURLToPath, pathToFileURL } from 'node:url'
 import { startCluster } from '../fixture/index.ts'
 import { LaunchedProcess } from '../fixture/launch/process/launched-process.ts'
-import { removeDirectory, temporaryDirectory } from '../src/real/data-directory.ts'
+import { temporaryDirectory } from '../src/real/data-directory.ts'
 import { buildPackage, BUILT_MAIN } from './support/contenders.ts'
 import { compareConverters } from './support/converter-speed.ts'
 import { median, rounded, type Figures } from './support/figures.ts'
@@ -84,18 +84,14 @@ async function reloadMs(): Promise<number> {
   }
   await k.registry.instance(1).stop()
   const directory = temporaryDirectory()
-  try {
-    const file = join(directory, 'registry.properties')
-    writeFileSync(
-      file,
-      `kafkastore.bootstrap.servers=${k.bootstrapServers}\nlisteners=http://127.0.0.1:0`,
-    )
-    const times: number[] = []
-    while (times.length < RELOADS) times.push(await startMs(file))
-    return rounded(median(times))
-  } finally {
-    removeDirectory(directory)
-  }
+  const file = join(directory, 'registry.properties')
+  writeFileSync(
+    file,
+    `kafkastore.bootstrap.servers=${k.bootstrapServers}\nlisteners=http://127.0.0.1:0`,
+  )
+  const times: number[] = []
+  while (times.length < RELOADS) times.push(await startMs(file))
+  return rounded(median(times))
 }
 
 async function startMs(file: string): Promise<number> {

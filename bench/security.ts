@@ -10,7 +10,7 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Acl } from '../fixture/index.ts'
-import { removeDirectory, temporaryDirectory } from '../src/real/data-directory.ts'
+import { temporaryDirectory } from '../src/real/data-directory.ts'
 import { buildPackage } from './support/contenders.ts'
 import { positiveInteger } from './support/options.ts'
 import { comparePairs } from './support/paired-starts.ts'
@@ -29,18 +29,11 @@ function distraction(index: number): Acl {
 const [pairs = '16', main] = process.argv.slice(3)
 buildPackage()
 const directory = temporaryDirectory()
-try {
-  const file = join(directory, 'acls.json')
-  const others = Array.from({ length: ACLS - 1 }, (_, index) => distraction(index))
-  writeFileSync(
-    file,
-    JSON.stringify([...others, { user: 'ANONYMOUS', allow: 'ALL', topic: 'load' }]),
-  )
-  const sides = {
-    plain: { flags: [], main },
-    changed: { flags: main === undefined ? ['--acls', file] : [] },
-  }
-  console.table(await comparePairs(sides, positiveInteger(pairs), METHOD))
-} finally {
-  removeDirectory(directory)
+const file = join(directory, 'acls.json')
+const others = Array.from({ length: ACLS - 1 }, (_, index) => distraction(index))
+writeFileSync(file, JSON.stringify([...others, { user: 'ANONYMOUS', allow: 'ALL', topic: 'load' }]))
+const sides = {
+  plain: { flags: [], main },
+  changed: { flags: main === undefined ? ['--acls', file] : [] },
 }
+console.table(await comparePairs(sides, positiveInteger(pairs), METHOD))

@@ -5,15 +5,13 @@
 //   npm run bench -- topics [COUNT...]     (default: 100 1000)
 import { startCluster } from '../fixture/index.ts'
 import { median, rounded } from './support/figures.ts'
+import { positiveInteger } from './support/options.ts'
 
 const RUNS = 5
 const WARM_UP_TOPICS = 1000
 
 const given = process.argv.slice(3)
-const counts = given.length === 0 ? [100, 1000] : given.map(Number)
-if (!counts.every((count) => Number.isInteger(count) && count > 0)) {
-  throw new Error(`Each COUNT must be a positive integer, but they are "${given.join(' ')}"`)
-}
+const counts = given.length === 0 ? [100, 1000] : given.map(positiveInteger)
 
 await measureCpuMs(WARM_UP_TOPICS)
 

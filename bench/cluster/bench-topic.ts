@@ -1,6 +1,7 @@
 import { hasErrorCode } from '../../src/base/errors.ts'
 import { OffsetSpec, type Admin } from '../../src/client/index.ts'
-import { produceApi } from '../../src/wire/messages/00-produce.ts'
+import { produceApi, type ProduceRequest } from '../../src/wire/messages/00-produce.ts'
+import type { Input } from '../../src/wire/schema.ts'
 import { checkErrorCode, REQUEST_TIMEOUT_MS } from '../load/client.ts'
 import type { Route } from '../load/job.ts'
 import type { Target } from './target.ts'
@@ -64,13 +65,21 @@ export async function primeTopic(admin: Admin, topic: BenchTopic, records: Buffe
   for (const { id, partitions } of topic.leaders) {
     for (let from = 0; from < partitions.length; from += size) {
       const partitionData = partitions.slice(from, from + size).map((index) => ({ index, records }))
-      const topicData = [{ name: topic.name, partitionData }]
-      const request = { transactionalId: null, acks: -1, timeoutMs: REQUEST_TIMEOUT_MS, topicData }
-      const { body } = await admin.request(produceApi, request, id, BY_TOPIC_NAME)
-      for (const { errorCode } of body.responses.flatMap((each) => each.partitionResponses)) {
-        checkErrorCode('Produce', errorCode)
-      }
+      await produce(admin, id, [{ name: topic.name, partitionData }])
     }
+  }
+}
+
+/** Sends one request with acks=all. Throws `KafkaError` if any partition rejects it. */
+export async function produce(
+  admin: Admin,
+  broker: number,
+  topicData: Input<ProduceRequest>['topicData'],
+): Promise<void> {
+  const request = { acks: -1, timeoutMs: REQUEST_TIMEOUT_MS, topicData }
+  const { body } = await admin.request(produceApi, request, broker, BY_TOPIC_NAME)
+  for (const { errorCode } of body.responses.flatMap((each) => each.partitionResponses)) {
+    checkErrorCode('Produce', errorCode)
   }
 }
 

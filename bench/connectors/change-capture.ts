@@ -1,9 +1,10 @@
 import { setTimeout as pause } from 'node:timers/promises'
 import type { ConnectWorker } from '../../fixture/launch/process/connect-worker.ts'
 import { median, rounded, type Figures } from '../support/figures.ts'
-import { adminOf, endOffsets } from '../support/measured-server.ts'
+import { adminOf } from '../support/measured-server.ts'
 import { callWorker, putConnector } from '../support/measured-worker.ts'
 import { showProgress } from '../support/progress.ts'
+import { endOffsets } from '../cluster/bench-topic.ts'
 import { TRANSACTION_ROWS, type CapturedDatabase } from './captured-databases.ts'
 import { MEMORY_ROWS, watchRun, type ConnectorBench, type RunFigures } from './connector-bench.ts'
 
@@ -65,11 +66,9 @@ async function capture(
   const topics = [table, name].map((each) => `${name}.shop.${each}`)
   await using admin = adminOf(cluster)
   await admin.createTopics(topics.map((name) => ({ name, partitions: 1, replicationFactor: 1 })))
+  const endOf = async (index: number) => (await endOffsets(admin, topics[index]!, 1))[0]!
   const watch = (index: number, count: number): Promise<RunFigures> =>
-    watchRun(worker, name, count, async () => {
-      const [end = 0] = await endOffsets(admin, [{ name: topics[index] ?? '', partitions: 1 }])
-      return end - index * TRANSACTION_ROWS
-    })
+    watchRun(worker, name, count, async () => (await endOf(index)) - index * TRANSACTION_ROWS)
   await database.createTable(name)
   await putConnector(
     worker,
@@ -79,10 +78,7 @@ async function capture(
   const snapshot = await watch(0, rows)
   // A streamed record makes sure that the stored offset is past the snapshot.
   await database.insert(name, 0)
-  while (
-    (await endOffsets(admin, [{ name: topics[1] ?? '', partitions: 1 }]))[0] !== TRANSACTION_ROWS
-  )
-    await pause(50)
+  while ((await endOf(1)) !== TRANSACTION_ROWS) await pause(50)
   await callWorker(worker, 'PUT', `connectors/${name}/stop`)
   while (!(await callWorker(worker, 'GET', `connectors/${name}/status`)).includes('"tasks":[]'))
     await pause(50)

@@ -5,14 +5,13 @@ import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import type * as Kafkette from '../../fixture/index.ts'
 import { memoryMiB } from './settled-memory.ts'
+import type { Figures } from './figures.ts'
 
 /** Elapsed and CPU time. */
 export interface Cost {
   readonly ms: number
   readonly cpuMs: number
 }
-
-export type Figures = Readonly<Record<string, number>>
 
 /** The entry point has no `require` condition in release 0.1.0. */
 interface Manifest {
