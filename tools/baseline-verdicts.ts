@@ -5,7 +5,7 @@
 //   node tools/baseline-verdicts.ts [REPORT.json...]
 import { readBaseline } from '../bench/baseline/baseline-file.ts'
 import { compareReports, DEFAULT_THRESHOLDS } from '../bench/baseline/compare.ts'
-import { simulateVerdicts } from '../bench/baseline/simulate.ts'
+import { simulateVerdicts } from './simulated-verdicts.ts'
 import type { Report } from '../bench/report/report.ts'
 
 const TRIALS = 10_000

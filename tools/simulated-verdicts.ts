@@ -1,6 +1,6 @@
-import { SimRandom } from '../../src/sim/sim-random.ts'
-import { caseResult, type Comparison } from '../report/report.ts'
-import { compareReports, DEFAULT_THRESHOLDS } from './compare.ts'
+import { SimRandom } from '../src/sim/sim-random.ts'
+import { caseResult, type Comparison } from '../bench/report/report.ts'
+import { compareReports, DEFAULT_THRESHOLDS } from '../bench/baseline/compare.ts'
 
 const STEPS = 2 ** 30
 
