@@ -434,7 +434,6 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
     'broker/index.ts',
     ...DASHBOARD,
     'scenarios/simulator',
-    'scenarios/sandbox/sandbox-process.ts',
     'fixture',
     'fixture/launch',
   ],

@@ -6,7 +6,6 @@ import { NodeClock } from '../../../src/real/node-clock.ts'
 import { NodeNetwork } from '../../../src/real/node-network.ts'
 import { ScopedPorts } from '../../../src/real/scoped-ports.ts'
 import type { Random } from '../../../src/ports/random.ts'
-import { SandboxProcess, type Boundary } from '../../sandbox/sandbox-process.ts'
 
 /**
  * The host of one workload client, with real time and sockets in this process. A crash drops all
@@ -18,7 +17,7 @@ export class ClientHost {
   readonly #onEvent: (event: NodeEvent) => void
   readonly #disk = new MemoryDisk()
   readonly #store = new MemoryStore()
-  readonly #gate = new Gate()
+  #isPaused = false
   #scope: ScopedPorts | null = null
   #incarnation = 0
 
@@ -33,7 +32,7 @@ export class ClientHost {
   }
 
   get isPaused(): boolean {
-    return this.#gate.isClosed
+    return this.#isPaused
   }
 
   /** Starts a new incarnation, crashing the previous one. */
@@ -53,53 +52,24 @@ export class ClientHost {
         },
       },
     })
-    return new SandboxProcess(this.#scope.ports, this.#gate).ports
+    return this.#scope.ports
   }
 
   crash(): void {
-    this.#gate.drop()
+    this.#isPaused = false
     this.#scope?.kill()
     this.#scope = null
   }
 
   pause(): void {
-    this.#gate.close()
+    this.#isPaused = true
+    this.#scope?.pause()
   }
 
-  resume(): void {
-    this.#gate.open()
-  }
-}
-
-/** Runs callbacks immediately while open, and queues them in order while closed. */
-class Gate implements Boundary {
-  isClosed = false
-  #waiting: (() => void)[] = []
-
-  enter(fn: () => void): void {
-    if (this.isClosed || this.#waiting.length > 0) this.#waiting.push(fn)
-    else fn()
-  }
-
-  leave<T>(fn: () => T): T {
-    return fn()
-  }
-
-  close(): void {
-    this.isClosed = true
-  }
-
-  open(): void {
-    this.isClosed = false
-    while (!this.isClosed) {
-      const fn = this.#waiting.shift()
-      if (fn === undefined) return
-      fn()
-    }
-  }
-
-  drop(): void {
-    this.isClosed = false
-    this.#waiting = []
+  async resume(): Promise<void> {
+    this.#isPaused = false
+    await this.#scope?.resume()
+    // Another pause may have begun in the meantime.
+    if (this.#isPaused) this.pause()
   }
 }

@@ -211,7 +211,7 @@ export class ProcessBackend implements Backend {
       this.#supervisor.start(node)
     }
     for (const client of this.#clients.values()) {
-      client.resume()
+      void client.resume()
       if (!client.isUp) this.#startClient(client.name)
     }
     this.#healedMs = performance.now()

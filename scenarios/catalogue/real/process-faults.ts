@@ -51,7 +51,7 @@ function injectOnClient(client: ClientHost, fault: Fault, context: FaultContext)
     case 'client-pause':
       if (!client.isUp || client.isPaused) return null
       client.pause()
-      return () => client.resume()
+      return () => void client.resume()
     default:
       return injectOnLinks(client.name, fault, context)
   }

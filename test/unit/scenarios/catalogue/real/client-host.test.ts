@@ -21,7 +21,7 @@ describe('ClientHost', () => {
     })
     expect(seen).toEqual([])
     clock.cancel(cancelled)
-    client.resume()
+    await client.resume()
     expect(seen).toEqual(['a', 'c'])
   })
 
