@@ -4,7 +4,6 @@ import { createTopicsApi } from '../../../src/wire/messages/19-create-topics.ts'
 import { deleteTopicsApi } from '../../../src/wire/messages/20-delete-topics.ts'
 import type { AdminOperation } from '../history/operation.ts'
 import type { AdminPlan } from '../plan/workload-plan.ts'
-import type { Actor } from '../run/backend.ts'
 import { ClientLink } from './client-link.ts'
 import {
   beginOperation,
@@ -13,24 +12,14 @@ import {
   outcomeOf,
   type EndOperation,
 } from './outcome.ts'
-import {
-  createActor,
-  jitter,
-  type Incarnation,
-  type IncarnationContext,
-  type WorkloadContext,
-} from './workload-actor.ts'
+import { jitter, type Incarnation, type IncarnationContext } from './workload-actor.ts'
 
 const REQUEST_TIMEOUT_MS = 2000
 /** Limits the number of live topics, because each one adds load on every broker. */
 const TOPICS_MAX = 4
 const PARTITIONS_MAX = 3
 
-export function createAdminActor(plan: AdminPlan, context: WorkloadContext): Actor {
-  return createActor(plan, context, AdminIncarnation)
-}
-
-class AdminIncarnation implements Incarnation {
+export class AdminIncarnation implements Incarnation {
   readonly #plan: AdminPlan
   readonly #context: IncarnationContext
   readonly #link: ClientLink

@@ -2,19 +2,19 @@ import { ConfigError } from '../../../src/base/errors.ts'
 import { usesKafkajs } from '../plan/client-names.ts'
 import type { KafkajsProgramPlan, WorkloadPlan } from '../plan/workload-plan.ts'
 import type { Actor } from '../run/backend.ts'
-import { createAdminActor } from './admin-actor.ts'
+import { AdminIncarnation } from './admin-actor.ts'
 import { createConnectActor } from './connect/connect-actor.ts'
 import { createConnectGroupActors } from './connect/connect-group-actor.ts'
-import { createCopierActor } from './transactions/copier-actor.ts'
+import { CopierIncarnation } from './transactions/copier-actor.ts'
 import { createGroupActors } from './group/group-actor.ts'
 import { createLagWatcherActor } from './group/lag-watcher-actor.ts'
 import { createOffsetResetActor } from './group/offset-reset-actor.ts'
-import { createOffsetsWatcherActor } from './consumer/offsets-watcher-actor.ts'
+import { OffsetsWatcherIncarnation } from './consumer/offsets-watcher-actor.ts'
 import { createProducerActor } from './producer/producer-actor.ts'
-import { createReaderActor } from './consumer/reader-actor.ts'
+import { ReaderIncarnation } from './consumer/reader-actor.ts'
 import { createShareGroupActors } from './group/share-group-actor.ts'
 import { createTransactionalActor } from './transactions/transactional-actor.ts'
-import type { WorkloadContext } from './workload-actor.ts'
+import { createActor, type WorkloadContext } from './workload-actor.ts'
 
 export interface CreateActorsContext extends WorkloadContext {
   /** Injected because the kafkajs sandbox is not part of the core. */
@@ -35,9 +35,9 @@ export function createActors(plan: WorkloadPlan, context: CreateActorsContext): 
     case 'producer':
       return [createProducerActor(plan, context)]
     case 'reader':
-      return [createReaderActor(plan, context)]
+      return [createActor(plan, context, ReaderIncarnation)]
     case 'offsets-watcher':
-      return [createOffsetsWatcherActor(plan, context)]
+      return [createActor(plan, context, OffsetsWatcherIncarnation)]
     case 'group':
       return createGroupActors(plan, context)
     case 'share-group':
@@ -47,7 +47,7 @@ export function createActors(plan: WorkloadPlan, context: CreateActorsContext): 
     case 'offset-reset':
       return [createOffsetResetActor(plan, context)]
     case 'admin':
-      return [createAdminActor(plan, context)]
+      return [createActor(plan, context, AdminIncarnation)]
     case 'connect':
       return [createConnectActor(plan, context)]
     case 'connect-group':
@@ -55,6 +55,6 @@ export function createActors(plan: WorkloadPlan, context: CreateActorsContext): 
     case 'transactional':
       return [createTransactionalActor(plan, context)]
     case 'copier':
-      return [createCopierActor(plan, context)]
+      return [createActor(plan, context, CopierIncarnation)]
   }
 }

@@ -14,7 +14,6 @@ import {
   NUMBERED_SOURCE_CLASS,
   numberedSourcePlugin,
 } from './connect-plugins.ts'
-import { GroupProgress } from './group-progress.ts'
 import { StoredOffsets } from './stored-offsets.ts'
 import { topicEnds } from '../consumer/topic-ends.ts'
 import { bootstrapServers } from '../client-link.ts'
@@ -45,7 +44,7 @@ const FLUSH_MS = 500
  * down. If a task fails, the worker is restarted, as an operator would do.
  */
 export function createConnectActor(plan: ConnectPlan, context: WorkloadContext): Actor {
-  const progress = new GroupProgress(`connect-${plan.name}-sink`, plan.topic)
+  const progress = new Map<number, number>()
   return new WorkloadActor(
     plan.name,
     context,
@@ -56,7 +55,8 @@ export function createConnectActor(plan: ConnectPlan, context: WorkloadContext):
 class ConnectIncarnation implements Incarnation {
   readonly #plan: ConnectPlan
   readonly #context: IncarnationContext
-  readonly #progress: GroupProgress
+  /** The sink's highest position in each partition, in any incarnation. */
+  readonly #progress: Map<number, number>
   #worker: StandaloneWorker | null = null
   #isStopped = false
   #isOver = false
@@ -66,7 +66,7 @@ class ConnectIncarnation implements Incarnation {
   /** The last known reason for waiting. */
   #problem: string | null = null
 
-  constructor(plan: ConnectPlan, context: IncarnationContext, progress: GroupProgress) {
+  constructor(plan: ConnectPlan, context: IncarnationContext, progress: Map<number, number>) {
     this.#plan = plan
     this.#context = context
     this.#progress = progress
@@ -94,14 +94,21 @@ class ConnectIncarnation implements Incarnation {
     this.#isOver = true
   }
 
-  #lagBehind(ends: ReadonlyMap<string, number>): string | null {
+  #lagBehind(ends: ReadonlyMap<number, number>): string | null {
     if (this.#worker === null) {
       const why = this.#problem === null ? '' : `: ${this.#problem}`
       return `connect ${this.#context.process} has not started${why}`
     }
     const idle = partsOf(this.#worker).find(({ state }) => state !== 'RUNNING')
     if (idle !== undefined) return `${idle.name} is ${idle.state}: ${idle.reason}`
-    return this.#progress.lagBehind(ends)
+
+    const { name, topic } = this.#plan
+    for (const [partition, end] of ends) {
+      const position = this.#progress.get(partition) ?? 0
+      if (position < end)
+        return `group connect-${name}-sink is at ${position} of ${end} of ${topic}-${partition}`
+    }
+    return null
   }
 
   /** After a crash this incarnation's clock stops, so the loop never resumes. */
@@ -178,7 +185,8 @@ class ConnectIncarnation implements Incarnation {
         collectingSinkPlugin(({ originalPartition, offset }, line) => {
           if (this.#isAbandoned) return
           if (line !== null) this.#note({ op: 'line-sunk', ...line })
-          this.#progress.processed(originalPartition, offset + 1)
+          const before = this.#progress.get(originalPartition) ?? 0
+          this.#progress.set(originalPartition, Math.max(before, offset + 1))
         }),
       ],
       offsets: new StoredOffsets(this.#context.ports.store, ({ partition, offset }) => {

@@ -1,26 +1,12 @@
 import type { OffsetsWatcherPlan } from '../../plan/workload-plan.ts'
-import type { Actor } from '../../run/backend.ts'
 import { ClientLink } from '../client-link.ts'
 import { queryOffset } from './offset-query.ts'
 import { READ_TIMEOUT_MS } from './reader-actor.ts'
-import {
-  createActor,
-  jitter,
-  type Incarnation,
-  type IncarnationContext,
-  type WorkloadContext,
-} from '../workload-actor.ts'
+import { jitter, type Incarnation, type IncarnationContext } from '../workload-actor.ts'
 
 const EARLIEST_EVERY = 5
 
-export function createOffsetsWatcherActor(
-  plan: OffsetsWatcherPlan,
-  context: WorkloadContext,
-): Actor {
-  return createActor(plan, context, OffsetsWatcherIncarnation)
-}
-
-class OffsetsWatcherIncarnation implements Incarnation {
+export class OffsetsWatcherIncarnation implements Incarnation {
   readonly #plan: OffsetsWatcherPlan
   readonly #context: IncarnationContext
   readonly #link: ClientLink

@@ -1,22 +1,12 @@
 import type { ReaderPlan } from '../../plan/workload-plan.ts'
-import type { Actor } from '../../run/backend.ts'
 import { ClientLink } from '../client-link.ts'
 import { PartitionFetcher } from './partition-fetcher.ts'
-import {
-  createActor,
-  type Incarnation,
-  type IncarnationContext,
-  type WorkloadContext,
-} from '../workload-actor.ts'
+import { type Incarnation, type IncarnationContext } from '../workload-actor.ts'
 
 export const READ_TIMEOUT_MS = 2000
 
 /** Consumes partitions without a group. Each incarnation starts from the beginning. */
-export function createReaderActor(plan: ReaderPlan, context: WorkloadContext): Actor {
-  return createActor(plan, context, ReaderIncarnation)
-}
-
-class ReaderIncarnation implements Incarnation {
+export class ReaderIncarnation implements Incarnation {
   readonly #context: IncarnationContext
   readonly #link: ClientLink
   readonly #fetcher: PartitionFetcher

@@ -3,27 +3,15 @@ import { GroupOffsets } from '../../../../src/client/consumer/group-offsets.ts'
 import { Coordinator, CoordinatorType } from '../../../../src/client/network/coordinator.ts'
 import type { ReadRecord } from '../../history/operation.ts'
 import type { CopierPlan } from '../../plan/workload-plan.ts'
-import type { Actor } from '../../run/backend.ts'
 import { ClientLink } from '../client-link.ts'
 import { CommittedOffsets } from '../group/committed-offsets.ts'
 import { PartitionFetcher } from '../consumer/partition-fetcher.ts'
 import { TransactionalSession, type Ending } from './transactional-session.ts'
-import {
-  createActor,
-  jitter,
-  type Incarnation,
-  type IncarnationContext,
-  type WorkloadContext,
-} from '../workload-actor.ts'
+import { jitter, type Incarnation, type IncarnationContext } from '../workload-actor.ts'
 
 const RETRY_MS = 100
 const FETCH_EVERY_MS = 50
 const MOST_RECORDS = 200
-
-/** Copies one topic to another, committing the consumed offsets in the same transaction. */
-export function createCopierActor(plan: CopierPlan, context: WorkloadContext): Actor {
-  return createActor(plan, context, CopierIncarnation)
-}
 
 interface Waiting {
   readonly records: ReadRecord[]
@@ -32,9 +20,10 @@ interface Waiting {
 }
 
 /**
+ * Copies one topic to another, committing the consumed offsets in the same transaction.
  * Resumes from the committed offsets after any failure. After `stop`, it drains the input topic.
  */
-class CopierIncarnation implements Incarnation {
+export class CopierIncarnation implements Incarnation {
   readonly #plan: CopierPlan
   readonly #context: IncarnationContext
   readonly #link: ClientLink

@@ -5,14 +5,19 @@ import type {
   KafkajsPlan,
   WorkloadPlan,
 } from '../../../../../scenarios/simulator/plan/workload-plan.ts'
-import { createAdminActor } from '../../../../../scenarios/simulator/workload/admin-actor.ts'
+import { AdminIncarnation } from '../../../../../scenarios/simulator/workload/admin-actor.ts'
 import { createActors } from '../../../../../scenarios/simulator/workload/create-actors.ts'
+import { createActor } from '../../../../../scenarios/simulator/workload/workload-actor.ts'
 import { ChaosWorld, historyProblems } from '../../../../support/simulator/chaos-world.ts'
 
 describe('admin actor', () => {
   it('creates and deletes topics, and completes every operation', () => {
     const world = new ChaosWorld()
-    const admin = createAdminActor({ kind: 'admin', name: 'a', everyMs: 100 }, world.context)
+    const admin = createActor(
+      { kind: 'admin', name: 'a', everyMs: 100 },
+      world.context,
+      AdminIncarnation,
+    )
     world.start(admin)
     world.cluster.world.runFor(4000)
     world.cluster.crash(world.cluster.controllerId)
@@ -30,7 +35,11 @@ describe('admin actor', () => {
 
   it('records unknown outcomes as info when all brokers are down', () => {
     const world = new ChaosWorld()
-    const admin = createAdminActor({ kind: 'admin', name: 'a', everyMs: 50 }, world.context)
+    const admin = createActor(
+      { kind: 'admin', name: 'a', everyMs: 50 },
+      world.context,
+      AdminIncarnation,
+    )
     world.start(admin)
     for (const id of world.cluster.ids) world.cluster.crash(id)
     world.cluster.world.runFor(3000)

@@ -5,8 +5,11 @@ import { History } from '../../../../../scenarios/simulator/history/history.ts'
 import type { SendOperation } from '../../../../../scenarios/simulator/history/operation.ts'
 import type { ProducerPlan } from '../../../../../scenarios/simulator/plan/workload-plan.ts'
 import { createProducerActor } from '../../../../../scenarios/simulator/workload/producer/producer-actor.ts'
-import { createReaderActor } from '../../../../../scenarios/simulator/workload/consumer/reader-actor.ts'
-import type { WorkloadContext } from '../../../../../scenarios/simulator/workload/workload-actor.ts'
+import { ReaderIncarnation } from '../../../../../scenarios/simulator/workload/consumer/reader-actor.ts'
+import {
+  createActor,
+  type WorkloadContext,
+} from '../../../../../scenarios/simulator/workload/workload-actor.ts'
 import { ErrorCode } from '../../../../../src/wire/error-codes.ts'
 import {
   produceApi,
@@ -216,7 +219,7 @@ describe('a reader', () => {
     const { batches } = script.cluster.partition('t', 0)
     const good = Buffer.from(batches[1]!)
     batches[1]![batches[1]!.length - 2]! ^= 1
-    const reader = createReaderActor(
+    const reader = createActor(
       {
         kind: 'reader',
         name: 'r',
@@ -226,6 +229,7 @@ describe('a reader', () => {
         everyMs: 20,
       },
       script.context,
+      ReaderIncarnation,
     )
     const { world } = script.cluster
     reader.start(world.node('r').ports)

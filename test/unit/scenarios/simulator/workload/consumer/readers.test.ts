@@ -6,10 +6,11 @@ import type {
   ReaderPlan,
 } from '../../../../../../scenarios/simulator/plan/workload-plan.ts'
 import { FinalReader } from '../../../../../../scenarios/simulator/workload/consumer/final-reader.ts'
-import { createOffsetsWatcherActor } from '../../../../../../scenarios/simulator/workload/consumer/offsets-watcher-actor.ts'
+import { OffsetsWatcherIncarnation } from '../../../../../../scenarios/simulator/workload/consumer/offsets-watcher-actor.ts'
 import { createProducerActor } from '../../../../../../scenarios/simulator/workload/producer/producer-actor.ts'
-import { createReaderActor } from '../../../../../../scenarios/simulator/workload/consumer/reader-actor.ts'
+import { ReaderIncarnation } from '../../../../../../scenarios/simulator/workload/consumer/reader-actor.ts'
 import { VerificationProduce } from '../../../../../../scenarios/simulator/workload/producer/verification-produce.ts'
+import { createActor } from '../../../../../../scenarios/simulator/workload/workload-actor.ts'
 import { ChaosWorld, historyProblems } from '../../../../../support/simulator/chaos-world.ts'
 import { itSampled, LONG } from '../../../../../support/tiers/long-tests.ts'
 
@@ -66,7 +67,7 @@ describe('reader actor', () => {
     (isolation) => {
       const world = createWorld()
       const producer = createProducerActor(PRODUCER, world.context)
-      const reader = createReaderActor({ ...READER, isolation }, world.context)
+      const reader = createActor({ ...READER, isolation }, world.context, ReaderIncarnation)
       world.start(producer)
       world.start(reader)
       world.cluster.world.runFor(2000)
@@ -97,7 +98,7 @@ describe('reader actor', () => {
   it('starts a new assignment at offset 0 after a restart', () => {
     const world = createWorld()
     const producer = createProducerActor(PRODUCER, world.context)
-    const reader = createReaderActor(READER, world.context)
+    const reader = createActor(READER, world.context, ReaderIncarnation)
     world.start(producer)
     world.start(reader)
     world.cluster.world.runFor(1000)
@@ -128,7 +129,7 @@ describe('reader actor', () => {
     world.start(producer)
     world.cluster.world.runFor(4000)
     expect(world.stop(producer)).toBeNull()
-    const reader = createReaderActor(READER, world.context)
+    const reader = createActor(READER, world.context, ReaderIncarnation)
     world.start(reader)
     world.cluster.world.runFor(3000)
     expect(world.stop(reader)).toBeNull()
@@ -146,7 +147,7 @@ describe('offsets watcher', () => {
     const world = createWorld(2)
     const producer = createProducerActor(PRODUCER, world.context)
     const plan = { kind: 'offsets-watcher', name: 'w', topic: 't', partitions: [0, 1], everyMs: 40 }
-    const watcher = createOffsetsWatcherActor(plan as never, world.context)
+    const watcher = createActor(plan as never, world.context, OffsetsWatcherIncarnation)
     world.start(producer)
     world.start(watcher)
     world.cluster.world.runFor(1500)
