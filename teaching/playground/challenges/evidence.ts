@@ -11,7 +11,7 @@ import type { SimBackend } from '../../../scenarios/simulator/cluster/sim-backen
 import { History } from '../../../scenarios/simulator/history/history.ts'
 import type { PollOperation } from '../../../scenarios/simulator/history/operation.ts'
 import { invariantLabel } from '../../../scenarios/simulator/invariants.ts'
-import type { GroupPlan } from '../../../scenarios/simulator/plan/workload-plan.ts'
+import { group as groupPlan } from '../../../scenarios/catalogue/lib/plan-builders.ts'
 import { idOf, recordName } from '../sandbox/record-id.ts'
 
 export interface AcknowledgedRecord extends PlacedRecord {
@@ -78,7 +78,9 @@ export function readLogs({ cluster }: SimBackend, topic: string): Evidence['logs
  */
 export function violationOf(rule: HistoryRule, evidence: Evidence): string | null {
   const { backend, topic, delivered } = evidence
-  const workload = [...delivered.keys()].map((group) => groupPlan(group, topic))
+  const workload = [...delivered.keys()].map((name) =>
+    groupPlan({ name, groupId: name, topic, members: 1 }),
+  )
   const index = new HistoryIndex({
     plan: { ...backend.plan, workload },
     entries: historyOf(evidence).entries,
@@ -124,21 +126,4 @@ function pollOf(
   const records = placed.map(({ offset, id }) => ({ offset, value: recordName(id), key: null }))
   const isolation = 'read_uncommitted'
   return { op: 'poll', topic, partition, position: 0, isolation, isFirst: true, purpose, records }
-}
-
-function groupPlan(group: string, topic: string): GroupPlan {
-  return {
-    kind: 'group',
-    name: group,
-    groupId: group,
-    topic,
-    commit: 'after-processing',
-    // The rule reads none of the rest.
-    members: 1,
-    assignor: 'range',
-    commitEveryMs: 1,
-    sessionTimeoutMs: 1,
-    isStatic: false,
-    churnEveryMs: 0,
-  }
 }
