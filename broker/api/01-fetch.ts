@@ -324,7 +324,7 @@ function countFetched(
   let index = 0
   for (const result of results) {
     const fetchOffset = requested[index]?.entry.fetchOffset ?? 0
-    if (result.error === ErrorCode.NONE) counter.onFetched(clientId ?? '', result, fetchOffset)
+    if (result.error === ErrorCode.NONE) counter.onFetched?.(clientId ?? '', result, fetchOffset)
     index += 1
   }
 }

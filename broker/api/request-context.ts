@@ -152,7 +152,7 @@ export interface RequestContext {
 export interface RecordCounter {
   onAppended(clientId: string, request: ProduceRequest, results: readonly AppendResult[]): void
   /** Called for each partition that a consumer has read without an error. */
-  onFetched(
+  onFetched?(
     clientId: string,
     result: { readonly topic: string; readonly partition: number; readonly records: Buffer },
     fetchOffset: number,

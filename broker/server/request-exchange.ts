@@ -48,7 +48,7 @@ export interface RequestInterceptor {
 /** Counts requests without delaying them, so that Produce requests can still be pipelined. */
 export interface RequestCounter extends RecordCounter {
   /** Sees the response as the client will, after any interceptor has changed it. */
-  onResponse(exchange: RequestExchange, response: object, hasErrors: boolean): void
+  onResponse?(exchange: RequestExchange, response: object, hasErrors: boolean): void
 }
 
 /** A request of which some topics or partitions fail. */
@@ -191,6 +191,19 @@ export class RequestExchange {
         throw error
       }
     })
+  }
+
+  /** A copy of this Produce request that outlives its frame, and that the handler does not modify. */
+  copyProduce(): RequestExchange {
+    const request = this.request as RequestOf<'Produce'>
+    const topicData = request.topicData.map((topic) => ({
+      ...topic,
+      partitionData: topic.partitionData.map(({ index, records }) => ({
+        index,
+        records: records && Buffer.from(records),
+      })),
+    }))
+    return new RequestExchange(this.#handler, this.#context, { ...request, topicData })
   }
 
   /** Null if this API has no error code per topic or partition. The first matching error wins. */

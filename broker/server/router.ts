@@ -138,7 +138,7 @@ export class Router implements FrameRoute {
         outcome = this.#encode(handler, apiVersion, correlationId, response)
       const sent = typeof outcome === 'string' ? null : response
       const hasErrors = this.#services.requestStats.count(handler.api, apiVersion, request, sent)
-      if (sent !== null) exchange.counter?.onResponse(exchange, sent as object, hasErrors)
+      if (sent !== null) exchange.counter?.onResponse?.(exchange, sent as object, hasErrors)
       if (sent !== null) audit?.onResponse(origin, exchange, sent)
       emitRequestOutcome(exchange, context, outcome === 'close' ? outcome : response)
       done(outcome)
