@@ -4,6 +4,7 @@ import {
   type EndpointDescription,
 } from '../../src/client/index.ts'
 import { argumentToolCommand, connectionOf, runArgumentTool, textOf } from '../argument-tool.ts'
+import { table, widthOf } from '../columns.ts'
 import { readProperties } from '../command-config.ts'
 import type { ToolCommand, ToolIo } from '../kafka-tool.ts'
 import type {
@@ -133,45 +134,23 @@ async function unregister(admin: Admin, id: number, io: ToolIo): Promise<void> {
   }
 }
 
-const COLUMN = 10
-const LAST_COLUMN = 15
-
 /** The output of `list-endpoints`. Controllers are never fenced, so they have no STATE column. */
 export function endpointTable(
   endpoints: readonly EndpointDescription[],
   isController: boolean,
 ): readonly string[] {
-  const widest = (texts: readonly string[], otherwise: number): number =>
-    texts.length === 0 ? otherwise : Math.max(...texts.map(({ length }) => length))
-  const hostWidth = widest(
-    endpoints.map(({ host }) => host),
-    100,
-  )
-  const rackWidth = widest(
-    endpoints.flatMap(({ rack }) => rack ?? []),
-    COLUMN,
-  )
-  const line = (
-    id: string,
-    host: string,
-    port: string,
-    rack: string,
-    state: string,
-    type: string,
-  ): string =>
-    [
-      id.padEnd(COLUMN),
-      host.padEnd(hostWidth),
-      port.padEnd(COLUMN),
-      rack.padEnd(rackWidth),
-      ...(isController ? [] : [state.padEnd(COLUMN)]),
-      type.padEnd(LAST_COLUMN),
-    ].join(' ')
-  const type = isController ? 'controller' : 'broker'
-  return [
-    line('ID', 'HOST', 'PORT', 'RACK', 'STATE', 'ENDPOINT_TYPE'),
-    ...endpoints.map(({ id, host, port, rack, isFenced }) =>
-      line(`${id}`, host, `${port}`, rack ?? 'null', isFenced ? 'fenced' : 'unfenced', type),
-    ),
-  ]
+  const hasRacks = endpoints.some(({ rack }) => rack !== null)
+  const racks = endpoints.map(({ rack }) => rack ?? '')
+  return table(endpoints, [
+    { title: 'ID', width: 10, cell: ({ id }) => id },
+    { title: 'HOST', minWidth: endpoints.length === 0 ? 100 : 0, cell: ({ host }) => host },
+    { title: 'PORT', width: 10, cell: ({ port }) => port },
+    { title: 'RACK', width: hasRacks ? widthOf(0, racks) : 10, cell: ({ rack }) => rack ?? 'null' },
+    !isController && {
+      title: 'STATE',
+      width: 10,
+      cell: ({ isFenced }) => (isFenced ? 'fenced' : 'unfenced'),
+    },
+    { title: 'ENDPOINT_TYPE', width: 15, cell: () => (isController ? 'controller' : 'broker') },
+  ])
 }

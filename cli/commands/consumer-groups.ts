@@ -1,5 +1,4 @@
 import { re2Problem } from '../../src/base/patterns/re2.ts'
-import type { Admin } from '../../src/client/index.ts'
 import {
   checkConsumerGroupOptions,
   CONSUMER_GROUP_OPTIONS,
@@ -9,8 +8,15 @@ import { describeGroups } from '../consumer-groups/describe-groups.ts'
 import { listGroups } from '../consumer-groups/list-groups.ts'
 import { resetOffsets } from '../consumer-groups/reset-offsets.ts'
 import { groupAction } from '../groups/group-action.ts'
-import type { PlainTool, ToolIo } from '../kafka-tool.ts'
-import type { ParsedOptions } from '../options/option-parser.ts'
+import type { PlainTool } from '../kafka-tool.ts'
+
+const ACTIONS = {
+  list: listGroups,
+  describe: describeGroups,
+  delete: deleteGroups,
+  'reset-offsets': resetOffsets,
+  'delete-offsets': deleteOffsets,
+}
 
 export const consumerGroupsTool: PlainTool = {
   name: 'consumer-groups',
@@ -22,21 +28,10 @@ export const consumerGroupsTool: PlainTool = {
   run: async (options, io) => {
     checkConsumerGroupOptions(options, io)
     const pattern = options.value('validate-regex')
-    if (pattern === null) {
-      return groupAction('consumer', options, io, (admin) => act(admin, options, io))
-    }
+    if (pattern === null) return groupAction('consumer', options, io, ACTIONS)
     const problem = re2Problem(pattern)
     const verdict = problem === null ? 'valid' : `invalid: ${problem}`
     io.out(`The regular expression \`${pattern}\` is ${verdict}.`)
     return 0
   },
-}
-
-async function act(admin: Admin, options: ParsedOptions, io: ToolIo): Promise<number> {
-  if (options.has('list')) await listGroups(admin, options, io)
-  else if (options.has('describe')) await describeGroups(admin, options, io)
-  else if (options.has('delete')) await deleteGroups(admin, options, io)
-  else if (options.has('reset-offsets')) await resetOffsets(admin, options, io)
-  else await deleteOffsets(admin, options, io)
-  return 0
 }

@@ -1,8 +1,6 @@
-import type { Admin } from '../../src/client/index.ts'
 import { groupAction } from '../groups/group-action.ts'
-import { groupsOfType, listWithStates } from '../groups/find-groups.ts'
-import type { PlainTool, ToolIo } from '../kafka-tool.ts'
-import type { ParsedOptions } from '../options/option-parser.ts'
+import { listWithStates } from '../groups/find-groups.ts'
+import type { PlainTool } from '../kafka-tool.ts'
 import {
   deleteStreamsGroups,
   deleteStreamsOffsets,
@@ -15,6 +13,13 @@ import {
 } from '../streams-groups/streams-group-options.ts'
 
 const STATES = ['Assigning', 'Dead', 'Empty', 'NotReady', 'Reconciling', 'Stable']
+const ACTIONS = {
+  list: listWithStates('streams', STATES),
+  describe: describeStreamsGroups,
+  delete: deleteStreamsGroups,
+  'reset-offsets': resetStreamsOffsets,
+  'delete-offsets': deleteStreamsOffsets,
+}
 
 export const streamsGroupsTool: PlainTool = {
   name: 'streams-groups',
@@ -23,18 +28,6 @@ export const streamsGroupsTool: PlainTool = {
   options: STREAMS_GROUP_OPTIONS,
   run: (options, io) => {
     checkStreamsGroupOptions(options)
-    return groupAction('streams', options, io, async (admin) => {
-      await act(admin, options, io)
-      return 0
-    })
+    return groupAction('streams', options, io, ACTIONS)
   },
-}
-
-function act(admin: Admin, options: ParsedOptions, io: ToolIo): Promise<void> {
-  if (options.has('list'))
-    return listWithStates(() => groupsOfType(admin, 'Streams'), STATES, options, io)
-  if (options.has('describe')) return describeStreamsGroups(admin, options, io)
-  if (options.has('reset-offsets')) return resetStreamsOffsets(admin, options, io)
-  if (options.has('delete')) return deleteStreamsGroups(admin, options, io)
-  return deleteStreamsOffsets(admin, options, io)
 }

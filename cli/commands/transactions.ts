@@ -1,4 +1,4 @@
-import { topicPartitionKey, type TopicPartition } from '../../src/base/topic-partition.ts'
+import { keyOf, topicPartitionKey, type TopicPartition } from '../../src/base/topic-partition.ts'
 import { messageOf } from '../../src/base/errors.ts'
 import type { Admin, Properties } from '../../src/client/index.ts'
 import { argumentToolCommand, connectionOf, runArgumentTool, textOf } from '../argument-tool.ts'
@@ -17,7 +17,8 @@ const DEFAULT_MAX_TIMEOUT_MINUTES = 15
 const MINUTE_MS = 60_000
 const NONE = 'None'
 
-type Action = (admin: Admin) => Promise<void>
+/** Returns the lines to print, if any. */
+type Action = (admin: Admin) => Promise<readonly string[] | void>
 
 export function transactionsCommand(): ToolCommand {
   const summary = 'Inspect transactions and abort hanging ones (kafka-transactions.sh).'
@@ -26,10 +27,9 @@ export function transactionsCommand(): ToolCommand {
 
 export function runTransactions(args: readonly string[], io: ToolIo): Promise<number> {
   const run = async (parsed: ParsedArguments): Promise<void> => {
-    const action = actionOf(parsed, (rows) => {
-      for (const line of tabTable(rows)) io.out(line)
-    })
-    await withAdmin(connectionOf(parsed, propertiesOf(parsed)), io, action)
+    const action = actionOf(parsed)
+    const lines = await withAdmin(connectionOf(parsed, propertiesOf(parsed)), io, action)
+    for (const line of lines ?? []) io.out(line)
   }
   return runArgumentTool(TRANSACTIONS_TOOL, args, io, run, 1)
 }
@@ -43,24 +43,22 @@ function propertiesOf({ values }: ParsedArguments): Properties {
   }
 }
 
-type Print = (rows: readonly (readonly string[])[]) => void
-
 /** Validates the arguments before connecting. Throws `ToolError`. */
-function actionOf(parsed: ParsedArguments, print: Print): Action {
+function actionOf(parsed: ParsedArguments): Action {
   const { command, values } = parsed
   switch (command) {
     case 'list':
-      return listAction(parsed, print)
+      return listAction(parsed)
     case 'describe':
-      return describeAction(textOf(values, 'transactional-id') ?? '', print)
+      return describeAction(textOf(values, 'transactional-id') ?? '')
     case 'describe-producers':
-      return producersAction(parsed, print)
+      return producersAction(parsed)
     case 'abort': {
       const spec = abortSpec(parsed)
       return (admin) => abortTransaction(admin, partitionOf(parsed), spec)
     }
     case 'find-hanging':
-      return hangingAction(parsed, print)
+      return hangingAction(parsed)
     default: {
       const transactionalId = textOf(values, 'transactionalId') ?? ''
       const failed = `Failed to force terminate transactionalId \`${transactionalId}\``
@@ -69,7 +67,7 @@ function actionOf(parsed: ParsedArguments, print: Print): Action {
   }
 }
 
-function listAction(parsed: ParsedArguments, print: Print): Action {
+function listAction(parsed: ParsedArguments): Action {
   const durationMs = numberOf(parsed, 'duration-filter') ?? -1
   const pattern = textOf(parsed.values, 'transactional-id-pattern')
   return async (admin) => {
@@ -78,19 +76,16 @@ function listAction(parsed: ParsedArguments, print: Print): Action {
       'Failed to list transactions',
       withCallName('listTransactions(api=METADATA)', response),
     )
-    print([
-      ['TransactionalId', 'Coordinator', 'ProducerId', 'TransactionState'],
-      ...listed.map(({ transactionalId, coordinator, producerId, state }) => [
-        transactionalId,
-        `${coordinator}`,
-        `${producerId}`,
-        state,
-      ]),
-    ])
+    return tabTable(listed, {
+      TransactionalId: ({ transactionalId }) => transactionalId,
+      Coordinator: ({ coordinator }) => coordinator,
+      ProducerId: ({ producerId }) => producerId,
+      TransactionState: ({ state }) => state,
+    })
   }
 }
 
-function describeAction(transactionalId: string, print: Print): Action {
+function describeAction(transactionalId: string): Action {
   return async (admin) => {
     const response = admin.transactions.describe(transactionalId)
     const described = await orFail(
@@ -104,39 +99,22 @@ function describeAction(transactionalId: string, print: Print): Action {
           : `DescribeTransactions request for transactionalId \`${transactionalId}\` failed ${why}`
       },
     )
-    const { startedMs } = described
-    print([
-      DESCRIPTION_TITLE,
-      [
-        `${described.coordinator}`,
-        transactionalId,
-        `${described.producerId}`,
-        `${described.producerEpoch}`,
-        described.state,
-        `${described.timeoutMs}`,
-        `${startedMs ?? NONE}`,
-        `${startedMs === null ? NONE : Date.now() - startedMs}`,
-        described.partitions
-          .map(({ topic, partition }) => topicPartitionKey(topic, partition))
-          .join(','),
-      ],
-    ])
+    const nowMs = Date.now()
+    return tabTable([described], {
+      CoordinatorId: ({ coordinator }) => coordinator,
+      TransactionalId: () => transactionalId,
+      ProducerId: ({ producerId }) => producerId,
+      ProducerEpoch: ({ producerEpoch }) => producerEpoch,
+      TransactionState: ({ state }) => state,
+      TransactionTimeoutMs: ({ timeoutMs }) => timeoutMs,
+      CurrentTransactionStartTimeMs: ({ startedMs }) => startedMs ?? NONE,
+      TransactionDurationMs: ({ startedMs }) => (startedMs === null ? NONE : nowMs - startedMs),
+      TopicPartitions: ({ partitions }) => partitions.map(keyOf).join(','),
+    })
   }
 }
 
-const DESCRIPTION_TITLE = [
-  'CoordinatorId',
-  'TransactionalId',
-  'ProducerId',
-  'ProducerEpoch',
-  'TransactionState',
-  'TransactionTimeoutMs',
-  'CurrentTransactionStartTimeMs',
-  'TransactionDurationMs',
-  'TopicPartitions',
-]
-
-function producersAction(parsed: ParsedArguments, print: Print): Action {
+function producersAction(parsed: ParsedArguments): Action {
   const partition = partitionOf(parsed)
   const key = topicPartitionKey(partition.topic, partition.partition)
   const broker = numberOf(parsed, 'broker-id')
@@ -151,30 +129,18 @@ function producersAction(parsed: ParsedArguments, print: Print): Action {
       withCallName('describeProducers(api=DESCRIBE_PRODUCERS)', response),
     )
     const producers = await orFail(failed, valueOf(outcomes.get(key)))
-    print([
-      PRODUCERS_TITLE,
-      ...producers.map((producer) => [
-        `${producer.producerId}`,
-        `${producer.producerEpoch}`,
-        `${producer.coordinatorEpoch}`,
-        `${producer.lastSequence}`,
-        `${producer.lastTimestampMs}`,
-        `${producer.openSince ?? NONE}`,
-      ]),
-    ])
+    return tabTable(producers, {
+      ProducerId: ({ producerId }) => producerId,
+      ProducerEpoch: ({ producerEpoch }) => producerEpoch,
+      LatestCoordinatorEpoch: ({ coordinatorEpoch }) => coordinatorEpoch,
+      LastSequence: ({ lastSequence }) => lastSequence,
+      LastTimestamp: ({ lastTimestampMs }) => lastTimestampMs,
+      CurrentTransactionStartOffset: ({ openSince }) => openSince ?? NONE,
+    })
   }
 }
 
-const PRODUCERS_TITLE = [
-  'ProducerId',
-  'ProducerEpoch',
-  'LatestCoordinatorEpoch',
-  'LastSequence',
-  'LastTimestamp',
-  'CurrentTransactionStartOffset',
-]
-
-function hangingAction(parsed: ParsedArguments, print: Print): Action {
+function hangingAction(parsed: ParsedArguments): Action {
   const topic = textOf(parsed.values, 'topic')
   const broker = numberOf(parsed, 'broker-id')
   const partition = numberOf(parsed, 'partition')
@@ -190,7 +156,7 @@ function hangingAction(parsed: ParsedArguments, print: Print): Action {
   const maxTimeoutMs = minutes * MINUTE_MS
   return async (admin) => {
     const search = { broker, topic, partition, maxTimeoutMs, nowMs: Date.now() }
-    print(await findHanging(admin, search))
+    return findHanging(admin, search)
   }
 }
 

@@ -1,15 +1,15 @@
 import { topicPartitionKey, type TopicPartition } from '../../src/base/topic-partition.ts'
 import { KafkaError, type Admin } from '../../src/client/index.ts'
-import { columns, widthOf } from '../columns.ts'
+import { table } from '../columns.ts'
+import { selectedGroupIds } from '../groups/find-groups.ts'
 import { printGroupError } from '../groups/group-action.ts'
-import { printDeletion } from '../groups/group-output.ts'
+import { printDeletion, printTable } from '../groups/group-output.ts'
 import type { ToolIo } from '../kafka-tool.ts'
 import { parseTopicArguments, type TopicArguments } from '../offsets/topic-arguments.ts'
 import type { ParsedOptions } from '../options/option-parser.ts'
 import { causeText, isFromCluster, withCallName } from '../tool-errors.ts'
-import { groupIds } from './describe-groups.ts'
 
-const GROUP_ERRORS = new Set([
+export const GROUP_ERRORS: ReadonlySet<string> = new Set([
   'INVALID_GROUP_ID',
   'GROUP_ID_NOT_FOUND',
   'GROUP_AUTHORIZATION_FAILED',
@@ -26,7 +26,7 @@ export async function deleteGroups(
   options: ParsedOptions,
   io: ToolIo,
 ): Promise<void> {
-  const ids = [...new Set(await groupIds(admin, options))]
+  const ids = await selectedGroupIds(admin, 'consumer', options)
   const call = 'deleteConsumerGroups(api=FIND_COORDINATOR)'
   const outcomes = await Promise.all(
     ids.map(async (id) => {
@@ -80,20 +80,14 @@ export async function deleteGroupOffsets(
     io,
   )
   const rows = [...outcomes.values()].sort((a, b) => (sortKey(a) < sortKey(b) ? -1 : 1))
-  const widths = [
-    widthOf(
-      15,
-      rows.map(({ topic }) => topic),
-    ),
-    10,
-    15,
-  ]
-  io.out('')
-  io.out(columns(widths, ['TOPIC', 'PARTITION', 'STATUS']))
-  for (const { topic, partition, error } of rows) {
-    const status = error === null ? 'Successful' : `Error: ${causeText(error)}`
-    io.out(columns(widths, [topic, partition < 0 ? null : partition, status]))
-  }
+  const statusOf = (error: Failure | null): string =>
+    error === null ? 'Successful' : `Error: ${causeText(error)}`
+  const lines = table(rows, [
+    { title: 'TOPIC', minWidth: 15, cell: ({ topic }) => topic },
+    { title: 'PARTITION', width: 10, cell: ({ partition }) => (partition < 0 ? null : partition) },
+    { title: 'STATUS', width: 15, cell: ({ error }) => statusOf(error) },
+  ])
+  printTable(lines, io)
 }
 
 function printGroupResult(groupId: string, error: Failure | null, io: ToolIo): void {

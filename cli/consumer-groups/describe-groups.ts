@@ -1,8 +1,9 @@
 import type { Admin, ConsumerGroupDescription } from '../../src/client/index.ts'
-import { columns, widthOf } from '../columns.ts'
-import { findGroups } from '../groups/find-groups.ts'
+import { table } from '../columns.ts'
+import { selectedGroupIds } from '../groups/find-groups.ts'
 import { printGroupError } from '../groups/group-action.ts'
-import { isConsumerGroup, stateName } from '../groups/group-names.ts'
+import { stateName } from '../groups/group-names.ts'
+import { groupColumn, printTable } from '../groups/group-output.ts'
 import type { ToolIo } from '../kafka-tool.ts'
 import type { ParsedOptions } from '../options/option-parser.ts'
 import { withCallName, ToolError } from '../tool-errors.ts'
@@ -21,33 +22,25 @@ export async function describeGroups(
   options: ParsedOptions,
   io: ToolIo,
 ): Promise<void> {
-  const ids = await groupIds(admin, options)
-  const groups = await Promise.all([...new Set(ids)].sort().map((id) => describeGroup(admin, id)))
+  const ids = await selectedGroupIds(admin, 'consumer', options)
+  const groups = await Promise.all(ids.toSorted().map((id) => describeGroup(admin, id)))
   const isVerbose = options.has('verbose')
-  const print = (lines: readonly string[]): void => {
-    for (const line of ['', ...lines]) io.out(line)
-  }
   if (options.has('members')) {
     for (const group of groups) {
       reportState(group, io)
-      print(memberTable(group, isVerbose))
+      printTable(memberTable(group, isVerbose), io)
     }
   } else if (options.has('state')) {
-    for (const group of groups) if (reportState(group, io)) print(stateTable(group, isVerbose))
+    for (const group of groups)
+      if (reportState(group, io)) printTable(stateTable(group, isVerbose), io)
   } else {
     const described = await Promise.all(groups.map((group) => offsetRows(admin, group)))
     groups.forEach((group, at) => {
       const rows = described[at] ?? []
       if (reportState(group, io) && rows.length > 0)
-        print(offsetTable(group.groupId, rows, isVerbose))
+        printTable(offsetTable(group.groupId, rows, isVerbose), io)
     })
   }
-}
-
-/** The groups named by `--group`, or all consumer groups with `--all-groups`. */
-export async function groupIds(admin: Admin, options: ParsedOptions): Promise<readonly string[]> {
-  if (!options.has('all-groups')) return options.values('group')
-  return (await findGroups(admin, isConsumerGroup)).map(({ groupId }) => groupId)
 }
 
 export function describeGroup(admin: Admin, groupId: string): Promise<ConsumerGroupDescription> {
@@ -73,26 +66,14 @@ function reportState({ groupId, state }: ConsumerGroupDescription, io: ToolIo): 
 function stateTable(group: ConsumerGroupDescription, isVerbose: boolean): readonly string[] {
   const { groupId, coordinator, epoch, assignmentEpoch, members } = group
   const address = `${coordinator.host}:${coordinator.port}  (${coordinator.id})`
-  const assignor = group.assignor === '' ? null : group.assignor
-  const epochs = isVerbose ? [epoch, assignmentEpoch] : []
-  const widths = [widthOf(15, [groupId]), widthOf(25, [address]), 20, 20]
-  if (isVerbose) widths.push(15, 25)
-  return [
-    columns(widths, [
-      'GROUP',
-      'COORDINATOR (ID)',
-      'ASSIGNMENT-STRATEGY',
-      'STATE',
-      ...(isVerbose ? ['GROUP-EPOCH', 'TARGET-ASSIGNMENT-EPOCH'] : []),
-      '#MEMBERS',
-    ]),
-    columns(widths, [
-      groupId,
-      address,
-      assignor,
-      stateName(group.state),
-      ...epochs,
-      members.length,
-    ]),
+  const shown = [
+    groupColumn(groupId),
+    { title: 'COORDINATOR (ID)', minWidth: 25, cell: () => address },
+    { title: 'ASSIGNMENT-STRATEGY', width: 20, cell: () => group.assignor || null },
+    { title: 'STATE', width: 20, cell: () => stateName(group.state) },
+    isVerbose && { title: 'GROUP-EPOCH', width: 15, cell: () => epoch },
+    isVerbose && { title: 'TARGET-ASSIGNMENT-EPOCH', width: 25, cell: () => assignmentEpoch },
+    { title: '#MEMBERS', cell: () => members.length },
   ]
+  return table([group], shown)
 }

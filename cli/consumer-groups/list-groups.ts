@@ -1,7 +1,7 @@
 import { UnsupportedVersionError, type Admin, type GroupListing } from '../../src/client/index.ts'
-import { columns, widthOf } from '../columns.ts'
+import { table, widthOf } from '../columns.ts'
 import { findGroups } from '../groups/find-groups.ts'
-import { isConsumerGroup, parseNames, stateName, typeName } from '../groups/group-names.ts'
+import { parseNames, stateName, typeName } from '../groups/group-names.ts'
 import type { ToolIo } from '../kafka-tool.ts'
 import type { ParsedOptions } from '../options/option-parser.ts'
 
@@ -15,42 +15,24 @@ const STATES = [
   'Stable',
 ]
 const TYPES = ['Consumer', 'Classic']
-const COLUMN = 20
-
-interface Column {
-  readonly title: string
-  readonly option: string
-  readonly textOf: (group: GroupListing) => string
-}
-
-const COLUMNS: readonly Column[] = [
-  { title: 'TYPE', option: 'type', textOf: ({ type }) => typeName(type) },
-  { title: 'STATE', option: 'state', textOf: ({ state }) => stateName(state) },
-]
 
 /** Prints only the group IDs, or a table if `--type` or `--state` is given. */
 export async function listGroups(admin: Admin, options: ParsedOptions, io: ToolIo): Promise<void> {
   const types = parseWanted(options, 'type')
   const states = parseWanted(options, 'state')
-  const groups = await findGroups(
-    admin,
+  const groups = (await findGroups(admin, 'consumer')).filter(
     (group) =>
-      isConsumerGroup(group) &&
       // A broker that reports no type has only classic groups.
       (types === null || types.has(typeName(group.type || 'classic'))) &&
       (states === null || states.has(stateOf(group))),
   )
-  const shown = COLUMNS.filter(({ option }) => options.has(option))
   const ids = groups.map(({ groupId }) => groupId)
-  if (shown.length === 0) {
-    for (const id of ids) io.out(id)
-    return
-  }
-  const widths = [widthOf(15, ids) + 10, ...shown.map(() => COLUMN)]
-  io.out(columns(widths, ['GROUP', ...shown.map(({ title }) => title)]))
-  for (const group of groups) {
-    io.out(columns(widths, [group.groupId, ...shown.map(({ textOf }) => textOf(group))]))
-  }
+  const lines = table(groups, [
+    { title: 'GROUP', width: widthOf(15, ids) + 10, cell: ({ groupId }) => groupId },
+    options.has('type') && { title: 'TYPE', width: 20, cell: ({ type }) => typeName(type) },
+    options.has('state') && { title: 'STATE', width: 20, cell: ({ state }) => stateName(state) },
+  ])
+  for (const line of options.has('type') || options.has('state') ? lines : ids) io.out(line)
 }
 
 function stateOf({ state }: GroupListing): string {

@@ -1,18 +1,6 @@
 import type { ConsumerGroupDescription, ConsumerMemberDescription } from '../../src/client/index.ts'
-import { columns, widthOf } from '../columns.ts'
-import { assignmentText } from '../groups/group-output.ts'
-
-interface Column {
-  readonly title: string
-  readonly atLeast: number
-  readonly textOf: (member: ConsumerMemberDescription) => string | number | null
-}
-
-const INSTANCE: Column = {
-  title: 'GROUP-INSTANCE-ID',
-  atLeast: 17,
-  textOf: ({ groupInstanceId }) => groupInstanceId ?? '',
-}
+import { table, type Column } from '../columns.ts'
+import { assignmentText, groupColumn } from '../groups/group-output.ts'
 
 export function memberTable(
   { groupId, members, assignmentEpoch }: ConsumerGroupDescription,
@@ -20,41 +8,34 @@ export function memberTable(
 ): readonly string[] {
   const has = (isUpgraded: boolean): boolean =>
     members.some((member) => member.isUpgraded === isUpgraded)
-  const shown: Column[] = [
-    { title: 'GROUP', atLeast: 15, textOf: () => groupId },
-    { title: 'CONSUMER-ID', atLeast: 15, textOf: ({ memberId }) => memberId },
-    ...(members.some(({ groupInstanceId }) => (groupInstanceId ?? '') !== '') ? [INSTANCE] : []),
-    { title: 'HOST', atLeast: 15, textOf: ({ clientHost }) => clientHost },
-    { title: 'CLIENT-ID', atLeast: 15, textOf: ({ clientId }) => clientId },
-    { title: '#PARTITIONS', atLeast: 15, textOf: ({ partitions }) => partitions.length },
-  ]
-  if (isVerbose) {
-    const target = ({ targetPartitions }: ConsumerMemberDescription): string | null =>
-      assignmentText(targetPartitions ?? [])
-    shown.push(
-      { title: 'CURRENT-EPOCH', atLeast: 15, textOf: ({ epoch }) => epoch },
-      {
-        title: 'CURRENT-ASSIGNMENT',
-        atLeast: 20,
-        textOf: ({ partitions }) => assignmentText(partitions),
-      },
-      { title: 'TARGET-EPOCH', atLeast: 15, textOf: () => assignmentEpoch },
-      { title: 'TARGET-ASSIGNMENT', atLeast: 20, textOf: target },
-    )
-  }
   // A group has members of both protocols only during a migration.
-  const isMigrating = isVerbose && has(true) && has(false)
-  if (isMigrating) {
-    shown.push({ title: 'UPGRADED', atLeast: 0, textOf: ({ isUpgraded }) => `${isUpgraded}` })
-  }
-  const widths = shown.map(({ atLeast, textOf }) => {
-    const texts = members.map((member) => `${textOf(member) ?? '-'}`)
-    return atLeast === 0 ? 0 : widthOf(atLeast, texts)
-  })
-  const rows = [
-    shown.map(({ title }) => title),
-    ...members.map((member) => shown.map(({ textOf }) => textOf(member))),
+  const isMigrating = has(true) && has(false)
+  const hasStatic = members.some(({ groupInstanceId }) => (groupInstanceId ?? '') !== '')
+
+  const details: readonly (Column<ConsumerMemberDescription> | false)[] = [
+    { title: 'CURRENT-EPOCH', minWidth: 15, cell: ({ epoch }) => epoch },
+    { title: 'CURRENT-ASSIGNMENT', minWidth: 20, cell: (row) => assignmentText(row.partitions) },
+    { title: 'TARGET-EPOCH', minWidth: 15, cell: () => assignmentEpoch },
+    {
+      title: 'TARGET-ASSIGNMENT',
+      minWidth: 20,
+      cell: (row) => assignmentText(row.targetPartitions ?? []),
+    },
+    isMigrating && { title: 'UPGRADED', cell: ({ isUpgraded }) => `${isUpgraded}` },
   ]
+  const lines = table(members, [
+    groupColumn(groupId),
+    { title: 'CONSUMER-ID', minWidth: 15, cell: ({ memberId }) => memberId },
+    hasStatic && {
+      title: 'GROUP-INSTANCE-ID',
+      minWidth: 17,
+      cell: (row) => row.groupInstanceId ?? '',
+    },
+    { title: 'HOST', minWidth: 15, cell: ({ clientHost }) => clientHost },
+    { title: 'CLIENT-ID', minWidth: 15, cell: ({ clientId }) => clientId },
+    { title: '#PARTITIONS', minWidth: 15, cell: ({ partitions }) => partitions.length },
+    ...(isVerbose ? details : []),
+  ])
   // Kafka's tool prints a trailing space when it omits the verbose columns.
-  return rows.map((row) => columns(widths, row) + (isVerbose ? '' : ' '))
+  return isVerbose ? lines : lines.map((line) => `${line} `)
 }

@@ -6,8 +6,9 @@ import type {
   OffsetAndMetadata,
   PartitionLag,
 } from '../../src/client/index.ts'
-import { columns, widthOf } from '../columns.ts'
+import { table } from '../columns.ts'
 import { withJavaClass } from '../groups/group-action.ts'
+import { groupColumn, PARTITION_COLUMNS } from '../groups/group-output.ts'
 
 export interface OffsetRow extends PartitionLag {
   readonly member: ConsumerMemberDescription | null
@@ -43,54 +44,20 @@ export function offsetTable(
   rows: readonly OffsetRow[],
   isVerbose: boolean,
 ): readonly string[] {
-  const widths = [
-    widthOf(15, [groupId]),
-    widthOf(
-      15,
-      rows.map(({ topic }) => topic),
-    ),
-    10,
-    ...(isVerbose ? [15] : []),
-    15,
-    15,
-    15,
-    widthOf(
-      15,
-      rows.map(({ member }) => member?.memberId ?? null),
-    ),
-    widthOf(
-      15,
-      rows.map(({ member }) => member?.clientHost ?? null),
-    ),
-  ]
-  const title = [
-    'GROUP',
-    'TOPIC',
-    'PARTITION',
-    ...(isVerbose ? ['LEADER-EPOCH'] : []),
-    'CURRENT-OFFSET',
-    'LOG-END-OFFSET',
-    'LAG',
-    'CONSUMER-ID',
-    'HOST',
-    'CLIENT-ID',
-  ]
-  const lines = rows.map(({ topic, partition, committed, end, lag, member }) => [
-    groupId,
-    topic,
-    partition,
-    ...(isVerbose ? [knownEpoch(committed)] : []),
-    committed?.offset ?? null,
-    end,
-    lag,
-    member?.memberId ?? null,
-    member?.clientHost ?? null,
-    member?.clientId ?? null,
+  return table(rows, [
+    groupColumn(groupId),
+    ...PARTITION_COLUMNS,
+    isVerbose && { title: 'LEADER-EPOCH', width: 15, cell: (row) => knownEpoch(row.committed) },
+    { title: 'CURRENT-OFFSET', width: 15, cell: ({ committed }) => committed?.offset ?? null },
+    { title: 'LOG-END-OFFSET', width: 15, cell: ({ end }) => end },
+    { title: 'LAG', width: 15, cell: ({ lag }) => lag },
+    { title: 'CONSUMER-ID', minWidth: 15, cell: ({ member }) => member?.memberId ?? null },
+    { title: 'HOST', minWidth: 15, cell: ({ member }) => member?.clientHost ?? null },
+    { title: 'CLIENT-ID', cell: ({ member }) => member?.clientId ?? null },
   ])
-  return [title, ...lines].map((line) => columns(widths, line))
 }
 
-function knownEpoch(committed: OffsetAndMetadata | null): number | null {
+export function knownEpoch(committed: OffsetAndMetadata | null): number | null {
   const epoch = committed?.leaderEpoch ?? -1
   return epoch < 0 ? null : epoch
 }

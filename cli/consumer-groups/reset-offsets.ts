@@ -3,8 +3,14 @@ import { topicPartitionKey, type TopicPartition } from '../../src/base/topic-par
 import { clampToLog } from '../../src/client/admin/log-offsets.ts'
 import type { Admin } from '../../src/client/index.ts'
 import { readTextFile } from '../command-config.ts'
-import { withPlainMessage, printGroupError, withJavaClass } from '../groups/group-action.ts'
-import { stateName } from '../groups/group-names.ts'
+import { selectedGroupIds } from '../groups/find-groups.ts'
+import {
+  printGroupError,
+  withJavaClass,
+  withPlainMessage,
+  type GroupAction,
+} from '../groups/group-action.ts'
+import { stateName, type GroupKind } from '../groups/group-names.ts'
 import { namesInHashOrder } from '../../src/base/java-hash-map.ts'
 import type { ToolIo } from '../kafka-tool.ts'
 import { parseDateTime, parseDuration } from '../offsets/java-time.ts'
@@ -25,7 +31,7 @@ import { resolvePartitions } from '../offsets/topic-arguments.ts'
 import type { ParsedOptions } from '../options/option-parser.ts'
 import { UsageError } from '../tool-errors.ts'
 import { RESET_SCENARIOS } from './consumer-group-options.ts'
-import { describeGroup, groupIds } from './describe-groups.ts'
+import { describeGroup } from './describe-groups.ts'
 import { exportPlan, parsePlan } from './reset-plan.ts'
 
 interface Scope {
@@ -37,32 +43,25 @@ interface Scope {
 }
 
 /** Prints the new offsets, and commits them if `--execute` is given. */
-export async function resetOffsets(
-  admin: Admin,
-  options: ParsedOptions,
-  io: ToolIo,
-): Promise<void> {
-  const resets: GroupReset[] = []
-  for (const groupId of namesInHashOrder([...new Set(await groupIds(admin, options))])) {
-    const state = await stateOf(admin, groupId)
-    const isInactive = state === 'Empty' || state === 'Dead'
-    if (!isInactive) {
-      const problem = `Assignments can only be reset if the group '${groupId}' is inactive, but the current state is ${state}.`
-      printGroupError(problem, io)
+export const resetOffsets: GroupAction = resetEachGroup('consumer', resetGroup)
+
+export function resetEachGroup(kind: GroupKind, reset: typeof resetGroup): GroupAction {
+  return async (admin, options, io) => {
+    const resets: GroupReset[] = []
+    for (const groupId of namesInHashOrder(await selectedGroupIds(admin, kind, options))) {
+      resets.push(groupReset(groupId, await reset(admin, groupId, options, io)))
     }
-    const offsets = isInactive ? await resetGroup(admin, groupId, options, io) : []
-    resets.push(groupReset(groupId, offsets))
+    if (options.has('export')) io.out(exportPlan(resets, options.values('group').length === 1))
+    else printNewOffsets(resets, io)
   }
-  printResets(resets, options, io)
 }
 
-export function printResets(
-  resets: readonly GroupReset[],
-  options: ParsedOptions,
-  io: ToolIo,
-): void {
-  if (options.has('export')) io.out(exportPlan(resets, options.values('group').length === 1))
-  else printNewOffsets(resets, io)
+/** Prints an error and returns false if the group has members. */
+export function checkInactive(groupId: string, state: string, io: ToolIo): boolean {
+  if (state === 'Empty' || state === 'Dead') return true
+  const problem = `Assignments can only be reset if the group '${groupId}' is inactive, but the current state is ${state}.`
+  printGroupError(problem, io)
+  return false
 }
 
 /** A group that does not exist counts as Dead, so its offsets can be set too. */
@@ -81,6 +80,7 @@ async function resetGroup(
   options: ParsedOptions,
   io: ToolIo,
 ): Promise<readonly NewOffset[]> {
+  if (!checkInactive(groupId, await stateOf(admin, groupId), io)) return []
   const partitions = await partitionsToReset(admin, groupId, options)
   return resetPartitions({ admin, options, io, groupId, partitions })
 }
@@ -106,7 +106,7 @@ async function partitionsToReset(
   throw new UsageError('One of the reset scopes should be defined: --all-topics, --topic.')
 }
 
-function newOffsets(scope: Scope): Promise<readonly NewOffset[]> {
+export function newOffsets(scope: Scope): Promise<readonly NewOffset[]> {
   const { admin, options, io, partitions } = scope
   const at = async (offsets: Promise<Offsets>): Promise<readonly NewOffset[]> =>
     withOffsets(partitions, await offsets)

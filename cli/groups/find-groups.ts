@@ -2,21 +2,17 @@ import { TimeoutError } from '../../src/base/errors.ts'
 import type { Admin, GroupListing } from '../../src/client/index.ts'
 import { namesInHashOrder } from '../../src/base/java-hash-map.ts'
 import { ToolError } from '../tool-errors.ts'
-import { withJavaClass } from './group-action.ts'
-import { columns, widthOf } from '../columns.ts'
-import { parseNames, stateName, typeName } from './group-names.ts'
-import type { ToolIo } from '../kafka-tool.ts'
+import { withJavaClass, type GroupAction } from './group-action.ts'
+import { table } from '../columns.ts'
+import { isOfKind, parseNames, stateName, type GroupKind } from './group-names.ts'
 import type { ParsedOptions } from '../options/option-parser.ts'
 
 const KAFKA_EXCEPTION = 'org.apache.kafka.common.KafkaException'
 
 /** Wraps errors as kafka-consumer-groups.sh and kafka-share-groups.sh do. */
-export async function findGroups(
-  admin: Admin,
-  isWanted: (group: GroupListing) => boolean,
-): Promise<readonly GroupListing[]> {
+export async function findGroups(admin: Admin, kind: GroupKind): Promise<readonly GroupListing[]> {
   try {
-    return (await withJavaClass(listedGroups(admin))).filter(isWanted)
+    return (await withJavaClass(listedGroups(admin))).filter((group) => isOfKind(group, kind))
   } catch (error) {
     if (!(error instanceof ToolError) || error.javaClass !== KAFKA_EXCEPTION) throw error
     const why = `${error.javaClass}: ${error.message}`
@@ -24,21 +20,14 @@ export async function findGroups(
   }
 }
 
-export function groupsOfType(
-  admin: Admin,
-  type: 'Share' | 'Streams',
-): Promise<readonly GroupListing[]> {
-  return findGroups(admin, (group) => typeName(group.type) === type)
-}
-
-/** The groups named by `--group`, or all groups of the type with `--all-groups`. */
+/** The groups named by `--group`, or all groups of the kind with `--all-groups`. */
 export async function selectedGroupIds(
   admin: Admin,
-  type: 'Share' | 'Streams',
+  kind: GroupKind,
   options: ParsedOptions,
 ): Promise<readonly string[]> {
   if (!options.has('all-groups')) return [...new Set(options.values('group'))]
-  return (await groupsOfType(admin, type)).map(({ groupId }) => groupId)
+  return (await findGroups(admin, kind)).map(({ groupId }) => groupId)
 }
 
 /** All groups, in the order that Kafka's tools print them. */
@@ -55,26 +44,18 @@ export async function listedGroups(admin: Admin): Promise<readonly GroupListing[
 }
 
 /** Prints the group IDs, or a table with `--state`, whose value must be among `valid`. */
-export async function listWithStates(
-  find: () => Promise<readonly GroupListing[]>,
-  valid: readonly string[],
-  options: ParsedOptions,
-  io: ToolIo,
-): Promise<void> {
-  const wanted = options.value('state') ?? ''
-  const states = wanted === '' ? null : parseNames('state', wanted, valid)
-  const groups = await find()
-  const shown = groups.filter(({ state }) => states === null || states.has(stateName(state)))
-  if (!options.has('state')) {
-    for (const { groupId } of shown) io.out(groupId)
-    return
+export function listWithStates(kind: GroupKind, valid: readonly string[]): GroupAction {
+  return async (admin, options, io) => {
+    const wanted = options.value('state') ?? ''
+    const states = wanted === '' ? null : parseNames('state', wanted, valid)
+    const groups = await findGroups(admin, kind)
+    const shown = groups.filter(({ state }) => states === null || states.has(stateName(state)))
+
+    const ids = shown.map(({ groupId }) => groupId)
+    const lines = table(shown, [
+      { title: 'GROUP', minWidth: 15, cell: ({ groupId }) => groupId },
+      { title: 'STATE', cell: ({ state }) => stateName(state) },
+    ])
+    for (const line of options.has('state') ? lines : ids) io.out(line)
   }
-  const widths = [
-    widthOf(
-      15,
-      shown.map(({ groupId }) => groupId),
-    ),
-  ]
-  io.out(columns(widths, ['GROUP', 'STATE']))
-  for (const { groupId, state } of shown) io.out(columns(widths, [groupId, stateName(state)]))
 }

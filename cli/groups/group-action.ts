@@ -1,3 +1,4 @@
+import { present } from '../../src/base/assert.ts'
 import { KafketteError } from '../../src/base/errors.ts'
 import type { Admin } from '../../src/client/index.ts'
 import { brokersOf } from '../command-config.ts'
@@ -5,6 +6,7 @@ import { explain, type ToolIo } from '../kafka-tool.ts'
 import type { ParsedOptions } from '../options/option-parser.ts'
 import { withAdmin, type Connection } from '../tool-admin.ts'
 import { executionMessage, isFromCluster, ToolError, UsageError } from '../tool-errors.ts'
+import type { GroupKind } from './group-names.ts'
 
 const FUTURE_FAILED = 'java.util.concurrent.ExecutionException'
 const DEFAULT_REQUEST_TIMEOUT_MS = 30_000
@@ -12,18 +14,27 @@ const DEFAULT_REQUEST_TIMEOUT_MS = 30_000
 /** Kafka's group tools wrap these exceptions, so the class name precedes the message. */
 const WRAPPED = /^(?:java\.(?:nio|io|text|util\.concurrent)|com\.fasterxml)\./
 
-/**
- * Runs an action of a group tool and returns its exit code. Like Kafka's tools, it prints a failure
- * on standard output, and only the streams tool then returns 1. A `UsageError` is rethrown.
- */
-export async function groupAction(
-  kind: 'consumer' | 'share' | 'streams',
+/** May return an exit code other than 0. */
+export type GroupAction = (
+  admin: Admin,
   options: ParsedOptions,
   io: ToolIo,
-  action: (admin: Admin) => Promise<number>,
+) => Promise<number | void>
+
+/**
+ * Runs the action whose flag is given, and returns the exit code. Like Kafka's tools, it prints a
+ * failure on standard output, and only the streams tool then returns 1. A `UsageError` is rethrown.
+ */
+export async function groupAction(
+  kind: GroupKind,
+  options: ParsedOptions,
+  io: ToolIo,
+  actions: Readonly<Record<string, GroupAction>>,
 ): Promise<number> {
+  const chosen = Object.entries(actions).find(([name]) => options.has(name))
+  const [, act] = present(chosen, 'the action of checked options')
   try {
-    return await withAdmin(groupConnection(options), io, action)
+    return (await withAdmin(groupConnection(options), io, (admin) => act(admin, options, io))) ?? 0
   } catch (error) {
     if (error instanceof UsageError || !(error instanceof KafketteError)) throw error
     printGroupError(`Executing ${kind} group command failed due to ${failureText(error)}`, io)

@@ -14,6 +14,9 @@ const STATES = [
 const TYPES = ['Consumer', 'Classic', 'Share', 'Streams'] as const
 export const UNKNOWN = 'Unknown'
 
+/** Each kind has its own tool. */
+export type GroupKind = 'consumer' | 'share' | 'streams'
+
 /** Normalizes a state to Kafka's capitalization. */
 export function stateName(text: string): string {
   return nameAmong(STATES, text)
@@ -35,8 +38,9 @@ export function parseNames(
   throw new UsageError(`Invalid ${what} list '${list}'. Valid ${all} are: ${valid.join(', ')}`)
 }
 
-/** True for KIP-848 groups, and for classic groups that use the consumer protocol or none. */
-export function isConsumerGroup({ protocolType, type }: GroupListing): boolean {
+/** A consumer group uses KIP-848, or is a classic group with the consumer protocol or none. */
+export function isOfKind({ protocolType, type }: GroupListing, kind: GroupKind): boolean {
+  if (kind !== 'consumer') return type.toLowerCase() === kind
   const isOfConsumers = ['', 'classic', 'consumer'].includes(type.toLowerCase())
   return isOfConsumers && (protocolType === '' || protocolType === 'consumer')
 }

@@ -1,7 +1,23 @@
 import type { TopicPartition } from '../../src/base/topic-partition.ts'
 import { namesInHashOrder } from '../../src/base/java-hash-map.ts'
+import type { Column } from '../columns.ts'
 import type { ToolIo } from '../kafka-tool.ts'
 import { printGroupError } from './group-action.ts'
+import type { GroupKind } from './group-names.ts'
+
+export const PARTITION_COLUMNS: readonly Column<TopicPartition>[] = [
+  { title: 'TOPIC', minWidth: 15, cell: ({ topic }) => topic },
+  { title: 'PARTITION', width: 10, cell: ({ partition }) => partition },
+]
+
+export function groupColumn(groupId: string): Column<unknown> {
+  return { title: 'GROUP', minWidth: 15, cell: () => groupId }
+}
+
+/** Prints an empty line first. */
+export function printTable(lines: readonly string[], io: ToolIo): void {
+  for (const line of ['', ...lines]) io.out(line)
+}
 
 /** Formats partitions as `a:0,1;b:0`, or returns null if there are none. */
 export function assignmentText(partitions: readonly TopicPartition[]): string | null {
@@ -18,7 +34,7 @@ export function assignmentText(partitions: readonly TopicPartition[]): string | 
 
 /** `outcomes` maps each group ID to its error message, or to null if it was deleted. */
 export function printDeletion(
-  kind: 'consumer' | 'share' | 'streams',
+  kind: GroupKind,
   outcomes: ReadonlyMap<string, string | null>,
   io: ToolIo,
 ): void {

@@ -28,29 +28,17 @@ export function quorumReplication(
   nowMs: number | null,
 ): readonly string[] {
   const leader = leaderOf(quorum)
-  const row = (replica: QuorumReplica, status: string): readonly string[] => [
-    `${replica.id}`,
-    replica.directoryId,
-    `${replica.logEndOffset}`,
-    `${leader.logEndOffset - replica.logEndOffset}`,
-    timeText(replica.lastFetchMs, nowMs, 'last fetch'),
-    timeText(replica.lastCaughtUpMs, nowMs, 'last caught up'),
-    status,
-  ]
-  return tabTable([
-    [
-      'NodeId',
-      'DirectoryId',
-      'LogEndOffset',
-      'Lag',
-      'LastFetchTimestamp',
-      'LastCaughtUpTimestamp',
-      'Status',
-    ],
-    row(leader, 'Leader'),
-    ...quorum.voters.filter((each) => each !== leader).map((each) => row(each, 'Follower')),
-    ...quorum.observers.map((each) => row(each, 'Observer')),
-  ])
+  const followers = quorum.voters.filter((each) => each !== leader)
+  return tabTable([leader, ...followers, ...quorum.observers], {
+    NodeId: ({ id }) => id,
+    DirectoryId: ({ directoryId }) => directoryId,
+    LogEndOffset: ({ logEndOffset }) => logEndOffset,
+    Lag: ({ logEndOffset }) => leader.logEndOffset - logEndOffset,
+    LastFetchTimestamp: (row) => timeText(row.lastFetchMs, nowMs, 'last fetch'),
+    LastCaughtUpTimestamp: (row) => timeText(row.lastCaughtUpMs, nowMs, 'last caught up'),
+    Status: (row) =>
+      row === leader ? 'Leader' : followers.includes(row) ? 'Follower' : 'Observer',
+  })
 }
 
 function leaderOf({ voters, leaderId }: QuorumDescription): QuorumReplica {

@@ -1,20 +1,15 @@
 import type { Admin } from '../../src/client/index.ts'
-import { columns, widthOf } from '../columns.ts'
+import { table } from '../columns.ts'
+import { failureOf, GROUP_ERRORS } from '../consumer-groups/delete-groups.ts'
 import { printGroupError } from '../groups/group-action.ts'
 import { stateName } from '../groups/group-names.ts'
-import { printDeletion } from '../groups/group-output.ts'
+import { printDeletion, printTable } from '../groups/group-output.ts'
 import type { ToolIo } from '../kafka-tool.ts'
 import type { ParsedOptions } from '../options/option-parser.ts'
 import { causeText, isFromCluster, withCallName } from '../tool-errors.ts'
-import { groupsOfType } from '../groups/find-groups.ts'
+import { findGroups } from '../groups/find-groups.ts'
 
 const NOT_EMPTY = 'org.apache.kafka.common.errors.GroupNotEmptyException'
-const EXPECTED = new Set([
-  'INVALID_GROUP_ID',
-  'GROUP_ID_NOT_FOUND',
-  'GROUP_AUTHORIZATION_FAILED',
-  'NON_EMPTY_GROUP',
-])
 
 /** Rejects groups that are not empty share groups. */
 export async function deleteShareGroups(
@@ -22,13 +17,16 @@ export async function deleteShareGroups(
   options: ParsedOptions,
   io: ToolIo,
 ): Promise<void> {
-  const found = await groupsOfType(admin, 'Share')
+  const found = await findGroups(admin, 'share')
   const states = new Map(found.map(({ groupId, state }) => [groupId, stateName(state)]))
   const ids = options.has('all-groups') ? [...states.keys()] : [...new Set(options.values('group'))]
   const outcomes = await Promise.all(
     ids.map(async (id) => {
       const problem = checkDeletable(id, states.get(id) ?? null)
-      return [id, problem ?? (await failureOf(admin, id))] as const
+      if (problem !== null) return [id, problem] as const
+      const call = 'deleteShareGroups(api=FIND_COORDINATOR)'
+      const error = await failureOf(withCallName(call, admin.groups.delete(id)))
+      return [id, error && causeText(error)] as const
     }),
   )
   printDeletion('share', new Map(outcomes), io)
@@ -44,42 +42,30 @@ function checkDeletable(groupId: string, state: string | null): string | null {
   return state === 'Empty' ? null : `${NOT_EMPTY}: Share group '${groupId}' is not EMPTY.`
 }
 
-async function failureOf(admin: Admin, groupId: string): Promise<string | null> {
-  try {
-    await withCallName('deleteShareGroups(api=FIND_COORDINATOR)', admin.groups.delete(groupId))
-    return null
-  } catch (error) {
-    if (isFromCluster(error)) return causeText(error)
-    throw error
-  }
-}
-
 export async function deleteShareOffsets(
   admin: Admin,
   options: ParsedOptions,
   io: ToolIo,
 ): Promise<void> {
   const topics = [...new Set(options.values('topic'))].sort()
-  const outcomes = new Map<string, string | null>()
+  const outcomes = new Map<string, string>()
   try {
     const call = 'deleteShareGroupOffsets(api=FIND_COORDINATOR)'
     const deletion = admin.shareGroups.deleteOffsets(options.value('group') ?? '', topics)
     for (const [topic, error] of await withCallName(call, deletion))
-      outcomes.set(topic, error?.message ?? null)
+      if (error !== null) outcomes.set(topic, `Error: ${error.message}`)
   } catch (error) {
     if (!isFromCluster(error)) throw error
-    const isExpected = EXPECTED.has(error.code)
+    const isExpected = GROUP_ERRORS.has(error.code)
     printGroupError(
       isExpected ? error.message : `Encounter some unknown error: ${causeText(error)}`,
       io,
     )
-    for (const topic of topics) outcomes.set(topic, error.message)
+    for (const topic of topics) outcomes.set(topic, `Error: ${error.message}`)
   }
-  const widths = [widthOf(15, topics)]
-  io.out('')
-  io.out(columns(widths, ['TOPIC', 'STATUS']))
-  for (const topic of topics) {
-    const problem = outcomes.get(topic) ?? null
-    io.out(columns(widths, [topic, problem === null ? 'Successful' : `Error: ${problem}`]))
-  }
+  const lines = table(topics, [
+    { title: 'TOPIC', minWidth: 15, cell: (topic) => topic },
+    { title: 'STATUS', cell: (topic) => outcomes.get(topic) ?? 'Successful' },
+  ])
+  printTable(lines, io)
 }

@@ -1,7 +1,12 @@
 import { comparePartitions } from '../../src/base/topic-partition.ts'
 import type { Admin, ShareGroupDescription, SharePartitionOffset } from '../../src/client/index.ts'
-import { columns, widthOf } from '../columns.ts'
-import { assignmentText } from '../groups/group-output.ts'
+import { table } from '../columns.ts'
+import {
+  assignmentText,
+  groupColumn,
+  PARTITION_COLUMNS,
+  printTable,
+} from '../groups/group-output.ts'
 import { printGroupError, withJavaClass } from '../groups/group-action.ts'
 import { stateName } from '../groups/group-names.ts'
 import type { ToolIo } from '../kafka-tool.ts'
@@ -14,19 +19,19 @@ export async function describeShareGroups(
   options: ParsedOptions,
   io: ToolIo,
 ): Promise<void> {
-  const ids = [...(await selectedGroupIds(admin, 'Share', options))].sort()
+  const ids = [...(await selectedGroupIds(admin, 'share', options))].sort()
   const groups = await Promise.all(ids.map((id) => describeShareGroup(admin, id)))
   const isVerbose = options.has('verbose')
   for (const group of groups) {
     if (options.has('members')) {
       if (reportState(group, io) && group.members.length > 0)
-        print(memberTable(group, isVerbose), io)
+        printTable(memberTable(group, isVerbose), io)
     } else if (options.has('state')) {
       reportState(group, io)
-      print(stateTable(group, isVerbose), io)
+      printTable(stateTable(group, isVerbose), io)
     } else {
       const offsets = await withJavaClass(admin.shareGroups.offsets(group.groupId))
-      if (offsets.length > 0) print(offsetTable(group.groupId, offsets, isVerbose), io)
+      if (offsets.length > 0) printTable(offsetTable(group.groupId, offsets, isVerbose), io)
       else io.out(`\nShare group '${group.groupId}' has no offset information.`)
     }
   }
@@ -35,10 +40,6 @@ export async function describeShareGroups(
 export function describeShareGroup(admin: Admin, groupId: string): Promise<ShareGroupDescription> {
   const call = 'describeShareGroups(api=FIND_COORDINATOR)'
   return withCallName(call, admin.shareGroups.describe(groupId))
-}
-
-function print(lines: readonly string[], io: ToolIo): void {
-  for (const line of ['', ...lines]) io.out(line)
 }
 
 /** Prints a notice for an empty or missing group. Returns false if it does not exist. */
@@ -54,26 +55,13 @@ function offsetTable(
   offsets: readonly SharePartitionOffset[],
   isVerbose: boolean,
 ): readonly string[] {
-  const rows = [...offsets].sort(comparePartitions)
-  const topicWidth = widthOf(
-    15,
-    rows.map(({ topic }) => topic),
-  )
-  const widths = [widthOf(15, [groupId]), topicWidth, 10, ...(isVerbose ? [13] : []), 13]
-  const epochTitle = isVerbose ? ['LEADER-EPOCH'] : []
-  return [
-    columns(widths, ['GROUP', 'TOPIC', 'PARTITION', ...epochTitle, 'START-OFFSET', 'LAG']),
-    ...rows.map(({ topic, partition, leaderEpoch, startOffset, lag }) =>
-      columns(widths, [
-        groupId,
-        topic,
-        partition,
-        ...(isVerbose ? [leaderEpoch] : []),
-        startOffset,
-        lag,
-      ]),
-    ),
-  ]
+  return table(offsets.toSorted(comparePartitions), [
+    groupColumn(groupId),
+    ...PARTITION_COLUMNS,
+    isVerbose && { title: 'LEADER-EPOCH', width: 13, cell: ({ leaderEpoch }) => leaderEpoch },
+    { title: 'START-OFFSET', width: 13, cell: ({ startOffset }) => startOffset },
+    { title: 'LAG', cell: ({ lag }) => lag },
+  ])
 }
 
 function memberTable(
@@ -81,54 +69,27 @@ function memberTable(
   isVerbose: boolean,
 ): readonly string[] {
   const sorted = [...members].sort((a, b) => (a.memberId < b.memberId ? -1 : 1))
-  const widest = (texts: readonly string[]): number => widthOf(15, texts)
-  const widths = [
-    widest([groupId]),
-    widest(members.map(({ memberId }) => memberId)),
-    widest(members.map(({ clientHost }) => clientHost)),
-    widest(members.map(({ clientId }) => clientId)),
-    12,
-    ...(isVerbose ? [13] : []),
-  ]
-  const epochTitle = isVerbose ? ['MEMBER-EPOCH'] : []
-  return [
-    columns(widths, [
-      'GROUP',
-      'CONSUMER-ID',
-      'HOST',
-      'CLIENT-ID',
-      '#PARTITIONS',
-      ...epochTitle,
-      'ASSIGNMENT',
-    ]),
-    ...sorted.map(({ memberId, clientHost, clientId, partitions, epoch }) =>
-      columns(widths, [
-        groupId,
-        memberId,
-        clientHost,
-        clientId,
-        partitions.length,
-        ...(isVerbose ? [epoch] : []),
-        assignmentText(partitions) ?? '',
-      ]),
-    ),
-  ]
+  return table(sorted, [
+    groupColumn(groupId),
+    { title: 'CONSUMER-ID', minWidth: 15, cell: ({ memberId }) => memberId },
+    { title: 'HOST', minWidth: 15, cell: ({ clientHost }) => clientHost },
+    { title: 'CLIENT-ID', minWidth: 15, cell: ({ clientId }) => clientId },
+    { title: '#PARTITIONS', width: 12, cell: ({ partitions }) => partitions.length },
+    isVerbose && { title: 'MEMBER-EPOCH', width: 13, cell: ({ epoch }) => epoch },
+    { title: 'ASSIGNMENT', cell: ({ partitions }) => assignmentText(partitions) ?? '' },
+  ])
 }
 
 function stateTable(group: ShareGroupDescription, isVerbose: boolean): readonly string[] {
   const { groupId, coordinator, epoch, assignmentEpoch, members } = group
   const address = `${coordinator.host}:${coordinator.port}  (${coordinator.id})`
-  const widths = [widthOf(15, [groupId]), widthOf(25, [address]), 15]
-  if (isVerbose) widths.push(12, 17)
-  const epochTitles = isVerbose ? ['GROUP-EPOCH', 'ASSIGNMENT-EPOCH'] : []
-  return [
-    columns(widths, ['GROUP', 'COORDINATOR (ID)', 'STATE', ...epochTitles, '#MEMBERS']),
-    columns(widths, [
-      groupId,
-      address,
-      stateName(group.state),
-      ...(isVerbose ? [epoch, assignmentEpoch] : []),
-      members.length,
-    ]),
+  const shown = [
+    groupColumn(groupId),
+    { title: 'COORDINATOR (ID)', minWidth: 25, cell: () => address },
+    { title: 'STATE', width: 15, cell: () => stateName(group.state) },
+    isVerbose && { title: 'GROUP-EPOCH', width: 12, cell: () => epoch },
+    isVerbose && { title: 'ASSIGNMENT-EPOCH', width: 17, cell: () => assignmentEpoch },
+    { title: '#MEMBERS', cell: () => members.length },
   ]
+  return table([group], shown)
 }

@@ -1,11 +1,10 @@
 import { hasErrorCode } from '../../src/base/errors.ts'
 import { topicPartitionKey, type TopicPartition } from '../../src/base/topic-partition.ts'
 import { KafkaError, type Admin } from '../../src/client/index.ts'
+import { newOffsets } from '../consumer-groups/reset-offsets.ts'
 import { stateName } from '../groups/group-names.ts'
 import { javaList } from '../java-values.ts'
 import type { ToolIo } from '../kafka-tool.ts'
-import { parseDateTime } from '../offsets/java-time.ts'
-import { earliestOffsets, latestOffsets, offsetsAt, type Offsets } from '../offsets/log-offsets.ts'
 import { groupReset, printNewOffsets, type GroupReset } from '../offsets/new-offsets.ts'
 import { resolvePartitions } from '../offsets/topic-arguments.ts'
 import type { ParsedOptions } from '../options/option-parser.ts'
@@ -29,15 +28,7 @@ export async function resetShareOffsets(
   const partitions = options.has('topic')
     ? await resolvePartitions(admin, options.values('topic'))
     : await readPartitions(admin, groupId)
-  const found = await newOffsets(admin, partitions, options, io)
-  const reset = groupReset(
-    groupId,
-    partitions.map(({ topic, partition }) => ({
-      topic,
-      partition,
-      offset: found.get(topicPartitionKey(topic, partition)) ?? 0,
-    })),
-  )
+  const reset = groupReset(groupId, await newOffsets({ admin, options, io, groupId, partitions }))
   if (options.has('execute')) await alterOffsets(admin, reset)
   printNewOffsets([reset], io)
   return 0
@@ -75,16 +66,4 @@ async function readPartitions(admin: Admin, groupId: string): Promise<readonly T
     if (hasErrorCode(error, 'GROUP_ID_NOT_FOUND')) return []
     throw error
   }
-}
-
-function newOffsets(
-  admin: Admin,
-  partitions: readonly TopicPartition[],
-  options: ParsedOptions,
-  io: ToolIo,
-): Promise<Offsets> {
-  if (options.has('to-earliest')) return earliestOffsets(admin, partitions)
-  if (options.has('to-latest')) return latestOffsets(admin, partitions)
-  const timestampMs = parseDateTime(options.value('to-datetime') ?? '')
-  return offsetsAt(admin, partitions, timestampMs, io)
 }

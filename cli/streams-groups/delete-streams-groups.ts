@@ -7,7 +7,7 @@ import { parseTopicArguments } from '../offsets/topic-arguments.ts'
 import type { ParsedOptions } from '../options/option-parser.ts'
 import { causeText } from '../tool-errors.ts'
 import { committedInputs, deletableTopicsOf, describeStreamsGroup } from './streams-group-lookup.ts'
-import { groupsOfType } from '../groups/find-groups.ts'
+import { findGroups } from '../groups/find-groups.ts'
 
 const NOT_EMPTY = 'org.apache.kafka.common.errors.GroupNotEmptyException'
 
@@ -18,7 +18,7 @@ export async function deleteStreamsGroups(
   io: ToolIo,
 ): Promise<void> {
   const states = new Map(
-    (await groupsOfType(admin, 'Streams')).map((each) => [each.groupId, each.state]),
+    (await findGroups(admin, 'streams')).map((each) => [each.groupId, each.state]),
   )
   const outcomes = new Map<string, string | null>()
   const topicsByGroup = new Map<string, readonly string[]>()

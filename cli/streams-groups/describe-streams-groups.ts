@@ -1,24 +1,16 @@
 import { partitionsInHashOrder } from '../../src/base/java-hash-map.ts'
 import { topicPartitionKey } from '../../src/base/topic-partition.ts'
 import type { Admin, StreamsAssignment, StreamsGroupDescription } from '../../src/client/index.ts'
-import { columns, widthOf } from '../columns.ts'
+import { table, type Column } from '../columns.ts'
+import { knownEpoch } from '../consumer-groups/offset-table.ts'
 import { printGroupError } from '../groups/group-action.ts'
 import { stateName } from '../groups/group-names.ts'
+import { groupColumn, PARTITION_COLUMNS } from '../groups/group-output.ts'
 import type { ToolIo } from '../kafka-tool.ts'
 import { earliestOffsets } from '../offsets/log-offsets.ts'
 import type { ParsedOptions } from '../options/option-parser.ts'
 import { describeStreamsGroup } from './streams-group-lookup.ts'
 import { selectedGroupIds } from '../groups/find-groups.ts'
-
-type Cell = string | number | null
-
-interface Column<Row> {
-  readonly title: string
-  readonly cell: (row: Row) => Cell
-  /** The minimum width. Default: 15. */
-  readonly width?: number
-  readonly isVerbose?: true
-}
 
 export async function describeStreamsGroups(
   admin: Admin,
@@ -26,7 +18,7 @@ export async function describeStreamsGroups(
   io: ToolIo,
 ): Promise<void> {
   const isVerbose = options.has('verbose')
-  for (const groupId of await selectedGroupIds(admin, 'Streams', options)) {
+  for (const groupId of await selectedGroupIds(admin, 'streams', options)) {
     const group = await describeStreamsGroup(admin, groupId)
     const isEmpty = group.members.length === 0
     if (isEmpty) printGroupError(`Streams group '${groupId}' has no active members.`, io)
@@ -42,28 +34,31 @@ export async function describeStreamsGroups(
 
 function stateTable(group: StreamsGroupDescription, isVerbose: boolean): readonly string[] {
   const { host, port, id } = group.coordinator
-  return table(group, [group], isVerbose, [
-    { title: 'COORDINATOR (ID)', cell: () => `${host}:${port} (${id})`, width: 25 },
-    { title: 'STATE', cell: ({ state }) => stateName(state), width: 25 },
-    { title: 'GROUP-EPOCH', cell: ({ epoch }) => epoch, isVerbose: true },
-    targetEpochColumn(group),
-    { title: '#MEMBERS', cell: ({ members }) => members.length },
-  ])
+  const shown = [
+    groupColumn(group.groupId),
+    { title: 'COORDINATOR (ID)', minWidth: 25, cell: () => `${host}:${port} (${id})` },
+    { title: 'STATE', minWidth: 25, cell: () => stateName(group.state) },
+    isVerbose && { title: 'GROUP-EPOCH', minWidth: 15, cell: () => group.epoch },
+    isVerbose && targetEpochColumn(group),
+    { title: '#MEMBERS', cell: () => group.members.length },
+  ]
+  return table([group], shown)
 }
 
 function memberTable(group: StreamsGroupDescription, isVerbose: boolean): readonly string[] {
-  return table(group, group.members, isVerbose, [
-    targetEpochColumn(group),
-    { title: 'TOPOLOGY-EPOCH', cell: () => group.topologyEpoch, isVerbose: true },
-    { title: 'MEMBER', cell: ({ memberId }) => memberId },
-    {
+  return table(group.members, [
+    groupColumn(group.groupId),
+    isVerbose && targetEpochColumn(group),
+    isVerbose && { title: 'TOPOLOGY-EPOCH', minWidth: 15, cell: () => group.topologyEpoch },
+    { title: 'MEMBER', minWidth: 15, cell: ({ memberId }) => memberId },
+    isVerbose && {
       title: 'MEMBER-PROTOCOL',
+      minWidth: 15,
       cell: ({ isUpgraded }) => (isUpgraded === false ? 'classic' : 'streams'),
-      isVerbose: true,
     },
-    { title: 'MEMBER-EPOCH', cell: ({ epoch }) => epoch, isVerbose: true },
-    { title: 'PROCESS', cell: ({ processId }) => processId },
-    { title: 'CLIENT-ID', cell: ({ clientId }) => clientId },
+    isVerbose && { title: 'MEMBER-EPOCH', minWidth: 15, cell: ({ epoch }) => epoch },
+    { title: 'PROCESS', minWidth: 15, cell: ({ processId }) => processId },
+    { title: 'CLIENT-ID', minWidth: 15, cell: ({ clientId }) => clientId },
     {
       title: 'ASSIGNMENTS',
       cell: ({ tasks, targetTasks }) =>
@@ -85,22 +80,21 @@ async function offsetTable(
     const key = topicPartitionKey(topic, partition)
     const { committed = null, end = null } = lags.get(key) ?? {}
     const lag = end === null ? null : end - (committed?.offset ?? first.get(key) ?? 0)
-    const epoch = committed?.leaderEpoch ?? -1
+    const epoch = knownEpoch(committed)
     return { topic, partition, offset: committed?.offset ?? null, epoch, end, lag }
   })
-  return table(group, rows, isVerbose, [
-    { title: 'TOPIC', cell: ({ topic }) => topic },
-    { title: 'PARTITION', cell: ({ partition }) => partition, width: 10 },
-    { title: 'CURRENT-OFFSET', cell: ({ offset }) => offset, isVerbose: true },
-    { title: 'LEADER-EPOCH', cell: ({ epoch }) => (epoch < 0 ? null : epoch), isVerbose: true },
-    { title: 'LOG-END-OFFSET', cell: ({ end }) => end, isVerbose: true },
+  return table(rows, [
+    groupColumn(group.groupId),
+    ...PARTITION_COLUMNS,
+    isVerbose && { title: 'CURRENT-OFFSET', minWidth: 15, cell: ({ offset }) => offset },
+    isVerbose && { title: 'LEADER-EPOCH', minWidth: 15, cell: ({ epoch }) => epoch },
+    isVerbose && { title: 'LOG-END-OFFSET', minWidth: 15, cell: ({ end }) => end },
     { title: 'OFFSET-LAG', cell: ({ lag }) => lag },
   ])
 }
 
 function targetEpochColumn({ assignmentEpoch }: StreamsGroupDescription): Column<unknown> {
-  const title = 'TARGET-ASSIGNMENT-EPOCH'
-  return { title, cell: () => assignmentEpoch, width: 25, isVerbose: true }
+  return { title: 'TARGET-ASSIGNMENT-EPOCH', minWidth: 25, cell: () => assignmentEpoch }
 }
 
 /** Formats tasks as `ACTIVE: 0:[0,1]; 1:[0]; STANDBY: 1:[1]; `. */
@@ -117,25 +111,4 @@ function tasksText(tasks: StreamsAssignment, prefix: string): string {
       return `${prefix}${role}: ${each.join('')}`
     })
     .join('')
-}
-
-/** Every table starts with the group. The last column is not padded. */
-function table<Row>(
-  { groupId }: StreamsGroupDescription,
-  rows: readonly Row[],
-  isVerbose: boolean,
-  all: readonly Column<Row>[],
-): readonly string[] {
-  const shown: readonly Column<Row>[] = [
-    { title: 'GROUP', cell: () => groupId },
-    ...all.filter((column) => isVerbose || column.isVerbose !== true),
-  ]
-  const widths = shown.slice(0, -1).map(({ cell, width = 15 }) =>
-    widthOf(
-      width,
-      rows.map((row) => String(cell(row))),
-    ),
-  )
-  const lines = rows.map((row) => shown.map(({ cell }) => cell(row)))
-  return [shown.map(({ title }) => title), ...lines].map((line) => columns(widths, line))
 }

@@ -1,12 +1,11 @@
 import { hasErrorCode } from '../../src/base/errors.ts'
-import { namesInHashOrder } from '../../src/base/java-hash-map.ts'
-import { topicPartitionKey, type TopicPartition } from '../../src/base/topic-partition.ts'
+import { keyOf, type TopicPartition } from '../../src/base/topic-partition.ts'
 import type { Admin, StreamsGroupDescription } from '../../src/client/index.ts'
-import { printResets, resetPartitions } from '../consumer-groups/reset-offsets.ts'
-import { printGroupError, withPlainMessage } from '../groups/group-action.ts'
+import { checkInactive, resetEachGroup, resetPartitions } from '../consumer-groups/reset-offsets.ts'
+import { printGroupError, withPlainMessage, type GroupAction } from '../groups/group-action.ts'
 import { stateName } from '../groups/group-names.ts'
 import type { ToolIo } from '../kafka-tool.ts'
-import { groupReset, type GroupReset, type NewOffset } from '../offsets/new-offsets.ts'
+import type { NewOffset } from '../offsets/new-offsets.ts'
 import { resolvePartitions } from '../offsets/topic-arguments.ts'
 import type { ParsedOptions } from '../options/option-parser.ts'
 import { ToolError, UsageError } from '../tool-errors.ts'
@@ -16,20 +15,9 @@ import {
   describeStreamsGroup,
   internalTopicsOf,
 } from './streams-group-lookup.ts'
-import { selectedGroupIds } from '../groups/find-groups.ts'
 
 /** Prints the new offsets. With `--execute`, commits them and deletes the chosen internal topics. */
-export async function resetStreamsOffsets(
-  admin: Admin,
-  options: ParsedOptions,
-  io: ToolIo,
-): Promise<void> {
-  const resets: GroupReset[] = []
-  for (const groupId of namesInHashOrder(await selectedGroupIds(admin, 'Streams', options))) {
-    resets.push(groupReset(groupId, await resetGroup(admin, groupId, options, io)))
-  }
-  printResets(resets, options, io)
-}
+export const resetStreamsOffsets: GroupAction = resetEachGroup('streams', resetGroup)
 
 async function resetGroup(
   admin: Admin,
@@ -42,12 +30,7 @@ async function resetGroup(
     if (hasErrorCode(error, 'GROUP_ID_NOT_FOUND') && !options.has('all-input-topics')) return null
     throw error
   })
-  const state = stateName(group?.state ?? 'Dead')
-  if (state !== 'Empty' && state !== 'Dead') {
-    const problem = `Assignments can only be reset if the group '${groupId}' is inactive, but the current state is ${state}.`
-    printGroupError(problem, io)
-    return []
-  }
+  if (!checkInactive(groupId, stateName(group?.state ?? 'Dead'), io)) return []
   const topics = topicsToDelete(groupId, group, options, io)
   const partitions =
     group !== null && options.has('all-input-topics')
@@ -75,9 +58,7 @@ async function namedPartitions(
   }
   const partitions = await resolvePartitions(admin, options.values('input-topic'))
   const committed = await admin.groups.offsets(groupId)
-  const isKnown = ({ topic, partition }: TopicPartition): boolean =>
-    committed.has(topicPartitionKey(topic, partition))
-  return partitions.every(isKnown) ? partitions : null
+  return partitions.every((each) => committed.has(keyOf(each))) ? partitions : null
 }
 
 /** Kafka's tool deletes any topic that is named. A typo must not delete an unrelated topic. */

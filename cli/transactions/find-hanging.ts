@@ -1,6 +1,7 @@
 import { hasErrorCode } from '../../src/base/errors.ts'
 import { topicPartitionKey, type TopicPartition } from '../../src/base/topic-partition.ts'
 import type { Admin, ProducerDescription } from '../../src/client/index.ts'
+import { tabTable } from '../columns.ts'
 import { withCallName, ToolError } from '../tool-errors.ts'
 import { orFail, valueOf } from './request-failure.ts'
 
@@ -24,35 +25,21 @@ interface OpenTransaction extends TopicPartition {
  * Lists transactions that are open in a partition that their coordinator does not know about, so no
  * marker will ever be written.
  */
-export async function findHanging(
-  admin: Admin,
-  search: HangingSearch,
-): Promise<readonly (readonly string[])[]> {
+export async function findHanging(admin: Admin, search: HangingSearch): Promise<readonly string[]> {
   const candidates = await openTransactions(admin, search)
   const hanging = candidates.length === 0 ? [] : await withoutExpected(admin, candidates)
-  const rows = hanging.map(({ topic, partition, producer }) => [
-    topic,
-    `${partition}`,
-    `${producer.producerId}`,
-    `${producer.producerEpoch}`,
-    `${producer.coordinatorEpoch}`,
-    `${producer.openSince ?? -1}`,
-    `${producer.lastTimestampMs}`,
-    `${Math.trunc((search.nowMs - producer.lastTimestampMs) / MINUTE_MS)}`,
-  ])
-  return [TITLE, ...rows]
+  return tabTable(hanging, {
+    Topic: ({ topic }) => topic,
+    Partition: ({ partition }) => partition,
+    ProducerId: ({ producer }) => producer.producerId,
+    ProducerEpoch: ({ producer }) => producer.producerEpoch,
+    CoordinatorEpoch: ({ producer }) => producer.coordinatorEpoch,
+    StartOffset: ({ producer }) => producer.openSince ?? -1,
+    LastTimestamp: ({ producer }) => producer.lastTimestampMs,
+    'Duration(min)': ({ producer }) =>
+      Math.trunc((search.nowMs - producer.lastTimestampMs) / MINUTE_MS),
+  })
 }
-
-const TITLE = [
-  'Topic',
-  'Partition',
-  'ProducerId',
-  'ProducerEpoch',
-  'CoordinatorEpoch',
-  'StartOffset',
-  'LastTimestamp',
-  'Duration(min)',
-]
 
 async function openTransactions(
   admin: Admin,
