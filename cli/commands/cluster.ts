@@ -7,47 +7,34 @@ import { argumentToolCommand, connectionOf, runArgumentTool, textOf } from '../a
 import { table, widthOf } from '../columns.ts'
 import { readProperties } from '../command-config.ts'
 import type { ToolCommand, ToolIo } from '../kafka-tool.ts'
-import type {
-  ArgumentGroup,
-  ArgumentSpec,
-  ArgumentTool,
-  ParsedArguments,
+import {
+  argument,
+  type ArgumentGroup,
+  type ArgumentSpec,
+  type ArgumentTool,
+  type ParsedArguments,
 } from '../options/argument-parser.ts'
 import { withCallName, ToolError } from '../tool-errors.ts'
 import { withAdmin } from '../tool-admin.ts'
 
 const NODES: ArgumentGroup = {
   oneOf: [
-    {
-      names: ['--bootstrap-server', '-b'],
-      description: 'host:port of one or more brokers.',
-      type: 'String',
-    },
-    {
-      names: ['--bootstrap-controller', '-C'],
-      description: 'host:port of one or more controllers.',
-      type: 'String',
-    },
+    argument('--bootstrap-server', 'String', 'host:port of one or more brokers.', { short: '-b' }),
+    argument('--bootstrap-controller', 'String', 'host:port of one or more controllers.', {
+      short: '-C',
+    }),
   ],
   options: [
-    {
-      names: ['--config'],
-      description: 'DEPRECATED: use --command-config.',
-      type: 'String',
-    },
-    {
-      names: ['--command-config', '-c'],
-      description: 'A properties file for the admin client.',
-      type: 'String',
-    },
+    argument('--config', 'String', 'DEPRECATED: use --command-config.'),
+    argument('--command-config', 'String', 'A properties file for the admin client.', {
+      short: '-c',
+    }),
   ],
 }
-const BROKER_ID: ArgumentSpec = {
-  names: ['--id', '-i'],
-  description: 'The broker to unregister.',
-  type: 'Integer',
+const BROKER_ID = argument('--id', 'Integer', 'The broker to unregister.', {
+  short: '-i',
   isRequired: true,
-}
+})
 const INCLUDE_FENCED: ArgumentSpec = {
   names: ['--include-fenced-brokers'],
   description: 'Include fenced brokers.',
@@ -56,7 +43,6 @@ const INCLUDE_FENCED: ArgumentSpec = {
 const CLUSTER_TOOL: ArgumentTool = {
   name: 'cluster',
   about: 'The Kafka cluster tool.',
-  oneOf: [],
   options: [],
   subcommands: [
     { name: 'cluster-id', description: 'Print the cluster ID.', ...NODES },

@@ -3,7 +3,12 @@ import { argumentToolCommand, connectionOf, runArgumentTool, textOf } from '../a
 import { readProperties } from '../command-config.ts'
 import { parseUuid } from '../java-values.ts'
 import type { ToolCommand, ToolIo } from '../kafka-tool.ts'
-import type { ArgumentSpec, ArgumentTool, ParsedArguments } from '../options/argument-parser.ts'
+import {
+  argument,
+  type ArgumentSpec,
+  type ArgumentTool,
+  type ParsedArguments,
+} from '../options/argument-parser.ts'
 import { controllerOf } from '../quorum/controller-file.ts'
 import { endpointText, quorumReplication, quorumStatus } from '../quorum/quorum-text.ts'
 import { withCallName, ToolError } from '../tool-errors.ts'
@@ -19,30 +24,20 @@ const METADATA_QUORUM_TOOL: ArgumentTool = {
   name: 'metadata-quorum',
   about: 'This tool describes kraft metadata quorum status.',
   oneOf: [
-    {
-      names: ['--bootstrap-server'],
-      description: 'host:port of one or more brokers.',
-      type: 'String',
-    },
-    {
-      names: ['--bootstrap-controller'],
-      description: 'host:port of one or more controllers.',
-      type: 'String',
-    },
+    argument('--bootstrap-server', 'String', 'host:port of one or more brokers.'),
+    argument('--bootstrap-controller', 'String', 'host:port of one or more controllers.'),
   ],
   options: [
-    {
-      names: ['--command-config'],
-      description:
-        "A properties file for the admin client; for add-controller, the new controller's file.",
-      type: 'String',
-    },
+    argument(
+      '--command-config',
+      'String',
+      "A properties file for the admin client; for add-controller, the new controller's file.",
+    ),
   ],
   subcommands: [
     {
       name: 'describe',
       description: 'Show the state of the quorum.',
-      oneOf: [],
       options: [
         { names: ['--status'], description: 'Show the leader, epoch, maximum lag and members.' },
         { names: ['--replication'], description: 'Show the offset and lag of each replica.' },
@@ -52,26 +47,22 @@ const METADATA_QUORUM_TOOL: ArgumentTool = {
     {
       name: 'add-controller',
       description: 'Add a controller to a dynamic quorum. The voters of Kafkette are static.',
-      oneOf: [],
       options: [DRY_RUN],
     },
     {
       name: 'remove-controller',
       description: 'Remove a controller from a dynamic quorum. The voters of Kafkette are static.',
-      oneOf: [],
       options: [
-        {
-          names: ['--controller-id', '-i'],
-          description: 'Node ID of the controller.',
-          type: 'Integer',
+        argument('--controller-id', 'Integer', 'Node ID of the controller.', {
+          short: '-i',
           isRequired: true,
-        },
-        {
-          names: ['--controller-directory-id', '-d'],
-          description: "ID of the controller's metadata directory.",
-          type: 'String',
-          isRequired: true,
-        },
+        }),
+        argument(
+          '--controller-directory-id',
+          'String',
+          "ID of the controller's metadata directory.",
+          { short: '-d', isRequired: true },
+        ),
         DRY_RUN,
       ],
     },

@@ -1,21 +1,21 @@
-import type { ArgumentSpec, ArgumentTool } from '../options/argument-parser.ts'
+import { argument, type ArgumentSpec, type ArgumentTool } from '../options/argument-parser.ts'
 
 const DRY_RUN: ArgumentSpec = { names: ['--dry-run'], description: 'Validate without applying.' }
-const FEATURE: ArgumentSpec = {
-  names: ['--feature'],
-  description: 'The feature and its level, as feature=level; may be repeated.',
-  type: 'String',
-}
-const RELEASE: ArgumentSpec = {
-  names: ['--release-version'],
-  description: 'Set every feature to its default level in this release.',
-  type: 'String',
-}
-const METADATA: ArgumentSpec = {
-  names: ['--metadata'],
-  description: 'DEPRECATED: set metadata.version to that of this release.',
-  type: 'String',
-}
+const FEATURE = argument(
+  '--feature',
+  'String',
+  'The feature and its level, as feature=level; may be repeated.',
+)
+const RELEASE = argument(
+  '--release-version',
+  'String',
+  'Set every feature to its default level in this release.',
+)
+const METADATA = argument(
+  '--metadata',
+  'String',
+  'DEPRECATED: set metadata.version to that of this release.',
+)
 const UNSAFE: ArgumentSpec = {
   names: ['--unsafe'],
   description: 'Proceed even if metadata may be lost.',
@@ -26,61 +26,43 @@ export const FEATURES_TOOL: ArgumentTool = {
   about: 'This tool manages feature flags in Kafka.',
   isNoneAllowed: true,
   oneOf: [
-    {
-      names: ['--bootstrap-server'],
-      description: 'Comma-separated host:port of one or more brokers.',
-      type: 'String',
-    },
-    {
-      names: ['--bootstrap-controller'],
-      description: 'Comma-separated host:port of one or more controllers.',
-      type: 'String',
-    },
+    argument('--bootstrap-server', 'String', 'Comma-separated host:port of one or more brokers.'),
+    argument(
+      '--bootstrap-controller',
+      'String',
+      'Comma-separated host:port of one or more controllers.',
+    ),
   ],
-  options: [
-    {
-      names: ['--command-config'],
-      description: 'A properties file for the admin client.',
-      type: 'String',
-    },
-  ],
+  options: [argument('--command-config', 'String', 'A properties file for the admin client.')],
   subcommands: [
     {
       name: 'describe',
       description: 'Show the supported and finalized feature levels.',
-      oneOf: [],
-      options: [
-        { names: ['--node-id'], description: 'Node to query (default: any).', type: 'Integer' },
-      ],
+      options: [argument('--node-id', 'Integer', 'Node to query (default: any).')],
     },
     {
       name: 'upgrade',
       description: 'Raise feature levels.',
-      oneOf: [],
       options: [METADATA, RELEASE, FEATURE, DRY_RUN],
     },
     {
       name: 'downgrade',
       description: 'Lower feature levels.',
-      oneOf: [],
       options: [METADATA, RELEASE, FEATURE, UNSAFE, DRY_RUN],
     },
     {
       name: 'disable',
       description: 'Disable features by setting them to level 0.',
-      oneOf: [],
       options: [{ ...FEATURE, description: 'Feature name; may be repeated.' }, UNSAFE, DRY_RUN],
     },
     {
       name: 'version-mapping',
       description: 'Show the feature levels of a release (default: the latest).',
-      oneOf: [],
       options: [{ ...RELEASE, description: 'The release, such as 4.0 or 4.0-IV3.' }],
     },
     {
       name: 'feature-dependencies',
       description: 'Show the dependencies of a feature level.',
-      oneOf: [],
       options: [{ ...FEATURE, isRequired: true }],
     },
   ],

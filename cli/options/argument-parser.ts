@@ -14,10 +14,20 @@ export interface ArgumentSpec {
   readonly isRequired?: boolean
 }
 
+/** An option that takes a value. */
+export function argument(
+  name: string,
+  type: ArgumentSpec['type'],
+  description: string,
+  { short, ...more }: Pick<ArgumentSpec, 'isRequired' | 'isVariadic'> & { short?: string } = {},
+): ArgumentSpec {
+  return { names: short === undefined ? [name] : [name, short], type, description, ...more }
+}
+
 export interface ArgumentGroup {
   readonly options: readonly ArgumentSpec[]
   /** Exactly one of these must be given. */
-  readonly oneOf: readonly ArgumentSpec[]
+  readonly oneOf?: readonly ArgumentSpec[]
   /** Makes `oneOf` optional. */
   readonly isNoneAllowed?: boolean
 }
@@ -122,8 +132,12 @@ function takeOptions(
   return null
 }
 
+function specsOf({ oneOf = [], options }: ArgumentGroup): readonly ArgumentSpec[] {
+  return [...oneOf, ...options]
+}
+
 function findOption(group: ArgumentGroup, name: string, usage: string): ArgumentSpec {
-  const specs = [...group.oneOf, ...group.options]
+  const specs = specsOf(group)
   const exact = specs.find(({ names }) => names.includes(name))
   if (exact !== undefined) return exact
   const near = specs.filter(({ names }) => name.startsWith('--') && names[0].startsWith(name))
@@ -181,7 +195,7 @@ function forbidOthers(
   usage: string,
   values: ReadonlyMap<string, string | true>,
 ): void {
-  if (!group.oneOf.includes(spec)) return
+  if (group.oneOf?.includes(spec) !== true) return
   const other = group.oneOf.find((each) => each !== spec && values.has(keyOf(each)))
   if (other === undefined) return
   const problem = `not allowed with argument ${shownNames(other)}`
@@ -199,9 +213,10 @@ function checkRequired(
   if (missing !== undefined) {
     throw new ArgumentError(`argument ${shownNames(missing)} is required`, usage)
   }
-  const isChosen = group.oneOf.some((spec) => values.has(keyOf(spec)))
-  if (isChosen || group.oneOf.length === 0 || group.isNoneAllowed === true) return
-  const names = group.oneOf.map(shownNames).join(' ')
+  const { oneOf = [], isNoneAllowed = false } = group
+  const isChosen = oneOf.some((spec) => values.has(keyOf(spec)))
+  if (isChosen || oneOf.length === 0 || isNoneAllowed) return
+  const names = oneOf.map(shownNames).join(' ')
   throw new ArgumentError(`one of the arguments ${names} is required`, usage)
 }
 
@@ -216,7 +231,7 @@ export function usageOf(tool: ArgumentTool, command: Subcommand | null): string 
   return words.join(' ')
 }
 
-function oneOfUsage({ oneOf }: ArgumentGroup): readonly string[] {
+function oneOfUsage({ oneOf = [] }: ArgumentGroup): readonly string[] {
   return oneOf.length === 0 ? [] : [`(${oneOf.map(bareUsage).join(' | ')})`]
 }
 
@@ -238,7 +253,7 @@ function placeholder(spec: ArgumentSpec): string {
 /** The subcommands and all options, for shell completion. */
 export function argumentWords(tool: ArgumentTool): readonly string[] {
   const groups: readonly ArgumentGroup[] = [tool, ...tool.subcommands]
-  const options = groups.flatMap(({ oneOf, options: more }) => [...oneOf, ...more])
+  const options = groups.flatMap(specsOf)
   return [
     ...tool.subcommands.map(({ name }) => name),
     ...new Set(options.map(({ names }) => names[0])),
@@ -249,7 +264,7 @@ export function argumentWords(tool: ArgumentTool): readonly string[] {
 /** The output of `--help` without a subcommand. */
 export function toolHelp(tool: ArgumentTool): string {
   const commands = tool.subcommands.map(({ name, description }) => row(name, description))
-  const options = [...tool.oneOf, ...tool.options].map(optionRow)
+  const options = specsOf(tool).map(optionRow)
   return [
     usageOf(tool, null),
     '',
@@ -268,7 +283,7 @@ export function commandHelp(tool: ArgumentTool, command: Subcommand): string {
     '',
     'optional arguments:',
     row('-h, --help', 'show this help message and exit'),
-    ...[...command.oneOf, ...command.options].map(optionRow),
+    ...specsOf(command).map(optionRow),
   ].join('\n')
 }
 

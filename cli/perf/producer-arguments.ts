@@ -6,9 +6,9 @@ import { readProperties } from '../command-config.ts'
 import { withoutJavaOnly } from '../console/client-settings.ts'
 import type { ToolIo } from '../kafka-tool.ts'
 import {
+  argument,
   ArgumentError,
   usageOf,
-  type ArgumentSpec,
   type ArgumentTool,
   type ParsedArguments,
 } from '../options/argument-parser.ts'
@@ -23,45 +23,40 @@ const DEPRECATED = [
   ['producer.config', 'command-config'],
 ] as const
 
-function argument(
-  name: string,
-  type: ArgumentSpec['type'],
-  description: string,
-  more: Pick<ArgumentSpec, 'isRequired' | 'isVariadic'> = {},
-): ArgumentSpec {
-  return { names: [`--${name}`], type, description, ...more }
-}
-
 export const PRODUCER_PERF_TOOL: ArgumentTool = {
   name: 'producer-perf-test',
   about: 'This tool is used to verify the producer performance.',
   subcommands: [],
   oneOf: [
-    argument('record-size', 'Integer', 'Send random letters of this size in bytes.'),
-    argument('payload-file', 'String', 'Send random payloads from this UTF-8 file.'),
+    argument('--record-size', 'Integer', 'Send random letters of this size in bytes.'),
+    argument('--payload-file', 'String', 'Send random payloads from this UTF-8 file.'),
     { names: ['--payload-monotonic'], description: 'Send the numbers 0, 1, 2 and so on.' },
   ],
   options: [
-    argument('bootstrap-server', 'String', 'The brokers. Overrides bootstrap.servers.'),
-    argument('topic', 'String', 'The topic to produce to.', { isRequired: true }),
-    argument('num-records', 'Long', 'The number of records to send.', { isRequired: true }),
-    argument('payload-delimiter', 'String', 'A Java pattern. Default: a line ending.'),
-    argument('throughput', 'Double', 'Records per second, or -1 for no limit.', {
+    argument('--bootstrap-server', 'String', 'The brokers. Overrides bootstrap.servers.'),
+    argument('--topic', 'String', 'The topic to produce to.', { isRequired: true }),
+    argument('--num-records', 'Long', 'The number of records to send.', { isRequired: true }),
+    argument('--payload-delimiter', 'String', 'A Java pattern. Default: a line ending.'),
+    argument('--throughput', 'Double', 'Records per second, or -1 for no limit.', {
       isRequired: true,
     }),
-    argument('producer-props', 'String', 'Deprecated: use --command-property.', {
+    argument('--producer-props', 'String', 'Deprecated: use --command-property.', {
       isVariadic: true,
     }),
-    argument('command-property', 'String', 'Configs as NAME=VALUE. Overrides the file.', {
+    argument('--command-property', 'String', 'Configs as NAME=VALUE. Overrides the file.', {
       isVariadic: true,
     }),
-    argument('producer.config', 'String', 'Deprecated: use --command-config.'),
-    argument('command-config', 'String', 'A properties file with producer configs.'),
+    argument('--producer.config', 'String', 'Deprecated: use --command-config.'),
+    argument('--command-config', 'String', 'A properties file with producer configs.'),
     { names: ['--print-metrics'], description: 'Print the producer metrics at the end.' },
-    argument('transactional-id', 'String', 'Use transactions. Overrides transactional.id.'),
-    argument('transaction-duration-ms', 'Long', 'Use transactions of this length. Default: 3000.'),
-    argument('warmup-records', 'Long', 'Add a summary without the first N records.'),
-    argument('reporting-interval', 'Long', 'Milliseconds between reports. Default: 5000.'),
+    argument('--transactional-id', 'String', 'Use transactions. Overrides transactional.id.'),
+    argument(
+      '--transaction-duration-ms',
+      'Long',
+      'Use transactions of this length. Default: 3000.',
+    ),
+    argument('--warmup-records', 'Long', 'Add a summary without the first N records.'),
+    argument('--reporting-interval', 'Long', 'Milliseconds between reports. Default: 5000.'),
   ],
 }
 
