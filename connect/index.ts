@@ -14,8 +14,8 @@ import type { Metric } from './api/metric.ts'
 import type { OffsetStore } from './store/offset-store.ts'
 import { parseStandaloneConfig, type WorkerConfig } from './config/worker-config.ts'
 import type { TargetState } from './common/run-state.ts'
-import { MemoryConfigStore } from './store/memory-config-store.ts'
-import { MemoryStatusStore } from './store/memory-status-store.ts'
+import { ConfigStore } from './store/config-store.ts'
+import { StatusStore } from './store/status-store.ts'
 import { createWorkerLogger, type WorkerEvent } from './common/worker-event.ts'
 
 export type * from './api/plugin-types.ts'
@@ -99,8 +99,8 @@ async function startWorker(
   const worker = parseStandaloneConfig(resolved, createWorkerLogger(emit, null))
   // Validate before opening anything that would keep the process alive.
   checkConverters(worker, plugins)
-  const configs = new MemoryConfigStore()
-  const statuses = new MemoryStatusStore()
+  const configs = new ConfigStore()
+  const statuses = new StatusStore()
   const address = (await rest?.listen(worker, emit, redactor)) ?? null
   const herder = new StandaloneHerder({
     worker,

@@ -13,7 +13,8 @@ import type { Metric } from '../api/metric.ts'
 import { unstartedConnector } from '../runtime/plugin-isolation.ts'
 import { Worker, type WorkerOptions } from '../runtime/worker.ts'
 import { taskName, type TaskId } from '../common/task-id.ts'
-import type { ConfigStore, ConnectorState } from '../store/config-store.ts'
+import type { ConnectorState } from '../store/config-state.ts'
+import type { ConfigStore } from '../store/config-store.ts'
 import type {
   ConnectorInfo,
   ConnectorReport,

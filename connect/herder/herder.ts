@@ -4,7 +4,7 @@ import type { ConfigInfos, PluginInfo, SettingDefinition } from '../config/confi
 import type { LoggerLevel } from '../common/loggers.ts'
 import type { RunState, TargetState } from '../common/run-state.ts'
 import type { TaskId } from '../common/task-id.ts'
-import type { RestartRequest } from '../store/config-store.ts'
+import type { RestartRequest } from '../store/config-state.ts'
 import type { Stage } from './stage.ts'
 import type { ConnectorOffset } from '../store/offset-records.ts'
 

@@ -1,5 +1,5 @@
 import type { ConnectorReport, InstanceReport } from './herder.ts'
-import type { RestartRequest } from '../store/config-store.ts'
+import type { RestartRequest } from '../store/config-state.ts'
 
 /** The instances that a restart request applies to (KIP-745). */
 export interface RestartPlan {

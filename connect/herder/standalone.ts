@@ -11,13 +11,13 @@ import { checkConverters } from '../runtime/task-plugins.ts'
 import { settlesWithin } from '../runtime/waiting.ts'
 import { taskName, type TaskId } from '../common/task-id.ts'
 import { createWorkerLogger } from '../common/worker-event.ts'
+import type { RestartRequest } from '../store/config-state.ts'
 import {
   AbstractHerder,
   healthOf,
   requireValidConfig,
   type HerderOptions,
 } from './abstract-herder.ts'
-import type { ConfigListener, RestartRequest } from '../store/config-store.ts'
 import type { ConnectorInfo, ConnectorReport, Health, Herder, TaskConfig } from './herder.ts'
 import { restartPlan } from './restart-plan.ts'
 import { SerialQueue } from './serial-queue.ts'
@@ -60,8 +60,11 @@ export class StandaloneHerder extends AbstractHerder implements Herder {
   /** Reads the stored offsets. Rejects with `ConnectError`. */
   async start(): Promise<void> {
     await this.options.offsets.open()
-    await this.configs.start(this.#listener())
-    await this.statuses.start()
+    // This herder is the only writer, so it listens only for target states, which apply later.
+    await this.configs.start((change) => {
+      if (change.kind !== 'target') return
+      this.#applyTarget(change.name).catch((error: unknown) => this.#logFailure(change.name, error))
+    })
   }
 
   /** Marks the worker as healthy. Call this once the initial connectors have been added. */
@@ -72,8 +75,6 @@ export class StandaloneHerder extends AbstractHerder implements Herder {
   async stop(): Promise<void> {
     this.#isReady = false
     await this.#queue.run('shutting down', () => this.worker.stop())
-    await this.configs.stop()
-    await this.statuses.stop()
     await this.options.offsets.close()
   }
 
@@ -245,21 +246,6 @@ export class StandaloneHerder extends AbstractHerder implements Herder {
 
   protected onReconfiguration(name: string): void {
     this.#updateTasks(name).catch((error: unknown) => this.#logFailure(name, error))
-  }
-
-  /** This herder is the only writer, so it listens only for target states, which apply later. */
-  #listener(): ConfigListener {
-    const nothing = (): void => undefined
-    return {
-      onConnector: nothing,
-      onTaskConfigs: nothing,
-      onSessionKey: nothing,
-      onRestart: nothing,
-      onLoggerLevel: nothing,
-      onTarget: (name) => {
-        this.#applyTarget(name).catch((error: unknown) => this.#logFailure(name, error))
-      },
-    }
   }
 
   async #applyTarget(name: string): Promise<void> {

@@ -1,7 +1,7 @@
 import type { RawConfigValues } from '../../src/base/config-validation.ts'
 import type { Properties } from '../api/plugin-types.ts'
 import { jsonText, type Json } from '../../src/base/exact-json.ts'
-import type { RestartRequest, SessionKey } from './config-store.ts'
+import type { RestartRequest, SessionKey } from './config-state.ts'
 import type { TargetState } from '../common/run-state.ts'
 import type { TaskId } from '../common/task-id.ts'
 

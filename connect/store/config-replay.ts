@@ -1,7 +1,7 @@
 import type { Properties } from '../api/plugin-types.ts'
 import { isJsonObject, jsonText, type Json } from '../../src/base/exact-json.ts'
 import { parseStoredJson } from '../converters/json-text.ts'
-import type { ConfigState, ConnectorState, RestartRequest, SessionKey } from './config-store.ts'
+import type { ConfigState, ConnectorState, RestartRequest, SessionKey } from './config-state.ts'
 import type { TargetState } from '../common/run-state.ts'
 import { ConfigPrefix, SESSION_KEY } from './config-records.ts'
 

@@ -1,14 +1,7 @@
 import { ConfigError } from '../../src/base/errors.ts'
 import type { Clock } from '../../src/ports/clock.ts'
 import { ConnectError } from '../api/errors.ts'
-import type { ConfigListener, ConfigState, ConfigStore } from './config-store.ts'
-import {
-  configStateOf,
-  replayConfigRecord,
-  INITIAL_STATE,
-  type ReplayState,
-} from './config-replay.ts'
-import { notifyListener, RecordConfigStore } from './record-config-store.ts'
+import { ConfigStore, type ConfigListener } from './config-store.ts'
 import type { ConfigRecord } from './config-records.ts'
 import { LostClaimError, type LeaderWriter } from './config-writer.ts'
 import { within } from '../../src/client/topic-log/deadline.ts'
@@ -28,14 +21,9 @@ export interface KafkaConfigStoreOptions {
 }
 
 /** Stores configs in the single-partition config topic (Java's KafkaConfigBackingStore). */
-export class KafkaConfigStore extends RecordConfigStore implements ConfigStore {
+export class KafkaConfigStore extends ConfigStore {
   readonly #options: KafkaConfigStoreOptions
   readonly #log: TopicLog
-  #replayed: ReplayState = INITIAL_STATE
-  /** A cached snapshot, which every record invalidates. */
-  #state: ConfigState | null = null
-  /** Null during the initial read, which produces no notifications. */
-  #listener: ConfigListener | null = null
 
   constructor(options: KafkaConfigStoreOptions) {
     super()
@@ -43,7 +31,7 @@ export class KafkaConfigStore extends RecordConfigStore implements ConfigStore {
     this.#log = options.openLog((record) => this.#onRecord(record))
   }
 
-  async start(listener: ConfigListener): Promise<void> {
+  override async start(listener: ConfigListener): Promise<void> {
     await this.#log.start()
     const count = await this.#log.partitionCount()
     if (count > 1) {
@@ -51,7 +39,7 @@ export class KafkaConfigStore extends RecordConfigStore implements ConfigStore {
         `Topic '${this.#options.topic}' supplied via the 'config.storage.topic' property is required to have a single partition in order to guarantee consistency of connector configurations, but found ${count} partitions.`,
       )
     }
-    this.#listener = listener
+    await super.start(listener)
   }
 
   async stop(): Promise<void> {
@@ -59,19 +47,17 @@ export class KafkaConfigStore extends RecordConfigStore implements ConfigStore {
     await this.#log.stop()
   }
 
-  state(): ConfigState {
-    this.#state ??= configStateOf(this.#replayed)
-    return this.#state
-  }
-
+  /** Reads to the end of the topic. Rejects after `timeoutMs`. */
   refresh(timeoutMs: number): Promise<void> {
     return within(this.#options.clock, timeoutMs, 'reading the config topic', this.#log.readToEnd())
   }
 
+  /** False until `claimWrites` succeeds, if the leader's writes are fenced. */
   get hasWritePrivileges(): boolean {
     return this.#options.leaderWriter?.isClaimed ?? true
   }
 
+  /** Fences previous leaders. */
   async claimWrites(): Promise<void> {
     await this.#options.leaderWriter?.claim()
   }
@@ -83,7 +69,10 @@ export class KafkaConfigStore extends RecordConfigStore implements ConfigStore {
     await this.#write(problem, () => this.#log.sendAndRead(records))
   }
 
-  protected writeAsLeader(problem: string, records: readonly ConfigRecord[]): Promise<void> {
+  protected override writeAsLeader(
+    problem: string,
+    records: readonly ConfigRecord[],
+  ): Promise<void> {
     const { leaderWriter } = this.#options
     if (leaderWriter === null) return this.#write(problem, () => this.#log.sendAndRead(records))
     return this.#write(problem, async () => {
@@ -102,13 +91,7 @@ export class KafkaConfigStore extends RecordConfigStore implements ConfigStore {
   }
 
   #onRecord({ offset, key, value }: LogRecord): void {
-    const record = { offset, key: key?.toString() ?? '', value }
-    const { replayed, change } = replayConfigRecord(this.#replayed, record)
-    this.#replayed = replayed
-    this.#state = null
-    const listener = this.#listener
-    if (change === null) return
-    if (listener !== null) notifyListener(listener, change, this.#options.onIgnored)
-    else if (change.kind === 'ignored') this.#options.onIgnored(change.reason)
+    const change = this.replay(offset, key?.toString() ?? '', value)
+    if (change?.kind === 'ignored') this.#options.onIgnored(change.reason)
   }
 }

@@ -1,7 +1,12 @@
 import { messageOf } from '../../src/base/errors.ts'
 import { isRetriableError } from '../../src/client/index.ts'
 import type { Clock } from '../../src/ports/clock.ts'
-import type { InstanceId, InstanceStatus, StatusStore, UsedTopic } from './status-store.ts'
+import {
+  StatusStore,
+  type InstanceId,
+  type InstanceStatus,
+  type UsedTopic,
+} from './status-store.ts'
 import {
   parseStatusRecord,
   statusKey,
@@ -9,7 +14,6 @@ import {
   topicKey,
   topicValue,
 } from './status-records.ts'
-import { StatusTable } from './status-table.ts'
 import type {
   LogRecord,
   NewLogRecord,
@@ -25,8 +29,11 @@ export interface KafkaStatusStoreOptions {
   readonly onProblem: (message: string) => void
 }
 
-/** Statuses become visible once read back from the topic (Java's KafkaStatusBackingStore). */
-export class KafkaStatusStore extends StatusTable implements StatusStore {
+/**
+ * Statuses become visible once read back from the topic (Java's KafkaStatusBackingStore). Writes
+ * happen in the background, and are retried for as long as their generation is current.
+ */
+export class KafkaStatusStore extends StatusStore {
   readonly #options: KafkaStatusStoreOptions
   readonly #log: TopicLog
   /** The latest write number for each key. Superseded writes are not retried. */
@@ -55,14 +62,14 @@ export class KafkaStatusStore extends StatusTable implements StatusStore {
     await Promise.all(this.#inFlight)
   }
 
-  put(id: InstanceId, status: InstanceStatus): void {
+  override put(id: InstanceId, status: InstanceStatus): void {
     this.#generation = status.generation
     this.#send({ key: statusKey(id), value: statusValue(status) }, () => {
       return status.generation === this.#generation
     })
   }
 
-  putSafe(id: InstanceId, status: InstanceStatus): void {
+  override putSafe(id: InstanceId, status: InstanceStatus): void {
     this.#generation = status.generation
     const isSafe = (): boolean => isSafeToWrite(this.get(id), status)
     if (!isSafe()) return
@@ -71,15 +78,15 @@ export class KafkaStatusStore extends StatusTable implements StatusStore {
     })
   }
 
-  remove(id: InstanceId): void {
+  override remove(id: InstanceId): void {
     this.#send({ key: statusKey(id), value: null }, () => true)
   }
 
-  putTopic(used: UsedTopic): void {
+  override putTopic(used: UsedTopic): void {
     this.#send({ key: topicKey(used.connector, used.topic), value: topicValue(used) }, () => true)
   }
 
-  removeTopic(connector: string, topic: string): void {
+  override removeTopic(connector: string, topic: string): void {
     this.#send({ key: topicKey(connector, topic), value: null }, () => true)
   }
 
@@ -118,8 +125,8 @@ export class KafkaStatusStore extends StatusTable implements StatusStore {
       this.#options.onProblem(`Ignoring invalid status record ${key?.toString()}`)
     } else if (entry.kind === 'status') {
       if (!isStale(this.get(entry.id), entry)) this.set(entry.id, entry.status)
-    } else if (entry.used === null) this.deleteTopic(entry.connector, entry.topic)
-    else this.setTopic(entry.used)
+    } else if (entry.used === null) super.removeTopic(entry.connector, entry.topic)
+    else super.putTopic(entry.used)
   }
 }
 

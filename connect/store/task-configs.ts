@@ -1,5 +1,5 @@
 import type { ConnectorPlugin, Properties } from '../api/plugin-types.ts'
-import type { ConnectorState } from './config-store.ts'
+import type { ConnectorState } from './config-state.ts'
 
 /** A value that refers to a config provider, such as `${file:/run/secrets:password}`. */
 const REFERENCE = /\$\{[^}:]+:[^}]*\}/

@@ -15,8 +15,8 @@ import { builtinPlugins } from '../main/builtin-plugins.ts'
 import { Plugins } from '../plugins/plugins.ts'
 import { createTaskPlugins, type TaskPlugins } from '../runtime/task-plugins.ts'
 import { causesOf } from '../runtime/errors/failure-trace.ts'
-import { MemoryConfigStore } from '../store/memory-config-store.ts'
-import { MemoryStatusStore } from '../store/memory-status-store.ts'
+import { ConfigStore } from '../store/config-store.ts'
+import { StatusStore } from '../store/status-store.ts'
 import { createWorkerLogger, type WorkerEvent } from '../common/worker-event.ts'
 import { partitionKey } from './memory-consumer.ts'
 import { MemoryKafka } from './memory-kafka.ts'
@@ -317,8 +317,8 @@ export class TestConnector implements AsyncDisposable {
     const herder = new StandaloneHerder({
       worker: this.#worker,
       plugins: this.#plugins,
-      configs: new MemoryConfigStore(),
-      statuses: new MemoryStatusStore(),
+      configs: new ConfigStore(),
+      statuses: new StatusStore(),
       loggers,
       workerId: 'test:8083',
       clients: this.#kafka,

@@ -5,7 +5,7 @@ import { describeFailure } from '../../runtime/errors/failure-trace.ts'
 import type { Worker } from '../../runtime/worker.ts'
 import { taskName, type TaskId } from '../../common/task-id.ts'
 import type { WorkerLogger } from '../../common/worker-event.ts'
-import type { ConfigState } from '../../store/config-store.ts'
+import type { ConfigState } from '../../store/config-state.ts'
 import { commonWork, mergeWork, NO_WORK, withoutWork, type Work } from './work.ts'
 
 export interface AssignedWorkOptions {

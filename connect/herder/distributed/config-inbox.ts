@@ -1,10 +1,6 @@
 import type { Properties } from '../../api/plugin-types.ts'
-import type {
-  ConfigListener,
-  ConfigState,
-  RestartRequest,
-  SessionKey,
-} from '../../store/config-store.ts'
+import type { ConfigState, RestartRequest, SessionKey } from '../../store/config-state.ts'
+import type { ConfigListener } from '../../store/config-store.ts'
 
 /** Config changes that the herder applies on its next tick. */
 export interface ConfigChanges {
@@ -26,7 +22,7 @@ export interface ConfigInboxOptions {
 }
 
 /** Buffers the config store's notifications until the herder's next tick. */
-export class ConfigInbox implements ConfigListener {
+export class ConfigInbox {
   readonly #options: ConfigInboxOptions
   readonly #known = new Set<string>()
   #connectors = new Set<string>()
@@ -67,43 +63,47 @@ export class ConfigInbox implements ConfigListener {
     return restarts
   }
 
-  onConnector(name: string, properties: Properties | null): void {
+  readonly add: ConfigListener = (change) => {
+    switch (change.kind) {
+      case 'connector':
+        this.#onConnector(change.name, change.properties)
+        break
+      case 'tasks':
+        this.#tasks.add(change.name)
+        this.#requestRebalance()
+        this.#options.onTaskConfigs(change.name)
+        break
+      case 'target':
+        this.#targets.add(change.name)
+        break
+      case 'session-key':
+        this.#options.onSessionKey(change.key)
+        break
+      case 'restart':
+        this.#onRestart(change.request)
+        break
+      case 'logger':
+        return this.#options.onLoggerLevel(change.namespace, change.level)
+      case 'ignored':
+        return
+    }
+    this.#options.onChange()
+  }
+
+  #onConnector(name: string, properties: Properties | null): void {
     this.#connectors.add(name)
     const isKnown = this.#known.has(name)
     if (properties === null) this.#known.delete(name)
     else this.#known.add(name)
     // Only creation and deletion need a rebalance. The owner restarts a reconfigured connector.
     if (isKnown === (properties === null)) this.#requestRebalance()
-    this.#options.onChange()
   }
 
-  onTaskConfigs(name: string): void {
-    this.#tasks.add(name)
-    this.#requestRebalance()
-    this.#options.onTaskConfigs(name)
-    this.#options.onChange()
-  }
-
-  onTarget(name: string): void {
-    this.#targets.add(name)
-    this.#options.onChange()
-  }
-
-  onSessionKey(key: SessionKey): void {
-    this.#options.onSessionKey(key)
-    this.#options.onChange()
-  }
-
-  onRestart(request: RestartRequest): void {
+  #onRestart(request: RestartRequest): void {
     const known = this.#restarts.get(request.connector)
     if (known === undefined || rankOf(request) >= rankOf(known)) {
       this.#restarts.set(request.connector, request)
     }
-    this.#options.onChange()
-  }
-
-  onLoggerLevel(namespace: string, level: string): void {
-    this.#options.onLoggerLevel(namespace, level)
   }
 
   #requestRebalance(): void {

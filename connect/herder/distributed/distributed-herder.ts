@@ -10,7 +10,7 @@ import { settlesWithin } from '../../runtime/waiting.ts'
 import { internalClientSettings } from '../../store/internal-clients.ts'
 import { taskName, type TaskId } from '../../common/task-id.ts'
 import { AbstractHerder, healthOf, requireValidConfig } from '../abstract-herder.ts'
-import type { ConnectorState, RestartRequest } from '../../store/config-store.ts'
+import type { ConnectorState, RestartRequest } from '../../store/config-state.ts'
 import type {
   ConnectorInfo,
   ConnectorReport,
@@ -66,7 +66,8 @@ export class DistributedHerder extends AbstractHerder implements Herder {
     const { configs, statuses, offsets } = this.#options
     await this.#components.stages.during(
       'initializing and reading to the end of internal topics',
-      () => Promise.all([offsets.open(), statuses.start(), configs.start(this.#components.inbox)]),
+      () =>
+        Promise.all([offsets.open(), statuses.start(), configs.start(this.#components.inbox.add)]),
     )
     this.#components.inbox.start()
     this.#isLoopStarted = true

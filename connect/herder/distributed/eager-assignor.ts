@@ -1,4 +1,4 @@
-import type { ConfigState } from '../../store/config-store.ts'
+import type { ConfigState } from '../../store/config-state.ts'
 import { configuredWork, NO_WORK, type Work } from './work.ts'
 
 /** Assigns all connectors, then all tasks, round-robin (protocol version 0). */

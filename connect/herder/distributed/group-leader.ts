@@ -3,7 +3,7 @@ import { KafkaError, type AssignmentInput } from '../../../src/client/index.ts'
 import type { Clock } from '../../../src/ports/clock.ts'
 import { ErrorCode } from '../../../src/wire/error-codes.ts'
 import { taskName, type TaskId } from '../../common/task-id.ts'
-import type { ConfigState } from '../../store/config-store.ts'
+import type { ConfigState } from '../../store/config-state.ts'
 import { configuredWork, NO_WORK, type Work } from './work.ts'
 import { assignEagerly } from './eager-assignor.ts'
 import {

@@ -11,7 +11,7 @@ import {
   type Properties,
 } from '../../../src/client/index.ts'
 import type { Timer } from '../../../src/ports/clock.ts'
-import type { ConfigState } from '../../store/config-store.ts'
+import type { ConfigState } from '../../store/config-state.ts'
 import { GroupLeader } from './group-leader.ts'
 import {
   ConnectProtocol,

@@ -6,11 +6,12 @@ import type { RunState } from '../../common/run-state.ts'
 import { samplingOf } from '../../runtime/task-setup.ts'
 import type { Worker } from '../../runtime/worker.ts'
 import { internalClientSettings } from '../../store/internal-clients.ts'
+import type { KafkaConfigStore } from '../../store/kafka-config-store.ts'
 import type { KafkaStatusStore } from '../../store/kafka-status-store.ts'
 import type { TaskId } from '../../common/task-id.ts'
 import { createWorkerLogger, type WorkerLogger } from '../../common/worker-event.ts'
 import type { HerderOptions } from '../abstract-herder.ts'
-import type { ConnectorState, RestartRequest } from '../../store/config-store.ts'
+import type { ConnectorState, RestartRequest } from '../../store/config-state.ts'
 import type { ConnectorReport } from '../herder.ts'
 import { restartPlan } from '../restart-plan.ts'
 import type { InstanceId } from '../../store/status-store.ts'
@@ -22,7 +23,7 @@ import { HerderLoop } from './herder-loop.ts'
 import { GroupMembership } from './group-membership.ts'
 import { ConnectProtocol } from './group-protocol.ts'
 import type { InterWorkerClient } from './inter-worker-client.ts'
-import { LeaderDuties, type GroupConfigStore } from './leader-duties.ts'
+import { LeaderDuties } from './leader-duties.ts'
 import { LeaderWrites } from './leader-writes.ts'
 import type { RequestSigner } from './request-signing.ts'
 import { SessionKeys } from './session-keys.ts'
@@ -30,7 +31,7 @@ import { StageTracker } from './stage-tracker.ts'
 import { TaskPublisher } from './task-publisher.ts'
 
 export interface DistributedHerderOptions extends HerderOptions {
-  readonly configs: GroupConfigStore
+  readonly configs: KafkaConfigStore
   readonly statuses: KafkaStatusStore
   readonly ports: ClientPorts
   readonly client: InterWorkerClient

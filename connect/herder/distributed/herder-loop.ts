@@ -6,7 +6,8 @@ import { RebalanceMetrics } from '../../runtime/metrics/rebalance-metrics.ts'
 import type { Sampling } from '../../runtime/metrics/sampled-stat.ts'
 import { settlesWithin } from '../../runtime/waiting.ts'
 import type { WorkerLogger } from '../../common/worker-event.ts'
-import type { ConfigState, ConfigStore, RestartRequest } from '../../store/config-store.ts'
+import type { ConfigState, RestartRequest } from '../../store/config-state.ts'
+import type { KafkaConfigStore } from '../../store/kafka-config-store.ts'
 import { stageText } from '../stage.ts'
 import type { AssignedWork } from './assigned-work.ts'
 import type { ConfigChanges, ConfigInbox } from './config-inbox.ts'
@@ -57,7 +58,7 @@ export interface HerderLoopOptions {
   readonly clock: Clock
   readonly stages: StageTracker
   readonly log: WorkerLogger
-  readonly configs: ConfigStore
+  readonly configs: KafkaConfigStore
   readonly inbox: ConfigInbox
   readonly membership: GroupMembership
   readonly work: AssignedWork

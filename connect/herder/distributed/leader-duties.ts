@@ -1,6 +1,7 @@
 import { messageOf } from '../../../src/base/errors.ts'
 import type { WorkerLogger } from '../../common/worker-event.ts'
-import type { ConfigState, ConfigStore } from '../../store/config-store.ts'
+import type { ConfigState } from '../../store/config-state.ts'
+import type { KafkaConfigStore } from '../../store/kafka-config-store.ts'
 import type { StatusStore } from '../../store/status-store.ts'
 import type { RebalanceResult } from './group-membership.ts'
 import { ConnectProtocol } from './group-protocol.ts'
@@ -11,24 +12,16 @@ const CLAIM_RETRY_MS = 250
 const STATUS_CLEANUPS = 4
 const STATUS_CLEANUP_INTERVAL_MS = 500
 
-/** The config store of a distributed worker. Only the leader may write most record types. */
-export interface GroupConfigStore extends ConfigStore {
-  /** False until `claimWrites` succeeds, if the leader's writes are fenced. */
-  readonly hasWritePrivileges: boolean
-  /** Fences previous leaders. */
-  claimWrites(): Promise<void>
-}
-
 /** The leader's periodic work: claiming writes, rotating session keys and removing statuses. */
 export class LeaderDuties {
-  readonly #configs: GroupConfigStore
+  readonly #configs: KafkaConfigStore
   readonly #statuses: StatusStore
   readonly #keys: SessionKeys
   readonly #log: WorkerLogger
   #cleanupsLeft = 0
 
   constructor(
-    configs: GroupConfigStore,
+    configs: KafkaConfigStore,
     statuses: StatusStore,
     keys: SessionKeys,
     log: WorkerLogger,

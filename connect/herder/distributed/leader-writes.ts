@@ -2,18 +2,23 @@ import type { RawConfigValues } from '../../../src/base/config-validation.ts'
 import type { Properties } from '../../api/plugin-types.ts'
 import { ConnectError, ForwardError, RequestError } from '../../api/errors.ts'
 import type { TargetState } from '../../common/run-state.ts'
+import type { RestartRequest } from '../../store/config-state.ts'
 import { LostClaimError } from '../../store/config-writer.ts'
-import type { ConfigStore, RestartRequest } from '../../store/config-store.ts'
+import type { KafkaConfigStore } from '../../store/kafka-config-store.ts'
 import type { RebalanceResult } from './group-membership.ts'
 import type { StageTracker } from './stage-tracker.ts'
 
 /** Config topic writes that only the leader may make. Call these from the request queue. */
 export class LeaderWrites {
-  readonly #configs: ConfigStore
+  readonly #configs: KafkaConfigStore
   readonly #joined: () => RebalanceResult | null
   readonly #stages: StageTracker
 
-  constructor(configs: ConfigStore, joined: () => RebalanceResult | null, stages: StageTracker) {
+  constructor(
+    configs: KafkaConfigStore,
+    joined: () => RebalanceResult | null,
+    stages: StageTracker,
+  ) {
     this.#configs = configs
     this.#joined = joined
     this.#stages = stages

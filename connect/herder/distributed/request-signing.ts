@@ -1,6 +1,6 @@
 import { createHmac, timingSafeEqual } from '#hashes'
 import { RequestError } from '../../api/errors.ts'
-import type { SessionKey } from '../../store/config-store.ts'
+import type { SessionKey } from '../../store/config-state.ts'
 import type { RequestSignature } from '../herder.ts'
 
 /** The key and algorithm that sign requests between workers (KIP-507). */

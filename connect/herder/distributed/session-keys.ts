@@ -2,7 +2,7 @@ import { ConfigError } from '../../../src/base/errors.ts'
 import type { Clock } from '../../../src/ports/clock.ts'
 import type { Random } from '../../../src/ports/random.ts'
 import type { WorkerConfig } from '../../config/worker-config.ts'
-import type { SessionKey } from '../../store/config-store.ts'
+import type { SessionKey } from '../../store/config-state.ts'
 import type { RequestSignature } from '../herder.ts'
 import { defaultKeyBytes, verifySignature, type RequestSigner } from './request-signing.ts'
 

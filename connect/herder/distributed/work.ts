@@ -1,5 +1,5 @@
 import { taskName, type TaskId } from '../../common/task-id.ts'
-import type { ConfigState } from '../../store/config-store.ts'
+import type { ConfigState } from '../../store/config-state.ts'
 
 /** A set of connectors and tasks (Java's ConnectorsAndTasks). */
 export interface Work {

@@ -2,7 +2,8 @@ import { ConnectError, RequestError } from '../../api/errors.ts'
 import type { ExactlyOnceChecks } from '../../runtime/source/exactly-once.ts'
 import type { Worker } from '../../runtime/worker.ts'
 import { taskName, type TaskId } from '../../common/task-id.ts'
-import type { ConfigStore, ConnectorState } from '../../store/config-store.ts'
+import type { ConnectorState } from '../../store/config-state.ts'
+import type { KafkaConfigStore } from '../../store/kafka-config-store.ts'
 import type { AssignedWork } from './assigned-work.ts'
 import type { HerderLoop } from './herder-loop.ts'
 import type { InterWorkerClient } from './inter-worker-client.ts'
@@ -13,7 +14,7 @@ const NEWER_CONFIGS =
   'Fencing failed because new task configurations were generated for the connector'
 
 export interface ZombieFencerOptions {
-  readonly configs: ConfigStore
+  readonly configs: KafkaConfigStore
   readonly worker: Worker
   readonly writes: LeaderWrites
   readonly client: InterWorkerClient

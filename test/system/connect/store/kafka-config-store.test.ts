@@ -15,15 +15,16 @@ import { settle } from '../../../support/sim/sim-promise.ts'
 
 function recorder(): ConfigListener & { readonly reported: string[] } {
   const reported: string[] = []
-  return {
-    reported,
-    onConnector: (name, properties) => reported.push(`${name} ${JSON.stringify(properties)}`),
-    onTaskConfigs: (name) => reported.push(`tasks of ${name}`),
-    onTarget: (name) => reported.push(`target of ${name}`),
-    onSessionKey: () => reported.push('key'),
-    onRestart: ({ connector }) => reported.push(`restart ${connector}`),
-    onLoggerLevel: (namespace, level) => reported.push(`${namespace} ${level}`),
+  const listener: ConfigListener = (change) => {
+    if (change.kind === 'connector')
+      reported.push(`${change.name} ${JSON.stringify(change.properties)}`)
+    if (change.kind === 'tasks' || change.kind === 'target')
+      reported.push(`${change.kind} of ${change.name}`)
+    if (change.kind === 'session-key') reported.push('key')
+    if (change.kind === 'restart') reported.push(`restart ${change.request.connector}`)
+    if (change.kind === 'logger') reported.push(`${change.namespace} ${change.level}`)
   }
+  return Object.assign(listener, { reported })
 }
 
 function fixture() {

@@ -7,8 +7,8 @@ import { Loggers } from '../../../../connect/common/loggers.ts'
 import { builtinPlugins } from '../../../../connect/main/builtin-plugins.ts'
 import { Plugins } from '../../../../connect/plugins/plugins.ts'
 import { causesOf } from '../../../../connect/runtime/errors/failure-trace.ts'
-import { MemoryConfigStore } from '../../../../connect/store/memory-config-store.ts'
-import { MemoryStatusStore } from '../../../../connect/store/memory-status-store.ts'
+import { ConfigStore } from '../../../../connect/store/config-store.ts'
+import { StatusStore } from '../../../../connect/store/status-store.ts'
 import { MemoryKafka } from '../../../../connect/testing/memory-kafka.ts'
 import { MemoryOffsets } from '../../../../connect/testing/memory-offsets.ts'
 import { createWorkerLogger } from '../../../../connect/common/worker-event.ts'
@@ -54,8 +54,8 @@ function createHerder(): StandaloneHerder {
     plugins: new Plugins([...builtinPlugins, { ...idle, create }]),
     clients: new MemoryKafka(clock),
     offsets: new MemoryOffsets(),
-    configs: new MemoryConfigStore(),
-    statuses: new MemoryStatusStore(),
+    configs: new ConfigStore(),
+    statuses: new StatusStore(),
     loggers: new Loggers(clock),
     workerId: 'localhost:8083',
     clock,

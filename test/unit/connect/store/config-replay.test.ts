@@ -8,7 +8,7 @@ import {
   type ConfigChange,
 } from '../../../../connect/store/config-replay.ts'
 import { configRecords, type ConfigRecord } from '../../../../connect/store/config-records.ts'
-import type { ConfigState } from '../../../../connect/store/config-store.ts'
+import type { ConfigState } from '../../../../connect/store/config-state.ts'
 
 interface Stored extends ConfigRecord {
   readonly offset: number

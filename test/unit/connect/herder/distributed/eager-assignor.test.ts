@@ -1,20 +1,11 @@
 import { describe, expect, it } from 'vitest'
 import { assignEagerly } from '../../../../../connect/herder/distributed/eager-assignor.ts'
-import { MemoryConfigStore } from '../../../../../connect/store/memory-config-store.ts'
-
-const listener = {
-  onConnector: () => undefined,
-  onTaskConfigs: () => undefined,
-  onTarget: () => undefined,
-  onSessionKey: () => undefined,
-  onRestart: () => undefined,
-  onLoggerLevel: () => undefined,
-}
+import { ConfigStore } from '../../../../../connect/store/config-store.ts'
 
 describe('the eager assignor', () => {
   it('assigns connectors, then tasks, round-robin', async () => {
-    const store = new MemoryConfigStore()
-    await store.start(listener)
+    const store = new ConfigStore()
+    await store.start(() => undefined)
     await store.putConnector('b', {}, null)
     await store.putConnector('a', {}, null)
     await store.putTaskConfigs('b', [{}, {}])
