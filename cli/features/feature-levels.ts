@@ -35,6 +35,9 @@ const FEATURES: readonly Feature[] = [
   { name: 'streams.version', highest: 1, since: '4.2-IV1' },
 ]
 
+/** Kafka's features other than metadata.version, including those that Kafkette does not support. */
+export const KNOWN_FEATURES: readonly string[] = FEATURES.map(({ name }) => name).sort()
+
 export interface FeatureLevel {
   readonly name: string
   readonly level: number

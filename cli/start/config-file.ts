@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs'
 import { dirname, resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import type { JavaWorkerOptions, PolicyOptions, StartClusterOptions } from '../../fixture/index.ts'
-import { checkPolicy } from '../../fixture/internal.ts'
+import { checkPolicy, OPTION_TYPES } from '../../fixture/internal.ts'
 import { ConfigError, messageOf } from '../../src/base/errors.ts'
 import { checkOptionNames } from '../../src/base/option-checks.ts'
 import { tagOf } from '../../src/base/tag-of.ts'
@@ -11,43 +11,6 @@ import { callerLanguage } from '../../fixture/base/caller-language.ts'
 import { printWarning } from '../print-problem.ts'
 
 const MODULE = /\.[cm]?[jt]s$/
-
-/** No compiler has checked a file. `startCluster` checks the values. */
-const TYPES: Readonly<Record<keyof StartClusterOptions, readonly string[]>> = {
-  brokers: ['Number'],
-  firstBrokerId: ['Number'],
-  isolation: ['String'],
-  clock: ['String'],
-  timing: ['String'],
-  storage: ['String'],
-  dataDir: ['String'],
-  logDirs: ['Number'],
-  port: ['Number'],
-  advertisedHost: ['String'],
-  containerHost: ['String'],
-  containerPort: ['Number'],
-  clusterId: ['String'],
-  security: ['Object'],
-  properties: ['Object'],
-  protocol: ['String', 'Object'],
-  policy: ['Object'],
-  racks: ['Array'],
-  topics: ['Object'],
-  connect: ['Object'],
-  registry: ['Boolean', 'Object'],
-  dashboard: ['Boolean', 'Object'],
-  metrics: ['Boolean', 'Object'],
-  requestLog: ['Boolean'],
-  trace: ['Boolean', 'String'],
-  seed: ['Number'],
-  leaks: ['String'],
-  keepAlive: ['Boolean'],
-  logLevel: ['String'],
-  logFormat: ['String'],
-  onEvent: ['Function', 'AsyncFunction'],
-  startTimeoutMs: ['Number'],
-  signal: ['AbortSignal'],
-}
 
 /**
  * Reads the options of `startCluster` from JSON, YAML or the default export of a module. A relative
@@ -63,9 +26,9 @@ export async function readConfigFile(path: string): Promise<StartClusterOptions>
   if (tagOf(content) !== 'Object') fail('expected an object of options, such as { "brokers": 3 }')
   const entries = Object.entries(content as object).filter(([, value]) => value !== undefined)
   const where = isUsersFile ? `in ${path}` : 'of the cluster'
-  checkOptionNames(where, content as object, Object.keys(TYPES), (name) => optionName(name))
+  checkOptionNames(where, content as object, Object.keys(OPTION_TYPES), (name) => optionName(name))
   for (const [name, value] of entries) {
-    const types = TYPES[name as keyof StartClusterOptions]
+    const types = OPTION_TYPES[name as keyof StartClusterOptions]
     if (types.includes(tagOf(value))) continue
     const hint = typeof value === 'number' && types.includes('String') ? '; put it in quotes' : ''
     const [expected, found] = [types.join(' or '), tagOf(value)].map((text) => text.toLowerCase())

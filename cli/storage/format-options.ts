@@ -4,13 +4,12 @@ import { isUuid } from '../../src/base/uuid.ts'
 import {
   defaultFeatures,
   highestLevelOf,
-  KNOWN_FEATURES,
   METADATA_VERSION_LEVEL,
   selectedRelease,
   standaloneVoter,
   type FirstVoter,
 } from '../../fixture/internal.ts'
-import { METADATA, metadataName } from '../features/feature-levels.ts'
+import { KNOWN_FEATURES, METADATA, metadataName } from '../features/feature-levels.ts'
 import type { ScramFlags } from '../secret-input.ts'
 
 export interface FormatFlags extends ScramFlags {

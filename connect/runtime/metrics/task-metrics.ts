@@ -10,16 +10,7 @@ export interface TaskMetricsOptions {
   readonly sampling: Sampling
 }
 
-export type ErrorCount =
-  | 'total-record-failures'
-  | 'total-record-errors'
-  | 'total-records-skipped'
-  | 'total-retries'
-  | 'total-errors-logged'
-  | 'deadletterqueue-produce-requests'
-  | 'deadletterqueue-produce-failures'
-
-const ERROR_COUNTS: readonly ErrorCount[] = [
+const ERROR_COUNTS = [
   'total-record-failures',
   'total-record-errors',
   'total-records-skipped',
@@ -27,7 +18,9 @@ const ERROR_COUNTS: readonly ErrorCount[] = [
   'total-errors-logged',
   'deadletterqueue-produce-requests',
   'deadletterqueue-produce-failures',
-]
+] as const
+
+export type ErrorCount = (typeof ERROR_COUNTS)[number]
 
 /** The state, batch, commit and error metrics that source and sink tasks share. */
 export abstract class TaskMetrics {
