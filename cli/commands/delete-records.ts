@@ -1,4 +1,4 @@
-import { topicPartitionKey } from '../../src/base/topic-partition.ts'
+import { keyOf, topicPartitionKey } from '../../src/base/topic-partition.ts'
 import type { Admin, RecordsToDelete } from '../../src/client/index.ts'
 import { brokersOf, readTextFile } from '../command-config.ts'
 import { duplicates } from '../java-values.ts'
@@ -57,8 +57,6 @@ async function deleteRecords(
   admin: Admin,
   records: readonly RecordsToDelete[],
 ): Promise<ReadonlyMap<string, number | Error>> {
-  const keyOf = ({ topic, partition }: RecordsToDelete): string =>
-    topicPartitionKey(topic, partition)
   try {
     const missing = await findMissingPartitions(admin, records)
     const deleted = await admin.records.delete(records.filter((each) => !missing.has(keyOf(each))))
@@ -78,9 +76,7 @@ export function parseRecordsToDelete(text: string): readonly RecordsToDelete[] {
   const records = partitions
     .array()
     .map((each) => ({ ...each.topicPartition(), offset: each.field('offset').long() }))
-  const repeated = duplicates(
-    records.map(({ topic, partition }) => topicPartitionKey(topic, partition)),
-  )
+  const repeated = duplicates(records.map(keyOf))
   if (repeated.length === 0) return records
   throw new ToolError(`Offset json file contains duplicate topic partitions: ${repeated.join(',')}`)
 }

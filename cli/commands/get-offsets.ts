@@ -1,4 +1,9 @@
-import { topicPartitionKey, type TopicPartition } from '../../src/base/topic-partition.ts'
+import {
+  keyOf,
+  partitionsOfTopics,
+  topicPartitionKey,
+  type TopicPartition,
+} from '../../src/base/topic-partition.ts'
 import type { Admin } from '../../src/client/index.ts'
 import { brokersOf } from '../command-config.ts'
 import {
@@ -85,7 +90,6 @@ async function run(admin: Admin, options: ParsedOptions, io: ToolIo): Promise<vo
     const why = executionMessage(result)
     io.err(`Skip getting offsets for topic-partition ${key} due to error: ${why}`)
   }
-  const keyOf = (each: TopicPartition): string => topicPartitionKey(each.topic, each.partition)
   for (const each of [...partitions].sort((a, b) => (keyOf(a) < keyOf(b) ? -1 : 1))) {
     const result = results.get(keyOf(each))
     if (result === undefined || result instanceof Error || result.offset < 0) continue
@@ -101,11 +105,7 @@ async function partitionsOf(
   const all = await withCallName('listTopics', admin.listTopics({ includeInternal: true }))
   const names = all.map(({ name }) => name).filter((name) => filter.isTopicWanted(name))
   const topics = names.length === 0 ? [] : await admin.topics.describe(names)
-  return topics
-    .flatMap(({ name, partitions }) =>
-      partitions.map(({ partition }) => ({ topic: name, partition })),
-    )
-    .filter((each) => filter.isWanted(each))
+  return partitionsOfTopics(topics).filter((each) => filter.isWanted(each))
 }
 
 function filterOf(options: ParsedOptions): PartitionFilter {

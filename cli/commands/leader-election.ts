@@ -1,9 +1,5 @@
 import { hasErrorCode, TimeoutError } from '../../src/base/errors.ts'
-import {
-  partitionOfKey,
-  topicPartitionKey,
-  type TopicPartition,
-} from '../../src/base/topic-partition.ts'
+import { keyOf, partitionOfKey, type TopicPartition } from '../../src/base/topic-partition.ts'
 import type { KafkaError, Admin, ElectionType } from '../../src/client/index.ts'
 import { brokersOf, readTextFile } from '../command-config.ts'
 import { partitionsInHashOrder } from '../../src/base/java-hash-map.ts'
@@ -88,9 +84,7 @@ async function run(admin: Admin, options: ParsedOptions, io: ToolIo): Promise<vo
   const requested = partitionsOf(options)
   const outcomes = await elect(admin, type, requested, io)
   const tried = requested ?? [...outcomes.keys()].map(partitionOfKey)
-  const keys = partitionsInHashOrder(tried).map(({ topic, partition }) =>
-    topicPartitionKey(topic, partition),
-  )
+  const keys = partitionsInHashOrder(tried).map(keyOf)
   const codeOf = (key: string): string | null => outcomes.get(key)?.code ?? null
   const elected = keys.filter((key) => outcomes.has(key) && codeOf(key) === null)
   const notNeeded = keys.filter((key) => codeOf(key) === 'ELECTION_NOT_NEEDED')
@@ -163,7 +157,7 @@ export function parseElectionPartitions(text: string): readonly TopicPartition[]
   const entries = json.get('partitions')
   if (entries === null) throw new ToolError('Replica election data is missing "partitions" field')
   const partitions = entries.array().map((each) => each.topicPartition())
-  const keys = partitions.map(({ topic, partition }) => topicPartitionKey(topic, partition))
+  const keys = partitions.map(keyOf)
   const repeated = duplicates(keys)
   if (repeated.length === 0) return partitions
   throw new ToolError(

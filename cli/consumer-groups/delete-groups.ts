@@ -1,4 +1,8 @@
-import { topicPartitionKey, type TopicPartition } from '../../src/base/topic-partition.ts'
+import {
+  partitionsOfTopics,
+  topicPartitionKey,
+  type TopicPartition,
+} from '../../src/base/topic-partition.ts'
 import { KafkaError, type Admin } from '../../src/client/index.ts'
 import { table } from '../columns.ts'
 import { selectedGroupIds } from '../groups/find-groups.ts'
@@ -60,7 +64,7 @@ export async function deleteGroupOffsets(
     const described = admin.topics.describe([topic])
     const error = await failureOf(described)
     if (error !== null) record({ topic, partition: -1 }, error)
-    else wanted.push(...partitionsOf(topic, (await described)[0]?.partitions ?? []))
+    else wanted.push(...partitionsOfTopics(await described))
   }
   const deletion = withCallName(
     'offsetDelete(api=FIND_COORDINATOR)',
@@ -110,13 +114,6 @@ export async function failureOf(response: Promise<unknown>): Promise<Failure | n
     if (isFromCluster(error)) return error
     throw error
   }
-}
-
-function partitionsOf(
-  topic: string,
-  partitions: readonly { readonly partition: number }[],
-): readonly TopicPartition[] {
-  return partitions.map(({ partition }) => ({ topic, partition }))
 }
 
 function sortKey({ topic, partition }: TopicPartition): string {

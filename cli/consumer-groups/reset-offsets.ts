@@ -1,4 +1,4 @@
-import { hasErrorCode } from '../../src/base/errors.ts'
+import { nullOnError } from '../../src/base/errors.ts'
 import { topicPartitionKey, type TopicPartition } from '../../src/base/topic-partition.ts'
 import { clampToLog } from '../../src/client/admin/log-offsets.ts'
 import type { Admin } from '../../src/client/index.ts'
@@ -66,12 +66,8 @@ export function checkInactive(groupId: string, state: string, io: ToolIo): boole
 
 /** A group that does not exist counts as Dead, so its offsets can be set too. */
 async function stateOf(admin: Admin, groupId: string): Promise<string> {
-  try {
-    return stateName((await describeGroup(admin, groupId)).state)
-  } catch (error) {
-    if (hasErrorCode(error, 'GROUP_ID_NOT_FOUND')) return 'Dead'
-    return withJavaClass(Promise.reject(error))
-  }
+  const request = nullOnError(describeGroup(admin, groupId), 'GROUP_ID_NOT_FOUND')
+  return stateName((await withJavaClass(request))?.state ?? 'Dead')
 }
 
 async function resetGroup(

@@ -1,4 +1,4 @@
-import { keyOf, type TopicPartition } from '../../src/base/topic-partition.ts'
+import { keyOf, partitionsOfTopics, type TopicPartition } from '../../src/base/topic-partition.ts'
 import type { Admin } from '../../src/client/index.ts'
 import { withPlainMessage, withJavaClass } from '../groups/group-action.ts'
 import { ToolError, UsageError } from '../tool-errors.ts'
@@ -30,9 +30,7 @@ export async function resolvePartitions(
     ...(topics.length === 0 ? [] : await withPlainMessage(admin.topics.describe(topics))),
     ...(named.length === 0 ? [] : await withJavaClass(admin.topics.describe(named))),
   ]
-  const all = described.flatMap(({ name, partitions: items }) =>
-    items.map(({ partition, leader }) => ({ topic: name, partition, leader })),
-  )
+  const all = partitionsOfTopics(described)
   const wanted = [...partitions, ...all.filter(({ topic }) => topics.includes(topic))]
   const known = new Map(all.map((each) => [keyOf(each), each]))
   rejectIfAny(wanted, (each) => !known.has(keyOf(each)), 'do not exist', UNKNOWN)

@@ -1,5 +1,6 @@
+import { nullOnError } from '../../src/base/errors.ts'
 import type { BrokerId } from '../../src/base/ids.ts'
-import { keyOf, type TopicPartition } from '../../src/base/topic-partition.ts'
+import { keyOf, partitionsOfTopics, type TopicPartition } from '../../src/base/topic-partition.ts'
 import { KafkaError, type Admin } from '../../src/client/index.ts'
 import { withCallName } from '../tool-errors.ts'
 import type { AssignedReplicas } from './reassignment-file.ts'
@@ -27,21 +28,9 @@ export async function replicasOfTopic(
   admin: Admin,
   topic: string,
 ): Promise<readonly AssignedReplicas[] | null> {
-  try {
-    const [described] = await withCallName(
-      'describeTopicPartitions',
-      admin.topics.describe([topic]),
-    )
-    return (described?.partitions ?? []).map(({ partition, replicas }) => ({
-      topic,
-      partition,
-      replicas,
-    }))
-  } catch (error) {
-    const isUnknown = error instanceof KafkaError && error.errorCode === UNKNOWN_TOPIC_OR_PARTITION
-    if (isUnknown) return null
-    throw error
-  }
+  const request = withCallName('describeTopicPartitions', admin.topics.describe([topic]))
+  const described = await nullOnError(request, 'UNKNOWN_TOPIC_OR_PARTITION')
+  return described && partitionsOfTopics(described)
 }
 
 /** Throws `KafkaError` if a partition does not exist. */

@@ -1,5 +1,5 @@
-import { hasErrorCode } from '../../src/base/errors.ts'
-import { topicPartitionKey, type TopicPartition } from '../../src/base/topic-partition.ts'
+import { hasErrorCode, nullOnError } from '../../src/base/errors.ts'
+import { keyOf } from '../../src/base/topic-partition.ts'
 import { KafkaError, type Admin } from '../../src/client/index.ts'
 import { newOffsets } from '../consumer-groups/reset-offsets.ts'
 import { stateName } from '../groups/group-names.ts'
@@ -27,7 +27,7 @@ export async function resetShareOffsets(
   }
   const partitions = options.has('topic')
     ? await resolvePartitions(admin, options.values('topic'))
-    : await readPartitions(admin, groupId)
+    : ((await nullOnError(admin.shareGroups.offsets(groupId), 'GROUP_ID_NOT_FOUND')) ?? [])
   const reset = groupReset(groupId, await newOffsets({ admin, options, io, groupId, partitions }))
   if (options.has('execute')) await alterOffsets(admin, reset)
   printNewOffsets([reset], io)
@@ -40,7 +40,7 @@ async function alterOffsets(admin: Admin, { groupId, offsets }: GroupReset): Pro
     await admin.shareGroups.alterOffsets(groupId, offsets)
   } catch (error) {
     if (!(error instanceof KafkaError)) throw error
-    const names = offsets.map(({ topic, partition }) => topicPartitionKey(topic, partition))
+    const names = offsets.map(keyOf)
     const problem = `Failed altering group offsets for the following partitions: ${javaList(names)}`
     throw new ToolError(problem, undefined, { cause: error })
   }
@@ -55,15 +55,6 @@ async function checkResettable(admin: Admin, groupId: string): Promise<string | 
   } catch (error) {
     if (hasErrorCode(error, 'GROUP_ID_NOT_FOUND')) return null
     if (isFromCluster(error)) return error.message
-    throw error
-  }
-}
-
-async function readPartitions(admin: Admin, groupId: string): Promise<readonly TopicPartition[]> {
-  try {
-    return await admin.shareGroups.offsets(groupId)
-  } catch (error) {
-    if (hasErrorCode(error, 'GROUP_ID_NOT_FOUND')) return []
     throw error
   }
 }

@@ -1,4 +1,4 @@
-import { hasErrorCode } from '../../src/base/errors.ts'
+import { nullOnError } from '../../src/base/errors.ts'
 import { partitionsInHashOrder } from '../../src/base/java-hash-map.ts'
 import type { TopicPartition } from '../../src/base/topic-partition.ts'
 import type { Admin, StreamsGroupDescription } from '../../src/client/index.ts'
@@ -46,11 +46,8 @@ async function findEmptyStreamsGroup(
   admin: Admin,
   groupId: string,
 ): Promise<StreamsGroupDescription | null> {
-  const group = await admin.streamsGroups.describe(groupId).catch((error: unknown) => {
-    if (hasErrorCode(error, 'GROUP_ID_NOT_FOUND') || hasErrorCode(error, 'UNSUPPORTED_VERSION'))
-      return null
-    throw error
-  })
+  const request = admin.streamsGroups.describe(groupId)
+  const group = await nullOnError(request, 'GROUP_ID_NOT_FOUND', 'UNSUPPORTED_VERSION')
   if (group === null || group.members.length === 0) return group
   const memberIds = group.members.map(({ memberId }) => memberId)
   throw new ToolError(
@@ -62,11 +59,8 @@ async function findEmptyStreamsGroup(
 
 async function requireEmptyGroup(admin: Admin, options: ParsedOptions, io: ToolIo): Promise<void> {
   const groupId = options.value('application-id') ?? ''
-  const { members } = await admin.consumerGroups.describe(groupId).catch((error: unknown) => {
-    if (hasErrorCode(error, 'GROUP_ID_NOT_FOUND')) return { members: [] }
-    throw error
-  })
-  const memberIds = members.map(({ memberId }) => memberId)
+  const group = await nullOnError(admin.consumerGroups.describe(groupId), 'GROUP_ID_NOT_FOUND')
+  const memberIds = group?.members.map(({ memberId }) => memberId) ?? []
   if (memberIds.length === 0) return
   if (!options.has('force')) {
     throw new ToolError(

@@ -1,5 +1,5 @@
 import { hasErrorCode } from '../../src/base/errors.ts'
-import { topicPartitionKey } from '../../src/base/topic-partition.ts'
+import { partitionsOfTopics, topicPartitionKey } from '../../src/base/topic-partition.ts'
 import { ZERO_UUID } from '../../src/base/uuid.ts'
 import {
   ConfigResourceType,
@@ -144,9 +144,7 @@ async function reassignmentsOf(
   admin: Admin,
   topics: readonly TopicDescription[],
 ): Promise<ReadonlyMap<string, Reassignment>> {
-  const partitions = topics.flatMap(({ name, partitions: own }) =>
-    own.map(({ partition }) => ({ topic: name, partition })),
-  )
+  const partitions = partitionsOfTopics(topics)
   try {
     const moving = await withCallName(
       'listPartitionReassignments',

@@ -1,5 +1,9 @@
 import { hasErrorCode } from '../../src/base/errors.ts'
-import { topicPartitionKey, type TopicPartition } from '../../src/base/topic-partition.ts'
+import {
+  partitionsOfTopics,
+  topicPartitionKey,
+  type TopicPartition,
+} from '../../src/base/topic-partition.ts'
 import type { Admin, ProducerDescription } from '../../src/client/index.ts'
 import { tabTable } from '../columns.ts'
 import { withCallName, ToolError } from '../tool-errors.ts'
@@ -83,10 +87,8 @@ async function partitionsToSearch(
     `Failed to describe ${names.length} topics`,
     admin.topics.describe(names),
   )
-  return topics.flatMap(({ name, partitions }) =>
-    partitions
-      .filter(({ replicas }) => broker === null || replicas.includes(broker))
-      .map((each) => ({ topic: name, partition: each.partition })),
+  return partitionsOfTopics(topics).filter(
+    ({ replicas }) => broker === null || replicas.includes(broker),
   )
 }
 

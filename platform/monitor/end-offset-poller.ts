@@ -1,5 +1,5 @@
 import type { BrokerId, LeaderEpoch } from '../../src/base/ids.ts'
-import type { TopicPartition } from '../../src/base/topic-partition.ts'
+import { partitionsOfTopics, type TopicPartition } from '../../src/base/topic-partition.ts'
 import { requestTopics } from '../../src/client/by-topic.ts'
 import { isRetriableError, KafkaError, OffsetSpec, type Cluster } from '../../src/client/index.ts'
 import { ErrorCode } from '../../src/wire/error-codes.ts'
@@ -49,14 +49,7 @@ export class EndOffsetPoller {
   }
 
   #partitions(): readonly LedPartition[] {
-    return [...this.#cluster.metadata.topics.values()].flatMap(({ name: topic, partitions }) =>
-      partitions.map(({ partition, leader, leaderEpoch }) => ({
-        topic,
-        partition,
-        leader,
-        leaderEpoch,
-      })),
-    )
+    return partitionsOfTopics([...this.#cluster.metadata.topics.values()])
   }
 
   #poll(partitions: readonly LedPartition[], onStale: () => void): void {

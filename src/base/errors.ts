@@ -18,6 +18,14 @@ export function hasErrorCode(error: unknown, ...codes: readonly AnyErrorCode[]):
   return error instanceof KafketteError && codes.includes(error.code)
 }
 
+/** Resolves to null if the request fails with one of these codes. */
+export function nullOnError<T>(request: Promise<T>, ...codes: AnyErrorCode[]): Promise<T | null> {
+  return request.catch((error: unknown) => {
+    if (hasErrorCode(error, ...codes)) return null
+    throw error
+  })
+}
+
 /** Bytes that violate the Kafka protocol: oversized, truncated or invalid. Code: `WIRE`. */
 export class WireError extends KafketteError {
   constructor(message: string) {

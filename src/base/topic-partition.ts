@@ -36,6 +36,13 @@ export function partitionOfKey(key: string): TopicPartition {
   return { topic: key.slice(0, dash), partition: Number(key.slice(dash + 1)) }
 }
 
+/** Flattens the descriptions of topics. */
+export function partitionsOfTopics<Partition extends { readonly partition: number }>(
+  topics: readonly { readonly name: string; readonly partitions: readonly Partition[] }[],
+): (Partition & TopicPartition)[] {
+  return topics.flatMap(({ name, partitions }) => partitions.map((it) => ({ ...it, topic: name })))
+}
+
 /** Orders by topic, in UTF-16 code units as Java does, and then by partition. */
 export function comparePartitions(a: TopicPartition, b: TopicPartition): number {
   if (a.topic !== b.topic) return a.topic < b.topic ? -1 : 1

@@ -1,6 +1,6 @@
 import { problemKindOf } from '../../api/problem-kind.ts'
 import { withPrefix } from '../../../src/base/with-prefix.ts'
-import { ConfigError, hasErrorCode } from '../../../src/base/errors.ts'
+import { ConfigError, hasErrorCode, nullOnError } from '../../../src/base/errors.ts'
 import { JavaPattern } from '../../../src/base/patterns/java-pattern.ts'
 import { catchPatternError } from '../../../src/base/patterns/pattern-error.ts'
 import { isRetriableError, KafkaError, type NewTopic } from '../../../src/client/index.ts'
@@ -131,13 +131,8 @@ export class TopicCreator {
   }
 
   async #exists(topic: string): Promise<boolean> {
-    try {
-      await this.#options.admin.describeTopics([topic])
-      return true
-    } catch (error) {
-      if (hasErrorCode(error, 'UNKNOWN_TOPIC_OR_PARTITION')) return false
-      throw error
-    }
+    const request = this.#options.admin.describeTopics([topic])
+    return (await nullOnError(request, 'UNKNOWN_TOPIC_OR_PARTITION')) !== null
   }
 
   async #create(name: string): Promise<void> {

@@ -1,11 +1,11 @@
 import { present } from '../../../src/base/assert.ts'
 import { hasErrorCode, KafketteError, messageOf } from '../../../src/base/errors.ts'
+import { keyOf } from '../../../src/base/topic-partition.ts'
 import type { RecordsToDelete } from '../../../src/client/admin/admin-records.ts'
 import { OffsetSpec } from '../../../src/client/index.ts'
 import { poll } from '../../../src/real/until.ts'
 import type { ClusterAdmin } from '../../../fixture/base/cluster-admin.ts'
 import type { EmptiedTopic } from '../../model/admin.ts'
-import { keyOf } from '../../../fixture/waits/group-probe.ts'
 import { alterConfig, describeConfigs, queueConfigChange } from './topic-configs.ts'
 import type { ConfigRow } from '../../model/responses.ts'
 

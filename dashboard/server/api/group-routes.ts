@@ -1,5 +1,5 @@
 import { hasErrorCode, KafketteError } from '../../../src/base/errors.ts'
-import type { TopicPartition } from '../../../src/base/topic-partition.ts'
+import { keyOf, type TopicPartition } from '../../../src/base/topic-partition.ts'
 import type { ClusterAdmin } from '../../../fixture/base/cluster-admin.ts'
 import { route, type Route } from '../../../fixture/control/route.ts'
 import {
@@ -10,7 +10,7 @@ import {
   STRING,
   type Arguments,
 } from '../../../fixture/control/schema.ts'
-import { describeGroup, keyOf } from '../../../fixture/waits/group-probe.ts'
+import { describeGroup } from '../../../fixture/waits/group-probe.ts'
 import type { GroupDetail, MemberRow } from '../../model/responses.ts'
 import type { LagStatuses } from './lag-statuses.ts'
 import { planReset } from './offset-reset.ts'

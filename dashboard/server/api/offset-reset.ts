@@ -1,10 +1,9 @@
 import { ConfigError } from '../../../src/base/errors.ts'
-import type { TopicPartition } from '../../../src/base/topic-partition.ts'
+import { keyOf, type TopicPartition } from '../../../src/base/topic-partition.ts'
 import { clampToLog, findOffsets } from '../../../src/client/admin/log-offsets.ts'
 import { OffsetSpec } from '../../../src/client/index.ts'
 import type { ClusterAdmin } from '../../../fixture/base/cluster-admin.ts'
 import { RESET_TARGETS, type OffsetChange } from '../../model/admin.ts'
-import { keyOf } from '../../../fixture/waits/group-probe.ts'
 import { requireInteger } from './require-integer.ts'
 
 export interface ResetRequest {
