@@ -16,7 +16,7 @@ import {
   type AclEntry,
   type AclPattern,
 } from '../acls/acl-selection.ts'
-import { brokersOf } from '../command-config.ts'
+import { nodesOf } from '../command-config.ts'
 import type { KafkaTool, ToolIo } from '../kafka-tool.ts'
 import type { ParsedOptions } from '../options/option-parser.ts'
 import { executionMessage, ToolError, UsageError, withCallName } from '../tool-errors.ts'
@@ -62,11 +62,7 @@ export function aclsTool(
         io.out('Did not load any properties since the property file is not specified')
       }
     },
-    connection: (options) => {
-      const servers = options.value('bootstrap-controller')
-      const brokers = brokersOf(options)
-      return servers === null ? brokers : { ...brokers, to: 'controllers', servers }
-    },
+    connection: nodesOf,
     run: (admin, options, io) => {
       if (options.has('add')) return add(admin, options, io)
       if (options.has('list')) return list(admin, options, io)
@@ -149,12 +145,7 @@ function describe(admin: Admin, pattern: AclPattern | null): Promise<readonly Ac
 
 /** The output is sorted. Kafka's order varies between runs. */
 function printByResource(acls: readonly AclBinding[], io: ToolIo): void {
-  const byResource = new Map<string, AclEntry[]>()
-  for (const acl of acls) {
-    const entries = byResource.get(patternText(acl)) ?? []
-    entries.push(acl)
-    byResource.set(patternText(acl), entries)
-  }
+  const byResource = Map.groupBy(acls, patternText)
   for (const [resource, entries] of [...byResource].sort(([a], [b]) => (a < b ? -1 : 1))) {
     io.out(`Current ACLs for resource \`${resource}\`:\n${entryLines(entries)}\n`)
   }

@@ -1,5 +1,6 @@
 import { isIP } from 'node:net'
-import { requireInt, duplicates } from '../java-values.ts'
+import { parseInteger } from '../../src/base/int64.ts'
+import { duplicates } from '../java-values.ts'
 import { flag, option, type OptionSpec, type ParsedOptions } from '../options/option-parser.ts'
 import { forbidTogether } from '../options/option-rules.ts'
 import { ToolError, UsageError } from '../tool-errors.ts'
@@ -105,7 +106,7 @@ function checkNames(options: ParsedOptions, [type = '']: readonly string[]): voi
     ['entity-name', ...flags].flatMap((name) => options.value(name) ?? [])
   if (type === 'brokers' || type === 'broker-loggers') {
     for (const id of present(['broker', 'broker-logger'])) {
-      if (id !== '' && !isInteger(id)) {
+      if (id !== '' && parseInteger(id, 32) === null) {
         throw new ToolError(
           `The entity name for ${type} must be a valid integer broker id, but it is: ${id}`,
         )
@@ -154,14 +155,5 @@ function checkAlter(options: ParsedOptions, types: readonly string[]): void {
     throw new ToolError(
       'At least one of --add-config, --add-config-file, or --delete-config must be specified with --alter',
     )
-  }
-}
-
-function isInteger(text: string): boolean {
-  try {
-    requireInt(text)
-    return true
-  } catch {
-    return false
   }
 }

@@ -5,7 +5,6 @@ import {
   ConfigResourceType,
   type Admin,
   type Reassignment,
-  type ResourceAlteration,
 } from '../../src/client/index.ts'
 import { namesInHashOrder } from '../../src/base/java-hash-map.ts'
 import type { ToolIo } from '../kafka-tool.ts'
@@ -68,25 +67,15 @@ export async function throttleBrokers(
 ): Promise<void> {
   const leaders = throttledReplicas(moves, 'sources')
   const followers = throttledReplicas(moves, 'destinations')
-  await alter(
-    admin,
-    [...leaders].map(([topic, replicas]) =>
-      settings(ConfigResourceType.TOPIC, topic, {
-        [LEADER_REPLICAS]: replicas,
-        [FOLLOWER_REPLICAS]: followers.get(topic) ?? '',
-      }),
-    ),
-  )
+  await alter(admin, 'TOPIC', leaders.keys(), (topic) => ({
+    [LEADER_REPLICAS]: leaders.get(topic) ?? '',
+    [FOLLOWER_REPLICAS]: followers.get(topic) ?? '',
+  }))
   const brokers = new Set(
     moves.flatMap(({ sources, destinations }) => [...sources, ...destinations]),
   )
   const rate = `${bytesPerSecond}`
-  await alter(
-    admin,
-    [...brokers].map((id) =>
-      settings(ConfigResourceType.BROKER, `${id}`, { [LEADER_RATE]: rate, [FOLLOWER_RATE]: rate }),
-    ),
-  )
+  await alter(admin, 'BROKER', brokers, () => ({ [LEADER_RATE]: rate, [FOLLOWER_RATE]: rate }))
   io.out(`The inter-broker throttle limit was set to ${rate} B/s`)
 }
 
@@ -97,12 +86,7 @@ export async function throttleLogDirs(
   io: ToolIo,
 ): Promise<void> {
   const rate = `${bytesPerSecond}`
-  await alter(
-    admin,
-    [...brokers].map((id) =>
-      settings(ConfigResourceType.BROKER, `${id}`, { [LOG_DIR_RATE]: rate }),
-    ),
-  )
+  await alter(admin, 'BROKER', brokers, () => ({ [LOG_DIR_RATE]: rate }))
   io.out(`The replica-alter-dir throttle limit was set to ${rate} B/s`)
 }
 
@@ -116,42 +100,35 @@ export async function clearThrottles(
   const all = [...endpoints.map(({ id }) => id), ...partitions.flatMap(({ replicas }) => replicas)]
   const brokers = [...new Set(all)].sort((a, b) => a - b)
   io.out(`Clearing broker-level throttles on broker${plural(brokers)} ${brokers.join(',')}`)
-  await alter(
-    admin,
-    brokers.map((id) =>
-      removals(ConfigResourceType.BROKER, `${id}`, [LEADER_RATE, FOLLOWER_RATE, LOG_DIR_RATE]),
-    ),
-  )
+  await alter(admin, 'BROKER', brokers, () => ({
+    [LEADER_RATE]: null,
+    [FOLLOWER_RATE]: null,
+    [LOG_DIR_RATE]: null,
+  }))
   const topics = namesInHashOrder([...new Set(partitions.map(({ topic }) => topic))])
   io.out(`Clearing topic-level throttles on topic${plural(topics)} ${topics.join(',')}`)
-  await alter(
-    admin,
-    topics.map((topic) =>
-      removals(ConfigResourceType.TOPIC, topic, [LEADER_REPLICAS, FOLLOWER_REPLICAS]),
-    ),
-  )
-}
-
-function alter(admin: Admin, alterations: readonly ResourceAlteration[]): Promise<void> {
-  return withCallName('incrementalAlterConfigs', admin.configResources.alter(alterations))
-}
-
-function settings(
-  type: number,
-  name: string,
-  values: Readonly<Record<string, string>>,
-): ResourceAlteration {
-  const set = Object.entries(values).map(([key, value]) => ({
-    name: key,
-    operation: AlterOperation.SET,
-    value,
+  await alter(admin, 'TOPIC', topics, () => ({
+    [LEADER_REPLICAS]: null,
+    [FOLLOWER_REPLICAS]: null,
   }))
-  return { resource: { type, name }, alterations: set }
 }
 
-function removals(type: number, name: string, keys: readonly string[]): ResourceAlteration {
-  const removed = keys.map((key) => ({ name: key, operation: AlterOperation.DELETE, value: null }))
-  return { resource: { type, name }, alterations: removed }
+/** Alters resources of one type in a single request. A null value deletes the config. */
+function alter(
+  admin: Admin,
+  type: 'BROKER' | 'TOPIC',
+  names: Iterable<string | number>,
+  valuesOf: (name: string) => Readonly<Record<string, string | null>>,
+): Promise<void> {
+  const resources = Array.from(names, String).map((name) => ({
+    resource: { type: ConfigResourceType[type], name },
+    alterations: Object.entries(valuesOf(name)).map(([config, value]) => ({
+      name: config,
+      operation: value === null ? AlterOperation.DELETE : AlterOperation.SET,
+      value,
+    })),
+  }))
+  return withCallName('incrementalAlterConfigs', admin.configResources.alter(resources))
 }
 
 function plural(items: readonly unknown[]): string {

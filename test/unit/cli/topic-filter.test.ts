@@ -27,7 +27,7 @@ describe('topicFilter', () => {
 describe('checkTopicName', () => {
   it.each([
     ['', 'the empty string is not allowed'],
-    ['..', "'.' or '..' is not allowed"],
+    ['..', "'..' is not allowed"],
     ['a!', "'a!' contains one or more characters other than ASCII alphanumerics, '.', '_' and '-'"],
     ['a'.repeat(250), 'is longer than the max allowed length 249'],
   ])('rejects "%s"', (name, message) => {
