@@ -3,6 +3,7 @@ import { strategyOf, type SubjectOf } from '../../connect/bundled/converters/sub
 import type { SchemaDefinition } from '../../platform/registry/client/registry-types.ts'
 import type { SchemaReference, SchemaType } from '../../platform/registry/formats/schema-format.ts'
 import { ConfigError, messageOf } from '../../src/base/errors.ts'
+import { tryParseJson } from '../../src/base/lenient-json.ts'
 import type { Properties } from '../../src/client/index.ts'
 import { readTextFile } from '../command-config.ts'
 import type { SchemaOptions } from './schema-options.ts'
@@ -125,12 +126,12 @@ function readSchemaFile(name: string, path: string): string {
 /** A schema that is valid in both JSON formats, such as `{"type":"string"}`, is Avro. */
 function detectType(schema: string): SchemaType {
   if (!/^\s*[{["]/.test(schema)) return 'PROTOBUF'
-  const { $schema, type } = Object(parseJson(schema)) as Readonly<Record<string, unknown>>
+  const { $schema, type } = Object(tryParseJson(schema)) as Readonly<Record<string, unknown>>
   return $schema !== undefined || type === 'object' ? 'JSON' : 'AVRO'
 }
 
 function refsOf(properties: Properties, name: string): readonly SchemaReference[] {
-  const list = parseJson(properties[name] ?? '[]')
+  const list = tryParseJson(properties[name] ?? '[]')
   if (Array.isArray(list) && list.every(isReference)) return list
   throw new ConfigError(
     `${name} must be a JSON array such as [{"name":"Address","subject":"address","version":1}]`,
@@ -140,15 +141,6 @@ function refsOf(properties: Properties, name: string): readonly SchemaReference[
 function isReference(item: unknown): item is SchemaReference {
   const { name, subject, version } = Object(item) as Readonly<Record<string, unknown>>
   return typeof name === 'string' && typeof subject === 'string' && Number.isInteger(version)
-}
-
-/** Returns undefined for invalid JSON. */
-function parseJson(text: string): unknown {
-  try {
-    return JSON.parse(text)
-  } catch {
-    return undefined
-  }
 }
 
 function idOf(properties: Properties, name: string): number {

@@ -2,6 +2,7 @@
 import { ConfigDef } from '../../src/base/config-def.ts'
 import { referencesIn } from '../../src/base/config-references.ts'
 import { Redactor } from '../../src/base/redaction.ts'
+import { splitList } from '../../src/base/split-list.ts'
 import { withPrefix } from '../../src/base/with-prefix.ts'
 import type { ConnectorDefinition } from '../../src/real/connector-files/index.ts'
 import type { AnyPlugin, ConnectorPlugin, Properties } from '../api/plugin-types.ts'
@@ -160,13 +161,6 @@ export function componentsOf(connector: CheckedConnector): readonly Component[] 
   return [componentOf(connector, ''), ...Object.values(converters), ...transforms, ...predicates]
 }
 
-export function listOf(text: string | undefined = ''): readonly string[] {
-  return text
-    .split(',')
-    .map((each) => each.trim())
-    .filter((each) => each !== '')
-}
-
 /** Unlike `parseConnectorConfig`, it accepts invalid settings, and parses only the aliases. */
 export function lenientConfig(plugin: ConnectorPlugin, properties: Properties): ConnectorConfig {
   const config = LIST_SETTINGS.parse({
@@ -183,7 +177,7 @@ export function lenientConfig(plugin: ConnectorPlugin, properties: Properties): 
 }
 
 function aliasesOf(properties: Properties, kind: 'transform' | 'predicate'): readonly string[] {
-  return [...new Set(listOf(properties[`${kind}s`]))].filter((alias) => !hasPlaceholder(alias))
+  return [...new Set(splitList(properties[`${kind}s`]))].filter((alias) => !hasPlaceholder(alias))
 }
 
 export function classSettings(

@@ -1,15 +1,16 @@
 // For a source whose record code cannot run here, the sample is the record that it emits.
+import { splitList } from '../../src/base/split-list.ts'
 import { optionalSchema } from '../api/data/schema.ts'
 import type { SchemaAndValue } from '../api/data/value.ts'
 import type { PreviewRecord, PreviewSample, SourcePreview } from '../api/preview.ts'
 import { sourceRecord } from '../api/source-record.ts'
-import { listOf, type CheckedConnector } from './checked-connector.ts'
+import type { CheckedConnector } from './checked-connector.ts'
 import { formatOf, type Side } from './converter-formats.ts'
 
 export const DEFAULT_TOPIC = 'sample'
 
 export function createFallbackPreview(source: CheckedConnector): SourcePreview {
-  const topics = listOf(source.properties.topic ?? source.properties['kafka.topic'])
+  const topics = splitList(source.properties.topic ?? source.properties['kafka.topic'])
   const inputs = topics.length > 0 ? topics : [DEFAULT_TOPIC]
 
   return {

@@ -1,9 +1,10 @@
 // Reports the transforms and predicates that select nothing, or drop everything.
+import { splitList } from '../../src/base/split-list.ts'
 import { Struct } from '../api/data/struct.ts'
 import { isMap, type Value } from '../api/data/value.ts'
 import type { ConnectRecord } from '../api/plugin-types.ts'
 import { simpleName } from '../plugins/plugins.ts'
-import { listOf, type Aliased, type CheckedConnector } from './checked-connector.ts'
+import type { Aliased, CheckedConnector } from './checked-connector.ts'
 import { hasPlaceholder } from './placeholders.ts'
 import { predicateOf } from './record-trace.ts'
 import { canMatchTopic } from './sink-topics.ts'
@@ -119,7 +120,7 @@ function checkFields(
   if (fields.length === 0) return
 
   for (const setting of FIELD_SETTINGS.get(name) ?? []) {
-    const wanted = listOf(transform.settings[setting]).map((item) => item.replace(/\s*:.*/, ''))
+    const wanted = splitList(transform.settings[setting]).map((item) => item.replace(/\s*:.*/, ''))
     const missing = wanted.filter((field) => !fields.includes(field))
     // A sample may leave some fields out, but it does not change their case.
     const reported = missing.filter(

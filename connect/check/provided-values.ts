@@ -1,7 +1,8 @@
 // Keeps the values of config providers out of a report. Records carry them to other connectors.
 import { ExactNumber } from '../../src/base/exact-json.ts'
 import { Redactor } from '../../src/base/redaction.ts'
-import { listOf, type CheckedConnector } from './checked-connector.ts'
+import { splitList } from '../../src/base/split-list.ts'
+import type { CheckedConnector } from './checked-connector.ts'
 
 const LOGIN_SETTING = /\.(?:password|user|username)$/
 /** The fields of a result that can quote a setting. */
@@ -41,7 +42,7 @@ function createRedactor(connectors: readonly CheckedConnector[]): Redactor {
   }
 
   for (const [value, reference] of new Map(redactor.secrets)) {
-    for (const item of [value, ...listOf(value)]) {
+    for (const item of [value, ...splitList(value)]) {
       for (const form of [item, item.toLowerCase()]) redactor.add(form, reference)
     }
     redactor.add(Buffer.from(value).toString('hex'), reference)

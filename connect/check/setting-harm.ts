@@ -1,7 +1,7 @@
 // Decides whether it matters that a setting has no effect. Without evidence, it does.
+import { splitList } from '../../src/base/split-list.ts'
 import type { AnyPlugin, Properties } from '../api/plugin-types.ts'
 import { connectorSettings } from '../config/connector-settings.ts'
-import { listOf } from './checked-connector.ts'
 import {
   adjustsFieldNames,
   DELETE_MODE,
@@ -69,7 +69,7 @@ export function isHarmless(owner: Owner, name: string): boolean {
     /^database\.\w+(?:\.list)?$/.test(name) &&
     isFilter(name)
   ) {
-    return listOf(text).includes(database ?? '') === INCLUDES.test(name)
+    return splitList(text).includes(database ?? '') === INCLUDES.test(name)
   }
 
   const replacement = findReplacement(owner, name)
@@ -90,7 +90,7 @@ export function hasValue({ plugin, settings }: Owner, name: string, text: string
 /** Another setting has taken over. A filter must still withhold all that the unread one would. */
 export function isSuperseded(name: string, unread: string, actual: string): boolean {
   const isSubset = (part: string, whole: string): boolean =>
-    listOf(part).every((each) => listOf(whole).includes(each))
+    splitList(part).every((each) => splitList(whole).includes(each))
 
   if (EXCLUDES.test(name)) return isSubset(unread, actual)
   return !INCLUDES.test(name) || isSubset(actual, unread)

@@ -1,6 +1,7 @@
 // Finds the settings that are unknown, misspelled, removed or ignored.
 import { distance } from 'fastest-levenshtein'
 import { nearestName } from '../../src/base/nearest-name.ts'
+import { splitList } from '../../src/base/split-list.ts'
 import type { AnyPlugin, Properties } from '../api/plugin-types.ts'
 import { connectorSettings } from '../config/connector-settings.ts'
 import { findReason } from '../config/ignored-settings.ts'
@@ -11,7 +12,6 @@ import { simpleName } from '../plugins/plugins.ts'
 import {
   componentOf,
   lenientConfig,
-  listOf,
   type CheckedConnector,
   type Component,
 } from './checked-connector.ts'
@@ -246,7 +246,7 @@ function checkOverrideName(connector: CheckedConnector, name: string): void {
 
 function checkTopicCreationName(connector: CheckedConnector, name: string): void {
   const { plugin, properties, findings } = connector
-  const groups = ['default', ...listOf(properties['topic.creation.groups'])]
+  const groups = ['default', ...splitList(properties['topic.creation.groups'])]
   const prefix = groups
     .map((each) => `topic.creation.${each}.`)
     .find((each) => name.startsWith(each))

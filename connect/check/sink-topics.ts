@@ -1,8 +1,9 @@
 import { JavaPattern } from '../../src/base/patterns/java-pattern.ts'
 import { catchPatternError } from '../../src/base/patterns/pattern-error.ts'
+import { splitList } from '../../src/base/split-list.ts'
 import type { PreviewInput } from '../api/preview.ts'
 import { exampleMatches } from '../common/pattern-examples.ts'
-import { listOf, type CheckedConnector } from './checked-connector.ts'
+import type { CheckedConnector } from './checked-connector.ts'
 import { isLegalTopicName, validateTopicName } from '../../src/base/topic-name.ts'
 import { anyNamePasses, nameCondition } from '../common/name-search.ts'
 import { hasPlaceholder } from './placeholders.ts'
@@ -10,7 +11,7 @@ import { hasPlaceholder } from './placeholders.ts'
 const LEGAL_TOPIC = String.raw`[\w.-]+`
 
 export function subscriptionOf({ properties }: CheckedConnector): (topic: string) => boolean {
-  const topics = new Set(listOf(properties.topics))
+  const topics = new Set(splitList(properties.topics))
   const text = (properties['topics.regex'] ?? '').trim()
   const pattern = text === '' ? null : catchPatternError(() => new JavaPattern(text))
   return (topic) =>
@@ -23,7 +24,8 @@ export function topicsOf({
   properties,
 }: Pick<CheckedConnector, 'properties'>): readonly PreviewInput[] {
   const pattern = (properties['topics.regex'] ?? '').trim()
-  if (pattern === '') return listOf(properties.topics).map((topic) => ({ topic, isAssumed: false }))
+  if (pattern === '')
+    return splitList(properties.topics).map((topic) => ({ topic, isAssumed: false }))
 
   return exampleMatches(pattern).map((topic) => ({ topic, isAssumed: true }))
 }
@@ -41,7 +43,7 @@ export function checkSubscription({ properties, findings, redactor }: CheckedCon
     findings.add('task-fails', 'topics.regex', message)
   }
 
-  for (const topic of hasPlaceholder(properties.topics) ? [] : listOf(properties.topics)) {
+  for (const topic of hasPlaceholder(properties.topics) ? [] : splitList(properties.topics)) {
     const problem = validateTopicName(topic)
     if (problem === null) continue
 

@@ -1,4 +1,5 @@
 // Runs the worker's validation, and then the checks that a task performs when it starts.
+import { splitList } from '../../src/base/split-list.ts'
 import { problemFromError } from '../api/problem-kind.ts'
 import { ConfigError, type ConfigProblem } from '../../src/base/errors.ts'
 import { clientConfigDefs } from '../../src/client/index.ts'
@@ -11,7 +12,6 @@ import { closeConverters } from '../runtime/task-plugins.ts'
 import {
   componentOf,
   CONVERTERS,
-  listOf,
   type CheckedConnector,
   type Component,
 } from './checked-connector.ts'
@@ -192,7 +192,7 @@ function checkDebeziumNames({ plugin, properties, findings }: CheckedConnector):
   }
   if (
     !hasPlaceholder(tables) &&
-    listOf(tables).some((table) => /^[^"'`[]*[^\s.]\s+[^\s.]/.test(table))
+    splitList(tables).some((table) => /^[^"'`[]*[^\s.]\s+[^\s.]/.test(table))
   ) {
     const name = 'signal.data.collection'
     findings.add('invalid', name, `${name} has a name with white space, which must be quoted`)

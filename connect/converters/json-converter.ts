@@ -1,3 +1,4 @@
+import { setBounded } from '../../src/base/bounded-map.ts'
 import { reportLoss } from '../../src/base/data-loss.ts'
 import { ConfigDef, setting, type Config } from '../../src/base/config-def.ts'
 import type { ConverterPlugin, PluginContext, Properties } from '../api/plugin-types.ts'
@@ -197,13 +198,7 @@ class JsonConverter extends DataConverter {
     const known = this.#schemas.get(text)
     if (known !== undefined) return known
     const schema = schemaFromJson(json, this.#replacesNull)
-    if (this.#cacheSize === 0) return schema
-    const oldest = this.#schemas.keys().next()
-    if (this.#schemas.size >= this.#cacheSize && oldest.done !== true) {
-      this.#schemas.delete(oldest.value)
-    }
-    this.#schemas.set(text, schema)
-    return schema
+    return setBounded(this.#schemas, text, schema, this.#cacheSize)
   }
 }
 

@@ -1,6 +1,7 @@
 import type { IncomingMessage, RequestOptions } from 'node:http'
 import type { SecureContextOptions } from 'node:tls'
 import { messageOf } from '../../src/base/errors.ts'
+import { messageOfBody } from '../../src/base/lenient-json.ts'
 import { createRequest, isOwnServer } from '../../src/real/http-direct.ts'
 import { RequestError } from '../api/errors.ts'
 
@@ -36,7 +37,7 @@ export async function sendToWorker(request: WorkerRequest): Promise<WorkerRespon
     const text = `Unexpected status code when handling forwarded request: ${status}`
     throw new RequestError(500, text)
   }
-  throw new RequestError(status, errorMessage(body))
+  throw new RequestError(status, messageOfBody(body.toString()))
 }
 
 function send({ method, url, body, headers, tls, signal }: WorkerRequest): Promise<WorkerResponse> {
@@ -73,15 +74,4 @@ function send({ method, url, body, headers, tls, signal }: WorkerRequest): Promi
     sent.once('timeout', () => sent.destroy(new Error(`no response within ${TIMEOUT_MS} ms`)))
     sent.end(body ?? undefined)
   })
-}
-
-/** Returns the message of a Kafka Connect error object, or else the raw body. */
-function errorMessage(body: Buffer): string {
-  const text = body.toString()
-  try {
-    const { message } = JSON.parse(text) as { readonly message?: unknown }
-    return typeof message === 'string' ? message : text
-  } catch {
-    return text
-  }
 }

@@ -1,5 +1,6 @@
 // Confluent's election protocol: a classic group of protocol type `sr`, with JSON metadata.
 import { messageOf } from '../../src/base/errors.ts'
+import { tryParseJson } from '../../src/base/lenient-json.ts'
 import {
   Cluster,
   Coordinator,
@@ -157,9 +158,5 @@ function encode(value: object): Buffer {
 
 /** Returns null for the bytes of a member that is not a schema registry. */
 function decode<Value>(bytes: Buffer): Value | null {
-  try {
-    return JSON.parse(bytes.toString()) as Value | null
-  } catch {
-    return null
-  }
+  return tryParseJson(bytes.toString())
 }

@@ -1,4 +1,5 @@
 import { userInfo } from 'node:os'
+import { tryParseJson } from '../../../src/base/lenient-json.ts'
 import { ConnectError, RetriableConnectError } from '../../api/errors.ts'
 import { messageOf, TimeoutError } from '../../../src/base/errors.ts'
 import { exchange } from '../../../src/real/http-exchange.ts'
@@ -180,11 +181,7 @@ export class WebHdfs implements FileSystem {
 }
 
 function parseBody({ text }: Response): ResponseBody {
-  try {
-    return (JSON.parse(text) as ResponseBody | null) ?? {}
-  } catch {
-    return {}
-  }
+  return tryParseJson<ResponseBody>(text) ?? {}
 }
 
 /** As in Hadoop's client. A container's user may have no name. */

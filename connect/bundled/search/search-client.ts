@@ -3,6 +3,7 @@ import type { AgentOptions } from 'node:https'
 import { promisify } from 'node:util'
 import { gzip } from 'node:zlib'
 import { exponentialBackoffMs } from '../../../src/base/backoff.ts'
+import { tryParseJson } from '../../../src/base/lenient-json.ts'
 import { rejectDifference } from '../../api/differences.ts'
 import { ConnectError } from '../../api/errors.ts'
 import type { Properties, TaskContext } from '../../api/plugin-types.ts'
@@ -207,12 +208,8 @@ export function alreadyExists(response: HttpResponse): boolean {
 
 /** Returns null unless the body is a JSON object, as it may not be if it comes from a proxy. */
 export function parseBody({ text }: HttpResponse): Readonly<Record<string, unknown>> | null {
-  try {
-    const body: unknown = JSON.parse(text)
-    return typeof body === 'object' ? (body as Record<string, unknown> | null) : null
-  } catch {
-    return null
-  }
+  const body = tryParseJson<Record<string, unknown>>(text)
+  return typeof body === 'object' ? body : null
 }
 
 export function describeError({ type, reason, caused_by: cause }: ServerError): string {

@@ -3,8 +3,8 @@
 import { ConfigDef, setting } from '../../../src/base/config-def.ts'
 import { javaHash } from '../../../src/base/java-hash.ts'
 import type { Redactor } from '../../../src/base/redaction.ts'
+import { splitList } from '../../../src/base/split-list.ts'
 import type { AnyPlugin, Properties } from '../../api/plugin-types.ts'
-import { listOf } from '../checked-connector.ts'
 import type { FindingKind, Findings } from '../findings.ts'
 import { hasPlaceholder } from '../placeholders.ts'
 import { consequenceOf, isHarmless, isInert, isSameValue, isSuperseded } from '../setting-harm.ts'
@@ -283,7 +283,7 @@ class Conversion {
 /** Returns what was expected, or null if the value is valid. */
 function problemWith(text: string, { choices, entries, type }: SettingFacts): string | null {
   if (entries !== undefined) {
-    const isListed = listOf(text.toLowerCase()).every((each) => entries.includes(each))
+    const isListed = splitList(text.toLowerCase()).every((each) => entries.includes(each))
     return isListed ? null : `a list of ${entries.join(', ')}`
   }
   if (choices !== undefined) {

@@ -1,4 +1,5 @@
 // Parses PostgreSQL's text output, with DateStyle=ISO and IntervalStyle=postgres.
+import { findClosingQuote } from '../../../../src/base/json-limits.ts'
 import { DataError } from '../../../api/errors.ts'
 import { daysFromCivil } from '../../../../src/base/dates/calendar.ts'
 import { dateTimeOf, type DateTime } from '../common/temporal-types.ts'
@@ -66,7 +67,7 @@ export function parseArray(text: string, delimiter: string): (string | null)[] {
   if (text[at] === '{') throw new DataError('Multidimensional arrays are not supported')
   while (at < text.length - 1) {
     if (text[at] === '"') {
-      const end = closingQuote(text, at)
+      const end = findClosingQuote(text, at)
       items.push(unescape(text.slice(at + 1, end)))
       at = end + 2
     } else {
@@ -93,21 +94,15 @@ export function outerLength(text: string): number {
 export function parseHstore(text: string): Map<string, string | null> {
   const entries = new Map<string, string | null>()
   for (let at = 0; at < text.length;) {
-    const keyEnd = closingQuote(text, at)
+    const keyEnd = findClosingQuote(text, at)
     const start = keyEnd + '"=>'.length
     const isNull = text[start] !== '"'
-    const end = isNull ? start + 'NULL'.length - 1 : closingQuote(text, start)
+    const end = isNull ? start + 'NULL'.length - 1 : findClosingQuote(text, start)
     const value = isNull ? null : unescape(text.slice(start + 1, end))
     entries.set(unescape(text.slice(at + 1, keyEnd)), value)
     at = end + '", '.length
   }
   return entries
-}
-
-function closingQuote(text: string, opening: number): number {
-  let at = opening + 1
-  while (at < text.length && text[at] !== '"') at += text[at] === '\\' ? 2 : 1
-  return at
 }
 
 function unescape(text: string): string {
