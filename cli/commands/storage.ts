@@ -1,5 +1,6 @@
 import { Command } from 'commander'
 import { didYouMean } from '../../src/base/nearest-name.ts'
+import { collect } from '../option-values.ts'
 import {
   runFeatureDependencies,
   runFormat,
@@ -85,7 +86,3 @@ Examples:
   kafkette storage format --standalone -t MkU3OEVBNTcwNTJENDM2Qk -c server.properties
 
 Exit codes: 0 success, 1 failure.`
-
-function collect(text: string, earlier: readonly string[] = []): readonly string[] {
-  return [...earlier, text]
-}

@@ -1,3 +1,4 @@
+import { cacheByIdentity } from '../../src/base/cache-by-identity.ts'
 import { getFloatHint } from '../api/data/float-hints.ts'
 import { javaClassText, schemaText } from '../api/data/java-class.ts'
 import { decimalText, floatText, javaText } from '../api/data/java-text.ts'
@@ -55,7 +56,7 @@ const ESCAPED = /\\\\|[\ud800-\udfff]|\\u[0-9a-f]{4}/g
 /** Writes data and schemas byte for byte like Kafka's JsonConverter. Throws `DataError`. */
 export class JsonWriter {
   readonly #options: JsonWriterOptions
-  readonly #layouts = new WeakMap<Schema, Layout>()
+  readonly #layoutOf = cacheByIdentity(createLayout)
 
   constructor(options: JsonWriterOptions) {
     this.#options = options
@@ -219,21 +220,6 @@ export class JsonWriter {
     }
     return `${text}}`
   }
-
-  #layoutOf(schema: Schema): Layout {
-    let layout = this.#layouts.get(schema)
-    if (layout === undefined) {
-      const members = schema.fields.map((field, index) => ({
-        prefix: `${index === 0 ? '' : ','}${quoted(field.name)}:`,
-        schema: field.schema,
-        lastValue: undefined,
-        lastText: '',
-      }))
-      layout = { members, repeatedText: null }
-      this.#layouts.set(schema, layout)
-    }
-    return layout
-  }
 }
 
 export function quoted(text: string): string {
@@ -267,4 +253,14 @@ function numberText(value: number, isSingle: boolean): string {
 function simpleName(schema: Schema): string {
   const text = schema.name ?? schemaText(schema)
   return text.slice(text.lastIndexOf('.') + 1)
+}
+
+function createLayout({ fields }: Schema): Layout {
+  const members = fields.map((field, index) => ({
+    prefix: `${index === 0 ? '' : ','}${quoted(field.name)}:`,
+    schema: field.schema,
+    lastValue: undefined,
+    lastText: '',
+  }))
+  return { members, repeatedText: null }
 }

@@ -1,3 +1,4 @@
+import { cacheByIdentity } from '../../src/base/cache-by-identity.ts'
 import { Schema, type Field } from '../api/data/schema.ts'
 import { DataError } from '../api/errors.ts'
 
@@ -29,12 +30,5 @@ export function structOf(
 
 /** Caches by identity, because records of the same shape share one schema object. */
 export function cacheBySchema(change: (schema: Schema) => Schema): (schema: Schema) => Schema {
-  const cache = new WeakMap<Schema, Schema>()
-  return (schema) => {
-    const cached = cache.get(schema)
-    if (cached !== undefined) return cached
-    const changed = change(schema)
-    cache.set(schema, changed)
-    return changed
-  }
+  return cacheByIdentity(change)
 }

@@ -1,3 +1,4 @@
+import { cacheByIdentity } from '../../../src/base/cache-by-identity.ts'
 import { getFloatHint } from '../../api/data/float-hints.ts'
 import { Schema, STRING_SCHEMA, structSchema } from '../../api/data/schema.ts'
 import { Struct } from '../../api/data/struct.ts'
@@ -18,7 +19,7 @@ export async function loadKeyFile(
 ): Promise<SideFile> {
   const format = await loadFormat(options)
   const hasFileSchema = options.name === 'avro' || options.name === 'parquet'
-  const envelopes = new WeakMap<Schema, Schema>()
+  const envelopeOf = cacheByIdentity((key: Schema) => structSchema({ key }, { name: 'RecordKey' }))
   return {
     extension: `.keys${format.extension}`,
     format,
@@ -39,11 +40,7 @@ export async function loadKeyFile(
         )
       }
 
-      let envelope = envelopes.get(keySchema)
-      if (envelope === undefined) {
-        envelope = structSchema({ key: keySchema }, { name: 'RecordKey' })
-        envelopes.set(keySchema, envelope)
-      }
+      const envelope = envelopeOf(keySchema)
       return format.encode(envelope, new Struct(envelope, { key }))
     },
   }

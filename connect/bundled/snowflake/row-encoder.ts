@@ -1,3 +1,4 @@
+import { cacheByIdentity } from '../../../src/base/cache-by-identity.ts'
 import { formattingSchema, getFloatHint } from '../../api/data/float-hints.ts'
 import { floatText } from '../../api/data/java-text.ts'
 import { DATE_NAME, Decimal, exactMsOf, Instant, TIME_NAME } from '../../api/data/logical.ts'
@@ -108,7 +109,9 @@ function schemaIdMember(name: string, schema: Schema | null, value: Value): stri
 class VariantWriter {
   readonly #format: RowFormat
   /** The text before each field's value. */
-  readonly #prefixes = new WeakMap<Schema, readonly string[]>()
+  readonly #prefixesOf = cacheByIdentity(({ fields }: Schema) =>
+    fields.map(({ name }, at) => `${at === 0 ? '' : ','}${quote(name)}:`),
+  )
 
   constructor(format: RowFormat) {
     this.#format = format
@@ -172,11 +175,7 @@ class VariantWriter {
 
   #struct(struct: Struct): string {
     const { fields } = struct.schema
-    let prefixes = this.#prefixes.get(struct.schema)
-    if (prefixes === undefined) {
-      prefixes = fields.map(({ name }, at) => `${at === 0 ? '' : ','}${quote(name)}:`)
-      this.#prefixes.set(struct.schema, prefixes)
-    }
+    const prefixes = this.#prefixesOf(struct.schema)
     let text = '{'
     let at = 0
     for (const { name, schema } of fields) {

@@ -1,12 +1,9 @@
 import { createHash } from 'node:crypto'
+import { cacheByIdentity } from '../../../src/base/cache-by-identity.ts'
 import type { SchemaContent, SchemaVersion } from './records.ts'
 
-const hashes = new WeakMap<SchemaContent, string>()
-
 /** Identifies a schema's content. It is Confluent's MD5, unless there are metadata or rules. */
-function hashOf(content: SchemaContent): string {
-  const known = hashes.get(content)
-  if (known !== undefined) return known
+const hashOf = cacheByIdentity((content: SchemaContent): string => {
   const { schema, references, metadata, ruleSet } = content
   const md5 = createHash('md5').update(schema)
   for (const { name, subject, version } of references) {
@@ -15,10 +12,8 @@ function hashOf(content: SchemaContent): string {
     md5.update(name).update(subject).update(bytes)
   }
   if ((metadata ?? ruleSet) !== undefined) md5.update(sortedJson([metadata, ruleSet]))
-  const hash = md5.digest('hex')
-  hashes.set(content, hash)
-  return hash
-}
+  return md5.digest('hex')
+})
 
 /** The same text can be both an Avro schema and a JSON Schema, and then needs two IDs. */
 export function identityOf(content: SchemaContent): string {

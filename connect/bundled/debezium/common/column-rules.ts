@@ -3,6 +3,7 @@ import { toProblem } from '../../../../src/base/config-def.ts'
 import { followsOriginal } from '../../../api/differences.ts'
 import type { PluginContext, Properties } from '../../../api/plugin-types.ts'
 import type { SettingProblem } from '../../../api/connector-settings.ts'
+import { serializeString } from './java-string.ts'
 import { matchesAny, patternListProblem, type NameFilter } from './name-filters.ts'
 import { ORIGINAL } from './original-validation.ts'
 import type { ColumnType } from './semantic-types.ts'
@@ -149,26 +150,11 @@ function hash(algorithm: string, salt: string, isV2: boolean): Rewrite {
     rewrite: (value) => {
       if (typeof value !== 'string') return value
       const digest = createHash(digestName(algorithm)).update(salt)
-      const hex = digest.update(isV2 ? value : serializeLikeJava(value)).digest('hex')
+      const input = isV2 ? value : Buffer.concat([STREAM_HEADER, serializeString(value)])
+      const hex = digest.update(input).digest('hex')
       return length === null || length <= 0 ? hex : hex.slice(0, length)
     },
   })
-}
-
-/** Java writes each UTF-16 code unit separately, and NUL as two bytes. */
-function serializeLikeJava(text: string): Buffer {
-  const bytes: number[] = []
-  for (let index = 0; index < text.length; index += 1) {
-    const unit = text.charCodeAt(index)
-    if (unit > 0 && unit < 0x80) bytes.push(unit)
-    else if (unit < 0x800) bytes.push(0xc0 | (unit >> 6), 0x80 | (unit & 0x3f))
-    else bytes.push(0xe0 | (unit >> 12), 0x80 | ((unit >> 6) & 0x3f), 0x80 | (unit & 0x3f))
-  }
-  const isLong = bytes.length > 0xffff
-  const tag = Buffer.alloc(isLong ? 9 : 3)
-  tag[0] = isLong ? 0x7c : 0x74
-  tag.writeUIntBE(bytes.length, isLong ? 3 : 1, isLong ? 6 : 2)
-  return Buffer.concat([STREAM_HEADER, tag, Buffer.from(bytes)])
 }
 
 function propagateType<Raw>(type: ColumnType<Raw>, column: ColumnDescription): ColumnType<Raw> {

@@ -1,5 +1,6 @@
 // Debezium stores the keys of an incremental snapshot as a Java `Object[]`, in hexadecimal. The
 // format is in chapter 6 of the Java Object Serialization Specification.
+import { serializeString } from '../common/java-string.ts'
 
 export interface KeyPart {
   /** The Java class. Every type that has none of its own here is a `String`. */
@@ -176,18 +177,8 @@ function hex(value: number | bigint, bytes: number): string {
     .padStart(bytes * 2, '0')
 }
 
-/** Java's modified UTF-8 encodes each UTF-16 code unit on its own, and zero in two bytes. */
 function encodeString(text: string): string {
-  const bytes: number[] = []
-  for (let index = 0; index < text.length; index += 1) {
-    const unit = text.charCodeAt(index)
-    if (unit > 0 && unit < 0x80) bytes.push(unit)
-    else if (unit < 0x800) bytes.push(0xc0 | (unit >> 6), 0x80 | (unit & 0x3f))
-    else bytes.push(0xe0 | (unit >> 12), 0x80 | ((unit >> 6) & 0x3f), 0x80 | (unit & 0x3f))
-  }
-  const { length } = bytes
-  const head = length > 0xffff ? Tag.LONG_STRING + hex(length, 8) : Tag.STRING + hex(length, 2)
-  return head + Buffer.from(bytes).toString('hex')
+  return serializeString(text).toString('hex')
 }
 
 function decodeString(encoded: string): string {

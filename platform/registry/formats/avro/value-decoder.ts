@@ -1,8 +1,15 @@
 // avsc's decoders are not used. They trust the counts in a payload, so that a few bytes can describe
 // billions of nulls; they do not limit recursion; and they lose a map key named `__proto__`. avsc has
 // no hook for those checks, and exact longs and decimals would need custom types.
+import { cacheByIdentity } from '../../../../src/base/cache-by-identity.ts'
 import { shortenFloat } from '../../../../src/base/numbers.ts'
-import { branchName, decimalOf, type AvroType, type UnionType } from './avro-type.ts'
+import {
+  branchName,
+  decimalOf,
+  type AvroField,
+  type AvroType,
+  type UnionType,
+} from './avro-type.ts'
 import type { BinaryReader } from './binary-reader.ts'
 import { decodeDecimal } from './decimals.ts'
 import { printDouble, quote } from './java-json.ts'
@@ -10,7 +17,9 @@ import { sourceBranches } from '../source-branch.ts'
 import { within } from './value-error.ts'
 
 /** The JSON text before each field's value. */
-const fieldLabels = new WeakMap<AvroType, readonly string[]>()
+const labelsOf = cacheByIdentity((fields: ReadonlyMap<string, AvroField>) =>
+  [...fields.values()].map(({ name }, at) => `${at > 0 ? ',' : ''}${quote(name)}:`),
+)
 
 /** Reads a plain JavaScript value. Throws `InvalidDataError`. */
 export function readPlain(type: AvroType, reader: BinaryReader): unknown {
@@ -91,11 +100,7 @@ function readJsonRecord(
   reader: BinaryReader,
   skipsStrings: boolean,
 ): string {
-  let labels = fieldLabels.get(type)
-  if (labels === undefined) {
-    labels = [...type.fields.values()].map(({ name }, at) => `${at > 0 ? ',' : ''}${quote(name)}:`)
-    fieldLabels.set(type, labels)
-  }
+  const labels = labelsOf(type.fields)
 
   let json = '{'
   let index = 0

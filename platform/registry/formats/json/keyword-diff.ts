@@ -1,3 +1,4 @@
+import { cacheByIdentity } from '../../../../src/base/cache-by-identity.ts'
 import { ExactNumber } from '../../../../src/base/exact-json.ts'
 import type { Difference } from './differences.ts'
 import { compareNumbers, isArray, isMultipleOf, printDocument } from './json-document.ts'
@@ -12,7 +13,11 @@ const BOUNDS: Readonly<Record<string, readonly string[]>> = {
   array: ['maxItems', 'minItems', 'maxContains', 'minContains'],
 }
 
-const valueKeys = new WeakMap<Shape, ReadonlySet<string>>()
+const allowedValues = cacheByIdentity((shape: Shape): ReadonlySet<string> => {
+  const value: JsonValue = shape.node.assertions.get(shape.kind) ?? null
+  const values = shape.kind === 'enum' && isArray(value) ? value : [value]
+  return new Set(values.map((each) => printDocument(each, 'comparable')))
+})
 
 /** `maxLength` becomes `MAX_LENGTH`. */
 export function toConstantCase(keyword: string): string {
@@ -79,15 +84,4 @@ function compareMultipleOf(writer: SchemaNode, reader: SchemaNode): string | nul
   if (before === undefined) return 'ADDED'
   if (compareNumbers(before, after) === 0 || isMultipleOf(before, after)) return null
   return isMultipleOf(after, before) ? 'EXPANDED' : 'CHANGED'
-}
-
-function allowedValues(shape: Shape): ReadonlySet<string> {
-  let keys = valueKeys.get(shape)
-  if (keys === undefined) {
-    const value: JsonValue = shape.node.assertions.get(shape.kind) ?? null
-    const values = shape.kind === 'enum' && isArray(value) ? value : [value]
-    keys = new Set(values.map((each) => printDocument(each, 'comparable')))
-    valueKeys.set(shape, keys)
-  }
-  return keys
 }

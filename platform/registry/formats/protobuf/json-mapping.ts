@@ -1,6 +1,7 @@
 // Protobuf's JSON mapping, with the choices of Confluent's console tools. The mapping of protobufjs
 // needs its generated codecs. That of @bufbuild/protobuf prints other text for floats and proto2
 // defaults, and its decoder has no limit on the number of fields.
+import { cacheByIdentity } from '../../../../src/base/cache-by-identity.ts'
 import { printRecordJson } from '../../../../src/base/record-json.ts'
 import { parseExactJson } from '../../../../src/base/exact-json.ts'
 import { findJsonLimitViolation } from '../../../../src/base/json-limits.ts'
@@ -77,17 +78,13 @@ function isSpecial(message: Message): boolean {
   )
 }
 
-const ambiguousMessages = new WeakMap<Message, boolean>()
+const isAmbiguous = cacheByIdentity(
+  ({ fields }: Message) => new Set(fields.map(({ jsonName }) => jsonName)).size < fields.length,
+)
 
 /** If two fields share a JSON name, the message uses its field names, so that no value is lost. */
 function jsonKeyOf(message: Message, field: Field): string {
-  let isAmbiguous = ambiguousMessages.get(message)
-  if (isAmbiguous === undefined) {
-    isAmbiguous =
-      new Set(message.fields.map(({ jsonName }) => jsonName)).size < message.fields.length
-    ambiguousMessages.set(message, isAmbiguous)
-  }
-  return isAmbiguous ? field.name : field.jsonName
+  return isAmbiguous(message) ? field.name : field.jsonName
 }
 
 function hasType({ type }: Field, fullName: string): boolean {
