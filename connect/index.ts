@@ -1,12 +1,10 @@
 import { createIsolation, createOffsetFile } from '#connect-host'
-import type { ClientPorts } from '../src/client/index.ts'
-import type { AnyPlugin, Properties } from './api/plugin-types.ts'
+import type { Properties } from './api/plugin-types.ts'
 import type { RestApi } from './herder/rest-api.ts'
 import { StandaloneHerder } from './herder/standalone.ts'
-import { Loggers, type LogLevel } from './common/loggers.ts'
+import { Loggers } from './common/loggers.ts'
 import { connectorStatuses, type ConnectorStatus } from './main/connector-status.ts'
-import type { LoadedPlugins } from './main/plugin-path.ts'
-import { prepareWorker } from './main/prepare-worker.ts'
+import { prepareWorker, type StartWorkerOptions } from './main/prepare-worker.ts'
 import { checkConverters } from './runtime/task-plugins.ts'
 import { causesOf } from './runtime/errors/failure-trace.ts'
 import { kafkaClients } from './runtime/kafka-clients.ts'
@@ -16,7 +14,7 @@ import { parseStandaloneConfig, type WorkerConfig } from './config/worker-config
 import type { TargetState } from './common/run-state.ts'
 import { ConfigStore } from './store/config-store.ts'
 import { StatusStore } from './store/status-store.ts'
-import { createWorkerLogger, type WorkerEvent } from './common/worker-event.ts'
+import { createWorkerLogger } from './common/worker-event.ts'
 
 export type * from './api/plugin-types.ts'
 
@@ -43,27 +41,15 @@ export type { WorkerEvent } from './common/worker-event.ts'
 /** The startup phase. Kafka's command exits with a different code for a failure in each. */
 export type StartPhase = 'worker' | 'connectors'
 
-export interface StartStandaloneOptions {
-  /** The worker config, as in Kafka's connect-standalone.properties. */
-  readonly workerProperties: Properties
+export interface StartStandaloneOptions extends StartWorkerOptions {
   /** Connector configs, each with a `name` and a `connector.class`. */
   readonly connectors: readonly Properties[]
   /** Initial target states by connector name. Default: STARTED. */
   readonly initialStates?: ReadonlyMap<string, TargetState>
-  readonly ports: ClientPorts
-  /** Connectors, converters and transforms in addition to the built-in ones. */
-  readonly plugins?: readonly AnyPlugin[]
-  /** Plugins that behave as if they came first on `plugin.path`. */
-  readonly bundled?: LoadedPlugins
   /** Stores source offsets instead of the file named by `offset.storage.file.filename`. */
   readonly offsets?: OffsetStore
   /** Serves the REST API on `listeners`; see `connect/rest`. Default: no REST API. */
   readonly rest?: RestApi
-  /** Initial level of the root logger, which filters `onEvent`. Default INFO. */
-  readonly logLevel?: LogLevel
-  readonly onEvent?: (event: WorkerEvent) => void
-  /** Collects the worker's secrets, for a caller that prints errors from plugins itself. */
-  readonly redactor?: Redactor
   /** Called as each phase begins. `connectors` begins once the cluster has been reached. */
   readonly onPhase?: (phase: StartPhase) => void
 }

@@ -1,30 +1,25 @@
 import type { Clock } from '../../src/ports/clock.ts'
-import type { Stage } from './stage.ts'
+import { StageTracker, type Stage } from './stage.ts'
 
 /** Runs asynchronous operations one at a time, in submission order. */
 export class SerialQueue {
-  readonly #clock: Clock
+  readonly #stages: StageTracker
   #last: Promise<unknown> = Promise.resolve()
-  #stage: Stage | null = null
+  #hasRun = false
 
   constructor(clock: Clock) {
-    this.#clock = clock
+    this.#stages = new StageTracker(clock)
   }
 
   get stage(): Stage | null {
-    return this.#stage
+    return this.#hasRun ? this.#stages.current : null
   }
 
   /** `description` completes the sentence "The worker is currently ...". */
   run<T>(description: string, work: () => T | Promise<T>): Promise<T> {
-    const done = this.#last.then(async () => {
-      const stage: Stage = { description, startedMs: this.#clock.wallMs(), completedMs: null }
-      this.#stage = stage
-      try {
-        return await work()
-      } finally {
-        this.#stage = { ...stage, completedMs: this.#clock.wallMs() }
-      }
+    const done = this.#last.then(() => {
+      this.#hasRun = true
+      return this.#stages.during(description, work)
     })
     this.#last = done.catch(() => undefined)
     return done

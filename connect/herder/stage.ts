@@ -1,4 +1,5 @@
 import { formatDateStrings } from '../../src/base/dates/calendar.ts'
+import type { Clock } from '../../src/ports/clock.ts'
 
 /** A herder operation that a request may have to wait for (Java's Stage). */
 export interface Stage {
@@ -20,4 +21,34 @@ export function stageText({ description, startedMs, completedMs }: Stage): strin
 /** Formats a time like Java's Instant, which omits a zero fraction. */
 function instant(ms: number): string {
   return formatDateStrings(ms).timestamp.replace('.000Z', 'Z')
+}
+
+/** Tracks the herder's current stage, which REST timeout errors report. */
+export class StageTracker {
+  readonly #clock: Clock
+  #stage: Stage
+
+  constructor(clock: Clock) {
+    this.#clock = clock
+    this.#stage = this.#newStage('awaiting startup')
+  }
+
+  get current(): Stage {
+    return this.#stage
+  }
+
+  /** `description` completes the sentence "The worker is currently ...". */
+  async during<T>(description: string, work: () => T | Promise<T>): Promise<T> {
+    const stage = this.#newStage(description)
+    this.#stage = stage
+    try {
+      return await work()
+    } finally {
+      this.#stage = { ...stage, completedMs: this.#clock.wallMs() }
+    }
+  }
+
+  #newStage(description: string): Stage {
+    return { description, startedMs: this.#clock.wallMs(), completedMs: null }
+  }
 }

@@ -1,13 +1,11 @@
 import { createIsolation } from '#connect-host'
-import type { ClientPorts } from '../../src/client/index.ts'
-import type { AnyPlugin, Properties } from '../api/plugin-types.ts'
-import type { LoadedPlugins } from './plugin-path.ts'
+import type { Properties } from '../api/plugin-types.ts'
 import { parseDistributedConfig } from '../config/worker-config.ts'
 import { DistributedHerder } from '../herder/distributed/distributed-herder.ts'
 import type { InterWorkerClient } from '../herder/distributed/inter-worker-client.ts'
 import type { RestApi } from '../herder/rest-api.ts'
-import { Loggers, type LogLevel } from '../common/loggers.ts'
-import { prepareWorker } from './prepare-worker.ts'
+import { Loggers } from '../common/loggers.ts'
+import { prepareWorker, type StartWorkerOptions } from './prepare-worker.ts'
 import { checkConverters } from '../runtime/task-plugins.ts'
 import { causesOf } from '../runtime/errors/failure-trace.ts'
 import { kafkaClients } from '../runtime/kafka-clients.ts'
@@ -24,29 +22,17 @@ const LEAVE_MS = 5000
 /** The startup phase: `worker` covers local setup, and `group` the internal topics and joining. */
 export type DistributedPhase = 'worker' | 'group'
 
-export interface StartDistributedOptions {
-  /** The worker config, as in Kafka's connect-distributed.properties. */
-  readonly workerProperties: Properties
-  readonly ports: ClientPorts
+export interface StartDistributedOptions extends StartWorkerOptions {
   /** Serves the REST API, for users and for other workers. */
   readonly rest: RestApi
   /** Sends internal requests to the leader. */
   readonly client: InterWorkerClient
-  /** Connectors, converters and transforms in addition to the built-in ones. */
-  readonly plugins?: readonly AnyPlugin[]
-  /** Plugins that behave as if they came first on `plugin.path`. */
-  readonly bundled?: LoadedPlugins
   /** Settings for key and value converters that define `schema.registry.url` and have none. */
   readonly converterDefaults?: Properties
   /** See `WorkerConfig`. */
   readonly classicConsumerDefaults?: Properties
-  /** Initial level of the root logger, which filters `onEvent`. Default INFO. */
-  readonly logLevel?: LogLevel
-  readonly onEvent?: (event: WorkerEvent) => void
   /** Receives the events that are below their logger's level. */
   readonly onSuppressedEvent?: (event: WorkerEvent) => void
-  /** Collects the worker's secrets, for a caller that prints errors from plugins itself. */
-  readonly redactor?: Redactor
   /** Whether the tasks write only to Kafka, so that `stop` need not wait for them in an outage. */
   readonly writesOnlyToKafka?: boolean
   readonly onPhase?: (phase: DistributedPhase) => void

@@ -5,8 +5,8 @@ import type { TargetState } from '../../common/run-state.ts'
 import type { RestartRequest } from '../../store/config-state.ts'
 import { LostClaimError } from '../../store/config-writer.ts'
 import type { KafkaConfigStore } from '../../store/kafka-config-store.ts'
+import type { StageTracker } from '../stage.ts'
 import type { RebalanceResult } from './group-membership.ts'
-import type { StageTracker } from './stage-tracker.ts'
 
 /** Config topic writes that only the leader may make. Call these from the request queue. */
 export class LeaderWrites {
