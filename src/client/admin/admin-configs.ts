@@ -105,7 +105,7 @@ export interface DescribedConfig extends ConfigEntry {
   readonly synonyms: readonly ConfigSynonym[]
 }
 
-export interface ResourceAlteration {
+interface ResourceAlteration {
   readonly resource: ConfigResource
   readonly alterations: readonly ConfigAlteration[]
 }
