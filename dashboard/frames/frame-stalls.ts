@@ -1,7 +1,9 @@
+import { FAILING_REQUESTS } from '../../platform/causes/failing-requests.ts'
+import { fits } from '../../platform/causes/rule.ts'
 import { findStall } from '../../platform/causes/stalled-partition.ts'
 import type { RequestFailure } from '../../platform/history/messages/request-failure.ts'
 import type { CutState } from '../../platform/history/traffic.ts'
-import type { Frame, PartitionState } from '../model/frame.ts'
+import type { Frame } from '../model/frame.ts'
 
 /** Sets `stall` on each partition that cannot make progress. It uses no earlier frame. */
 export function withStalls(frame: Frame, stalledFetches?: readonly CutState[]): Frame {
@@ -15,35 +17,20 @@ export function withStalls(frame: Frame, stalledFetches?: readonly CutState[]): 
 
 /** Explains the stalls that only the clients' requests reveal. A cause from `withStalls` stays. */
 export function withRequestStalls(frame: Frame, failures: readonly RequestFailure[]): Frame {
-  const blocking = failures.filter((failure) => isBlocking(failure, frame))
-  if (blocking.length === 0) return frame
+  if (failures.length === 0) return frame
 
-  const byPartition = new Map(blocking.map((failure) => [failure.partition, failure]))
+  const running = frame.clients.filter(({ process }) => process === 'running')
+  const byPartition = Map.groupBy(failures.toReversed(), ({ partition }) => partition)
+
   const partitions = frame.partitions.map((partition) => {
-    const failure = byPartition.get(partition.id)
-    if (failure === undefined || partition.stall !== undefined) return partition
-    return { ...partition, stall: explainFailure(failure, partition) }
+    if (partition.stall !== undefined) return partition
+
+    for (const failure of byPartition.get(partition.id) ?? []) {
+      const subject = { ...failure, running, leader: partition.leader }
+      const row = FAILING_REQUESTS.find((each) => fits(each, subject))
+      if (row !== undefined) return { ...partition, stall: row.text(subject) }
+    }
+    return partition
   })
   return { ...frame, partitions }
-}
-
-function isBlocking({ client, unaffectedClient, record }: RequestFailure, frame: Frame): boolean {
-  const running = frame.clients.filter(({ process }) => process === 'running')
-  const sender = running.find(({ id }) => id === client)
-  if (sender === undefined || running.some(({ id }) => id === unaffectedClient)) return false
-  if (record === undefined) return true
-
-  const waiting = sender.waiting?.records ?? []
-  return waiting.some(({ key, value }) => key === record.key && value === record.value)
-}
-
-function explainFailure(
-  { client, broker, api, error }: RequestFailure,
-  { leader }: PartitionState,
-): string {
-  const requests = `${api} requests from ${client || 'a client without an ID'}`
-  const start = `${requests} get ${error ?? 'no response'} from broker ${broker}`
-
-  const isMisdirected = api !== 'Metadata' && leader >= 0 && broker !== leader
-  return isMisdirected ? `${start}, and the leader is now broker ${leader}.` : `${start}.`
 }

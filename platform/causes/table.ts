@@ -2,6 +2,7 @@
 // is preferred. A reader imports only its own section, so that no bundle contains the others.
 import { ABORTED_RECORD, DUPLICATED_RECORD } from './extra-record.ts'
 import { FAILED_TEST } from './failed-test/choose-cause.ts'
+import { FAILING_REQUESTS } from './failing-requests.ts'
 import { LAGGING_CONSUMER } from './lagging-consumer.ts'
 import { LIBRARY_DEFECTS } from './library-defects.ts'
 import { LOST_RECORD } from './lost-record.ts'
@@ -14,6 +15,7 @@ export const CAUSES = {
   failedTest: FAILED_TEST,
   laggingConsumer: LAGGING_CONSUMER,
   stalledPartition: STALLED_PARTITION,
+  failingRequests: FAILING_REQUESTS,
   stalledApplication: STALLED_APPLICATION,
   lostRecord: LOST_RECORD,
   duplicatedRecord: DUPLICATED_RECORD,

@@ -155,6 +155,8 @@ describe('failing requests', () => {
     [{ broker: 2, api: 'Metadata' }, 'from broker 2.'],
     [{ record: { key: 'b', value: 'v' } }, null],
     [{ client: 'gone' }, null],
+    [{ broker: 2, client: 'gone' }, null],
+    [{ broker: 2, unaffectedClient: 'till' }, null],
     [{ unaffectedClient: 'till' }, null],
     [{ unaffectedClient: 'gone' }, 'no response'],
     [{ record: { key: 'a', value: 'v' } }, 'no response'],
