@@ -42,6 +42,7 @@ const FORMATS = {
     signature: /^# \S+(: \w+\n|\n\n(Mode |- \d|$))/,
   },
   schedule: { title: 'a schedule', extension: '.json', signature: /"format": "kafkette-schedule"/ },
+  campaign: { title: "a campaign's state", extension: '.jsonl', signature: /^\{.*"commit":/ },
   scenario: { title: 'a scenario file', extension: '.mjs', signature: /\bdefineScenario\b/ },
 }
 const HEAD_BYTES = 16_384

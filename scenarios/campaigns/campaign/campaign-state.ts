@@ -4,6 +4,7 @@ import { open } from 'node:fs/promises'
 import { attempt } from '../../../src/base/attempt.ts'
 import { withInvariantCodes, withInvariantNames } from '../../simulator/invariants.ts'
 import { ConfigError } from '../../../src/base/errors.ts'
+import { checkOutputs, writeOutput } from '../../../src/real/output-file.ts'
 import { swarmText, type Swarm } from '../../simulator/swarm/swarm-profile.ts'
 import type { SeedOutcome } from './seed-outcome.ts'
 
@@ -22,11 +23,13 @@ export class CampaignState {
     this.path = path
   }
 
-  /** Starts a new state file, replacing any existing one. */
+  /** Starts a new state file, replacing that of an earlier campaign. */
   static create(folder: string, header: CampaignHeader): CampaignState {
     const state = new CampaignState(join(folder, FILE))
+    checkOutputs([{ option: '--out', path: state.path, format: 'campaign' }])
+
     mkdirSync(dirname(state.path), { recursive: true })
-    writeFileSync(state.path, `${JSON.stringify(header)}\n`)
+    writeOutput('--out', state.path, `${JSON.stringify(header)}\n`)
     return state
   }
 

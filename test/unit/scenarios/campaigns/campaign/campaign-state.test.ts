@@ -14,6 +14,14 @@ beforeEach(() => {
 afterEach(() => rmSync(folder, { recursive: true }))
 
 describe('CampaignState', () => {
+  it('does not replace another file that has its name', () => {
+    const path = join(folder, 'seeds.jsonl')
+    appendFileSync(path, '{"plant":"oak"}\n')
+
+    expect(() => CampaignState.create(folder, HEADER)).toThrow('--out would overwrite')
+    expect(readFileSync(path, 'utf8')).toBe('{"plant":"oak"}\n')
+  })
+
   it('resumes with the stored outcomes', async () => {
     const state = CampaignState.create(folder, HEADER)
     state.add(outcome(1))
