@@ -43,7 +43,7 @@ const LAYERS = [
   ['fixture/launch'],
   ['fixture'],
   ['dashboard/server', 'dashboard/app'],
-  ['dashboard/trace', 'teaching/model'],
+  ['dashboard/trace', 'teaching/model', 'teaching/ledger'],
   ['scenarios/chaos', 'scenarios/campaigns', 'fixture/compose'],
   ['scenarios/catalogue', 'teaching/lessons', 'bench'],
   ['teaching/playground', 'teaching/app'],
@@ -310,6 +310,7 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   'dashboard/trace': [...DASHBOARD_SERVER, 'src/sim'],
   'dashboard/app': MODEL,
   'teaching/model': MODEL,
+  'teaching/ledger': ['src/base', 'src/ports', 'broker/index.ts', ...FRAMES],
   'teaching/app': [...MODEL, 'dashboard/app', 'teaching/model'],
   'scenarios/simulator': [...SIMULATOR, 'broker/index.ts', 'connect/index.ts'],
   'scenarios/simulator/plan': ['src/base', 'scenarios/simulator/invariants.ts'],
@@ -438,6 +439,7 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
     'fixture/launch',
   ],
   'teaching/lessons': [
+    'teaching/ledger',
     'teaching/model',
     'src',
     'platform/streams',
@@ -496,6 +498,7 @@ const HISTORY_READERS = [
   'fixture/diagnosis',
   'fixture/watch',
   'dashboard',
+  'teaching/ledger',
   'scenarios/chaos',
 ]
 /** A producer, which sends requests of its own. */

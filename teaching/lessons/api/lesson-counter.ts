@@ -1,10 +1,6 @@
 import { textOf } from '../../../dashboard/frames/client-records.ts'
-import type { NodeView } from '../../../dashboard/frames/ledger/log-reader.ts'
-import {
-  RecordCounter,
-  type CountedRecord,
-  type Processor,
-} from '../../../dashboard/frames/ledger/record-counter.ts'
+import type { NodeView } from '../../ledger/log-reader.ts'
+import { RecordCounter, type CountedRecord, type Processor } from '../../ledger/record-counter.ts'
 import type { Frame } from '../../../dashboard/model/frame.ts'
 import { ConfigError } from '../../../src/base/errors.ts'
 import { topicPartitionKey } from '../../../src/base/topic-partition.ts'

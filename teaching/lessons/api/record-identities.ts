@@ -1,5 +1,5 @@
-import type { Identify } from '../../../dashboard/frames/ledger/log-reader.ts'
-import type { RecordLedger } from '../../../dashboard/frames/ledger/record-ledger.ts'
+import type { Identify } from '../../ledger/log-reader.ts'
+import type { RecordLedger } from '../../ledger/record-ledger.ts'
 import { getOrInsert } from '../../../src/base/get-or-insert.ts'
 import type { ConsumerRecord, ProducerRecord, RecordMetadata } from '../../../src/client/index.ts'
 

@@ -1,5 +1,5 @@
 // Puts the results of `compareRecords`, which `kafkette chaos` and the fixture also use, into words.
-import type { PlacedRecord } from '../../../dashboard/frames/ledger/record-counter.ts'
+import type { PlacedRecord } from '../../ledger/record-counter.ts'
 import { compareRecords } from '../../../src/base/compare-records.ts'
 import { count } from '../../lessons/api/phrases.ts'
 import { recordName } from '../sandbox/record-id.ts'

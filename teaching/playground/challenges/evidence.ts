@@ -1,8 +1,5 @@
-import { LogReader } from '../../../dashboard/frames/ledger/log-reader.ts'
-import type {
-  PlacedRecord,
-  RecordListener,
-} from '../../../dashboard/frames/ledger/record-counter.ts'
+import { LogReader } from '../../ledger/log-reader.ts'
+import type { PlacedRecord, RecordListener } from '../../ledger/record-counter.ts'
 import type { HistoryRule } from '../../../scenarios/simulator/checks/history-rule.ts'
 import { HistoryIndex } from '../../../scenarios/simulator/checks/history-index.ts'
 import { outcomeOf } from '../../../scenarios/simulator/checks/history-rule.ts'

@@ -1,4 +1,4 @@
-import type { RecordLedger } from '../../../dashboard/frames/ledger/record-ledger.ts'
+import type { RecordLedger } from '../../ledger/record-ledger.ts'
 import type { SimBackend } from '../../../scenarios/simulator/cluster/sim-backend.ts'
 import type { Fault } from '../../../scenarios/simulator/plan/fault.ts'
 import { TOPIC } from '../sandbox/sandbox-activity.ts'

@@ -1,7 +1,4 @@
-import type {
-  CountedRecord,
-  RecordCounter,
-} from '../../../dashboard/frames/ledger/record-counter.ts'
+import type { CountedRecord, RecordCounter } from '../../ledger/record-counter.ts'
 import { totalBytes } from '../../../src/base/chunked-bytes.ts'
 import type { Connection, Network } from '../../../src/ports/network.ts'
 import { SimConnection } from '../../../src/sim/sim-connection.ts'

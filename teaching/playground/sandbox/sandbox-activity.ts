@@ -1,4 +1,4 @@
-import type { CounterOptions } from '../../../dashboard/frames/ledger/record-counter.ts'
+import type { CounterOptions } from '../../ledger/record-counter.ts'
 import type { Action, ActivityState } from '../../model/playground.ts'
 import type { ConsumerSettings, ProducerSettings } from '../../model/sandbox.ts'
 import type { NewTopic } from '../../../scenarios/simulator/cluster/cluster-admin.ts'

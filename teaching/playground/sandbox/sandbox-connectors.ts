@@ -1,5 +1,5 @@
 import type { AnyPlugin, SinkTask, SourceTask, SourceTaskContext } from '../../../connect/index.ts'
-import { DenseNumbers } from '../../../dashboard/frames/ledger/dense-numbers.ts'
+import { DenseNumbers } from '../../ledger/dense-numbers.ts'
 import { SANDBOX_LIMITS, type SandboxConnector } from '../../model/sandbox.ts'
 import { createConnector } from '../../../scenarios/simulator/workload/connect/connect-plugins.ts'
 import { ConfigDef } from '../../../src/base/config-def.ts'

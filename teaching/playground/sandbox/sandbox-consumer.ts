@@ -1,5 +1,5 @@
 import { ReceivedRecords } from '../../../dashboard/frames/client-records.ts'
-import type { CountedRecord } from '../../../dashboard/frames/ledger/record-counter.ts'
+import type { CountedRecord } from '../../ledger/record-counter.ts'
 import {
   CONSUMER_SETTINGS,
   type ClientRole,

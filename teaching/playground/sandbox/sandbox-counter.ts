@@ -4,7 +4,7 @@ import {
   type CountedRecord,
   type CounterOptions,
   type RecordSource,
-} from '../../../dashboard/frames/ledger/record-counter.ts'
+} from '../../ledger/record-counter.ts'
 import type { Frame } from '../../../dashboard/model/frame.ts'
 import type { SimBackend } from '../../../scenarios/simulator/cluster/sim-backend.ts'
 import { unpadCell } from '../../../scenarios/simulator/replay/unpadded-cells.ts'

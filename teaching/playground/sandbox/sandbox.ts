@@ -1,8 +1,5 @@
 import { withClients } from '../../../dashboard/frames/client-records.ts'
-import type {
-  CounterOptions,
-  PlacedRecord,
-} from '../../../dashboard/frames/ledger/record-counter.ts'
+import type { CounterOptions, PlacedRecord } from '../../ledger/record-counter.ts'
 import type { Frame } from '../../../dashboard/model/frame.ts'
 import type { Action } from '../../model/playground.ts'
 import {

@@ -3,10 +3,7 @@ import {
   textOf,
   WaitingRecords,
 } from '../../../dashboard/frames/client-records.ts'
-import type {
-  CountedRecord,
-  RecordCounter,
-} from '../../../dashboard/frames/ledger/record-counter.ts'
+import type { CountedRecord, RecordCounter } from '../../ledger/record-counter.ts'
 import type { ClientState } from '../../../platform/history/traffic.ts'
 import type { SimBackend } from '../../../scenarios/simulator/cluster/sim-backend.ts'
 import type { HistoryEntry } from '../../../scenarios/simulator/history/history.ts'

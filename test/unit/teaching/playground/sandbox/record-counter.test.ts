@@ -8,7 +8,7 @@ import {
   type Evidence,
   type LeaderRecord,
 } from '../../../../../teaching/playground/challenges/evidence.ts'
-import type { PlacedRecord } from '../../../../../dashboard/frames/ledger/record-counter.ts'
+import type { PlacedRecord } from '../../../../../teaching/ledger/record-counter.ts'
 import { SandboxCounter } from '../../../../../teaching/playground/sandbox/sandbox-counter.ts'
 import { idOf } from '../../../../../teaching/playground/sandbox/record-id.ts'
 import {

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { RecordCounter } from '../../../../dashboard/frames/ledger/record-counter.ts'
+import { RecordCounter } from '../../../../teaching/ledger/record-counter.ts'
 
 const PARTITIONS = [{ id: 't-0', leader: 1, replicas: [] }]
 

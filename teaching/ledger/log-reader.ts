@@ -1,15 +1,15 @@
-import type { NodeView } from '../../../broker/index.ts'
-import { peekFile } from '../../../src/ports/peek-file.ts'
+import type { NodeView } from '../../broker/index.ts'
+import { peekFile } from '../../src/ports/peek-file.ts'
 import {
   isIntact,
   readBatches,
   recordsOf,
   type Batch,
   type BatchRecord,
-} from '../../../platform/history/records/batches.ts'
-import { textOf } from '../client-records.ts'
-import { attempt } from '../../../src/base/attempt.ts'
-import type { RecordCell } from '../../../platform/history/traffic.ts'
+} from '../../platform/history/records/batches.ts'
+import { textOf } from '../../dashboard/frames/client-records.ts'
+import { attempt } from '../../src/base/attempt.ts'
+import type { RecordCell } from '../../platform/history/traffic.ts'
 
 export type { NodeView }
 export type Replica = ReturnType<NodeView['partitions']>[number]
