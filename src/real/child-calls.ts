@@ -78,7 +78,11 @@ export class ChildCalls<Served extends Methods> {
       if (error === undefined) this.#pending.get(id)?.resolve(result)
       else this.#pending.get(id)?.reject(Object.assign(new Error('The call failed'), error))
     })
-    this.#child.channel?.unref()
+
+    // Bun's channel has no `unref`.
+    const channel: Partial<ChildProcess['channel']> = this.#child.channel
+    channel?.unref?.()
+
     for (const input of [this.#child.stdout, this.#child.stderr]) {
       if (input && onLine) createInterface({ input }).on('line', onLine)
     }
