@@ -1,4 +1,5 @@
 import {
+  CONFIG_SOURCES,
   ConfigResourceType,
   isUnsupportedVersion,
   KafkaError,
@@ -23,19 +24,6 @@ const RESOURCES: ReadonlyMap<string, { readonly type: number; readonly source: n
     ['groups', { type: ConfigResourceType.GROUP, source: 8 }],
   ])
 const BROKER_DEFAULT_SOURCE = 3
-
-/** Indexed by the config source in a DescribeConfigs response. */
-export const CONFIG_SOURCES = [
-  'UNKNOWN',
-  'DYNAMIC_TOPIC_CONFIG',
-  'DYNAMIC_BROKER_CONFIG',
-  'DYNAMIC_DEFAULT_BROKER_CONFIG',
-  'STATIC_BROKER_CONFIG',
-  'DEFAULT_CONFIG',
-  'DYNAMIC_BROKER_LOGGER_CONFIG',
-  'DYNAMIC_CLIENT_METRICS_CONFIG',
-  'DYNAMIC_GROUP_CONFIG',
-] as const
 
 export interface DescribeScope {
   readonly admin: Admin

@@ -1,5 +1,6 @@
 import { randomBytes } from 'node:crypto'
 import {
+  findScramMechanism,
   MIN_SCRAM_ITERATIONS,
   saltedPasswordOf,
   SCRAM_MECHANISMS,
@@ -13,7 +14,7 @@ import { HIDDEN } from '../../src/base/redaction.ts'
 const SALT_BYTES = 20
 
 export function isScram(name: string): boolean {
-  return SCRAM_MECHANISMS.some((mechanism) => mechanism.name === name)
+  return findScramMechanism(name) !== undefined
 }
 
 /** Derives the salted password (RFC 5802) from `[iterations=8192,]password=secret`. */
@@ -77,7 +78,7 @@ export async function describeScram(
 }
 
 function mechanismOf(name: string): ScramMechanism {
-  const found = SCRAM_MECHANISMS.find((mechanism) => mechanism.name === name)
+  const found = findScramMechanism(name)
   if (found === undefined) throw new ToolError(`Invalid SCRAM mechanism ${name}`)
   return found
 }

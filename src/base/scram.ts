@@ -15,6 +15,10 @@ export const SCRAM_MECHANISMS: readonly ScramMechanism[] = [
   { code: 2, name: 'SCRAM-SHA-512', digest: 'sha512', keyBytes: 64 },
 ]
 
+export function findScramMechanism(name: string): ScramMechanism | undefined {
+  return SCRAM_MECHANISMS.find((mechanism) => mechanism.name === name)
+}
+
 export const MIN_SCRAM_ITERATIONS = 4096
 export const MAX_SCRAM_ITERATIONS = 16_384
 

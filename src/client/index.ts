@@ -10,7 +10,7 @@ export type { NewTopic } from './admin/admin.ts'
 
 export { ANY_ACL } from './admin/admin-acls.ts'
 export type { EndpointDescription } from './admin/admin-cluster.ts'
-export { AlterOperation, ConfigResourceType } from './admin/admin-configs.ts'
+export { AlterOperation, CONFIG_SOURCES, ConfigResourceType } from './admin/admin-configs.ts'
 export type { ConfigResource, DescribedConfig } from './admin/admin-configs.ts'
 export type {
   ConsumerGroupDescription,

@@ -46,3 +46,10 @@ export function defineProgram(
 export function unsupported(feature: string): UnsupportedCall {
   return new UnsupportedCall(`${feature} is not supported`)
 }
+
+/** A consumer without a limit never exits, so it ends a script as an endless sleep does. */
+export async function consumeForever(call: ProgramCall, program: string): Promise<number> {
+  call.warn(`${program} has no limit and would never exit, so it reads no records`)
+  await call.sleep(Infinity)
+  return 1
+}

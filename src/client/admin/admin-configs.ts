@@ -20,6 +20,19 @@ import {
 
 const FIRST_VERSION_WITH_SYNONYMS = 1
 const FIRST_VERSION_WITH_TYPES = 1
+/** Indexed by the config source in a DescribeConfigs response. */
+export const CONFIG_SOURCES = [
+  'UNKNOWN',
+  'DYNAMIC_TOPIC_CONFIG',
+  'DYNAMIC_BROKER_CONFIG',
+  'DYNAMIC_DEFAULT_BROKER_CONFIG',
+  'STATIC_BROKER_CONFIG',
+  'DEFAULT_CONFIG',
+  'DYNAMIC_BROKER_LOGGER_CONFIG',
+  'DYNAMIC_CLIENT_METRICS_CONFIG',
+  'DYNAMIC_GROUP_CONFIG',
+] as const
+
 const ConfigSource = { TOPIC: 1, STATIC_BROKER: 4, DEFAULT: 5 } as const
 
 export const ConfigResourceType = {

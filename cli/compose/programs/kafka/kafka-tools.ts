@@ -3,7 +3,7 @@ import { present } from '../../../../src/base/assert.ts'
 import { messageOf } from '../../../../src/base/errors.ts'
 import { toolCommand, type ToolCommand, type ToolIo } from '../../../kafka-tool.ts'
 import { BrokerUnreachable } from '../network.ts'
-import { defineProgram, unsupported, type Outcome } from '../outcome.ts'
+import { consumeForever, defineProgram, unsupported, type Outcome } from '../outcome.ts'
 import { asSuperUser, hasAuthorizer, NO_AUTHORIZER } from './clients.ts'
 import { inContainer } from './container-host.ts'
 import { hasOption, translateOldOptions, type ToolRun } from './old-options.ts'
@@ -146,13 +146,6 @@ async function runKafkaTool(call: ProgramCall, given: ToolRun, outcome: Outcome)
     outcome.failure = error.message
   }
   return 0
-}
-
-/** A consumer without a limit never exits, so it ends a script as an endless sleep does. */
-export async function consumeForever(call: ProgramCall, program: string): Promise<number> {
-  call.warn(`${program} has no limit and would never exit, so it reads no records`)
-  await call.sleep(Infinity)
-  return 1
 }
 
 function changeOf({ tool, args }: ToolRun): Change | undefined {

@@ -10,9 +10,8 @@ import {
 import { metadataCall } from '../../../../src/client/network/metadata-call.ts'
 import { Flags, splitPair } from '../flags.ts'
 import { requireFile } from '../files.ts'
-import { defineProgram, unsupported } from '../outcome.ts'
+import { consumeForever, defineProgram, unsupported } from '../outcome.ts'
 import { PRODUCER_DEFAULTS, sendAll, withClient } from './clients.ts'
-import { consumeForever } from './kafka-tools.ts'
 import { readKcatConfig } from './kcat-config.ts'
 import { formatFields, splitBytes, unescapeText } from './record-text.ts'
 

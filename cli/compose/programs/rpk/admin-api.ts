@@ -1,11 +1,12 @@
 // The operations of Redpanda's admin API and HTTP Proxy that init scripts use, through Kafka's own APIs.
 import { REDPANDA_SECURITY } from '../../../../fixture/compose/images/redpanda.ts'
 import type { Destination, ProgramCall } from '../../../../fixture/compose/init/program.ts'
+import { setScramPassword } from '../../../../fixture/internal.ts'
 import { isObject } from '../../../../src/base/is-object.ts'
+import { findScramMechanism } from '../../../../src/base/scram.ts'
 import type { Admin } from '../../../../src/client/index.ts'
-import { alterScram, isScram } from '../../../configs/scram.ts'
 import { asSuperUser } from '../kafka/clients.ts'
-import { unsupported } from '../outcome.ts'
+import { ProgramExit, unsupported } from '../outcome.ts'
 
 type Reply = readonly [status: number, body?: unknown]
 
@@ -84,12 +85,19 @@ export function setPassword(
   mechanism: string,
   password: string,
 ): Promise<void> {
-  return alterScram(admin, user, new Map([[mechanism, `password=${password}`]]), [])
+  const found = findScramMechanism(mechanism)
+  if (found === undefined) throw new ProgramExit(1, `Invalid SCRAM mechanism ${mechanism}`)
+
+  return setScramPassword(admin, user, found, password)
 }
 
 async function postUser(admin: Admin, text: string): Promise<Reply> {
   const { username, password, algorithm } = parseObject(text)
-  if (typeof username !== 'string' || typeof password !== 'string' || !isScram(String(algorithm))) {
+  if (
+    typeof username !== 'string' ||
+    typeof password !== 'string' ||
+    !findScramMechanism(String(algorithm))
+  ) {
     return [400, { message: 'expected a username, a password and a SCRAM algorithm', code: 400 }]
   }
   if ((await listUsers(admin)).includes(username))

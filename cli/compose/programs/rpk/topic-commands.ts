@@ -1,14 +1,14 @@
+import { JavaPattern } from '../../../../src/base/patterns/java-pattern.ts'
+import { catchPatternError } from '../../../../src/base/patterns/pattern-error.ts'
 import {
   AlterOperation,
+  CONFIG_SOURCES,
   ConfigResourceType,
   OffsetSpec,
   type Admin,
 } from '../../../../src/client/index.ts'
 import type { TopicMetadata } from '../../../../src/client/network/metadata.ts'
-import { CONFIG_SOURCES } from '../../../configs/describe-configs.ts'
-import { compilePatternOption } from '../../../console/pattern-option.ts'
-import { consumeForever } from '../kafka/kafka-tools.ts'
-import { ProgramExit, unsupported } from '../outcome.ts'
+import { consumeForever, ProgramExit, unsupported } from '../outcome.ts'
 import {
   errorText,
   pairsOf,
@@ -159,9 +159,15 @@ async function changeEach(
 async function selectNames({ flags }: RpkCall, admin: Admin): Promise<readonly string[]> {
   if (!flags.has('regex')) return flags.positionals
 
-  const patterns = flags.positionals.map((source) => compilePatternOption('--regex', source))
+  const patterns = flags.positionals.map(compileRegex)
   const names = (await admin.listTopics()).map(({ name }) => name)
   return names.filter((name) => patterns.some((pattern) => pattern.test(name)))
+}
+
+function compileRegex(source: string): JavaPattern {
+  const pattern = catchPatternError(() => new JavaPattern(source))
+  if (pattern instanceof JavaPattern) return pattern
+  throw new ProgramExit(1, `--regex: ${pattern.message}`)
 }
 
 /** Only a consumer without a limit is supported. */
