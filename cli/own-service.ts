@@ -1,9 +1,9 @@
 // Lets a server that has no properties file configure itself as a container image would.
 import { lstatSync } from 'node:fs'
 import { hostname } from 'node:os'
-import { fileReaders } from '../fixture/compose/images/file-readers.ts'
-import { hasVariablesOf } from '../fixture/compose/images/identify.ts'
-import type { Environment, Note, ServiceDefinition } from '../fixture/compose/images/service.ts'
+import { fileReaders } from '../containers/images/file-readers.ts'
+import { hasVariablesOf } from '../containers/images/identify.ts'
+import type { Environment, Note, ServiceDefinition } from '../containers/images/service.ts'
 import { ConfigError, messageOf } from '../src/base/errors.ts'
 import { colors } from '../src/real/colors.ts'
 import { printError } from './print-problem.ts'

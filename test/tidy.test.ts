@@ -17,7 +17,7 @@ const TOP_LEVEL = [
   ['broker', 'platform'],
   ['connect'],
   ['fixture'],
-  ['dashboard'],
+  ['dashboard', 'containers'],
   ['scenarios'],
   ['teaching', 'bench'],
   ['cli'],
@@ -26,7 +26,7 @@ const TOP_LEVEL = [
 ]
 
 /** Components inside another component's folder. A rule that names the parent does not cover them. */
-const NESTED = ['connect/bundled', 'connect/mirror', 'fixture/compose', 'fixture/launch']
+const NESTED = ['connect/bundled', 'connect/mirror', 'fixture/launch']
 
 /** The same rule for the components. */
 const LAYERS = [
@@ -44,7 +44,7 @@ const LAYERS = [
   ['fixture'],
   ['dashboard/server', 'dashboard/app'],
   ['dashboard/trace', 'teaching/model', 'teaching/ledger'],
-  ['scenarios/chaos', 'scenarios/campaigns', 'fixture/compose'],
+  ['scenarios/chaos', 'scenarios/campaigns', 'containers'],
   ['scenarios/catalogue', 'teaching/lessons', 'bench'],
   ['teaching/playground', 'teaching/app'],
   ['cli'],
@@ -412,7 +412,7 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
     'scenarios/simulator',
     'dashboard/server/replay',
   ],
-  'fixture/compose': [
+  containers: [
     'src',
     'fixture',
     'fixture/launch',
@@ -462,7 +462,7 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
     'connect/bundled',
     'bench',
     'scenarios/chaos',
-    'fixture/compose',
+    'containers',
     'scenarios/catalogue',
     'teaching/lessons',
     'teaching/model',
@@ -529,7 +529,7 @@ const EDGES = [
   'scenarios/sandbox',
   'scenarios/chaos',
   'scenarios/campaigns',
-  'fixture/compose',
+  'containers',
   'scenarios/catalogue',
   'teaching/lessons',
   'teaching/playground/page',

@@ -11,7 +11,7 @@ has_variable() {
 }
 
 # Prints the command for a service that was written for another image. These are the variables of
-# fixture/compose/images/identify.ts; reading them here saves starting Node twice.
+# containers/images/identify.ts; reading them here saves starting Node twice.
 server_of_service() {
   if has_variable 'SCHEMA_REGISTRY_(KAFKASTORE_(BOOTSTRAP_SERVERS|CONNECTION_URL)|KAFKA_BROKERS)'; then
     echo schema-registry

@@ -1,5 +1,5 @@
 import { Command } from 'commander'
-import { hasVariablesOf } from '../../fixture/compose/images/identify.ts'
+import { hasVariablesOf } from '../../containers/images/identify.ts'
 import { startDistributed, type DistributedPhase } from '../../connect/index.ts'
 import { HttpInterWorkerClient, RestServer } from '../../connect/rest/index.ts'
 import { bundle } from '../../connect/bundled/index.ts'

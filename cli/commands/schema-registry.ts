@@ -1,5 +1,5 @@
 import { Command } from 'commander'
-import { hasVariablesOf } from '../../fixture/compose/images/identify.ts'
+import { hasVariablesOf } from '../../containers/images/identify.ts'
 import { logFormatOption, logLevelOption } from '../log-flags.ts'
 import { readyFileOption } from '../own-service.ts'
 import type { RegistryFlags } from '../registry/run-registry.ts'

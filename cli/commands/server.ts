@@ -1,5 +1,5 @@
 import { InvalidArgumentError } from 'commander'
-import { hasVariablesOf } from '../../fixture/compose/images/identify.ts'
+import { hasVariablesOf } from '../../containers/images/identify.ts'
 import { KafketteError } from '../../src/base/errors.ts'
 import { LOG_FORMATS, LOG_LEVELS } from '../../src/base/log-options.ts'
 import { daemonMessage, isDaemonFlag } from '../daemon-flag.ts'

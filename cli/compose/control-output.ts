@@ -1,10 +1,10 @@
 // The flags and the output of a project's control API and dashboard.
-import { bootstrapServersOf, type Plan } from '../../fixture/compose/plan.ts'
+import { bootstrapServersOf, type Plan } from '../../containers/servers/plan.ts'
 import {
   ProjectControl,
   type ClusterControl,
   type ProjectControlOptions,
-} from '../../fixture/compose/project-control.ts'
+} from '../../containers/compose/project-control.ts'
 import { ConfigError } from '../../src/base/errors.ts'
 import { DEFAULT_HTTP_HOST, TOKEN_VARIABLE } from '../../src/base/http-options.ts'
 import { colors } from '../../src/real/colors.ts'

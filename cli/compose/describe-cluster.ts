@@ -1,7 +1,7 @@
 // Reads the topics and configs of a running project from its brokers.
-import type { KafkaCluster } from '../../fixture/compose/kafka-clusters.ts'
-import type { Plan } from '../../fixture/compose/plan.ts'
-import type { RunningProject } from '../../fixture/compose/running-project.ts'
+import type { KafkaCluster } from '../../containers/servers/kafka-clusters.ts'
+import type { Plan } from '../../containers/servers/plan.ts'
+import type { RunningProject } from '../../containers/servers/running-project.ts'
 import type { Cluster } from '../../fixture/index.ts'
 import { compareReleases, selectedRelease, ZOOKEEPER_MODE_SETTING } from '../../fixture/internal.ts'
 import type {

@@ -1,6 +1,6 @@
 // Starts a Compose project privately, describes it for a scenario, and stops it.
-import { planProject, type Plan } from '../../fixture/compose/plan.ts'
-import { RunningProject } from '../../fixture/compose/running-project.ts'
+import { planProject, type Plan } from '../../containers/servers/plan.ts'
+import { RunningProject } from '../../containers/servers/running-project.ts'
 import type {
   DescribeCalls,
   ProjectQuery,
@@ -40,7 +40,7 @@ async function describe(query: ProjectQuery): Promise<ProjectState> {
     timeoutMs: query.timeoutMs,
     recording: 'sample',
     isPrivate: true,
-    programs: async () => (await import('./programs/index.ts')).PROGRAMS,
+    programs: async () => (await import('../container-tools/index.ts')).PROGRAMS,
     signal: aborter.signal,
     log,
   })

@@ -1,7 +1,7 @@
 import { resolve } from 'node:path'
 import { callerLanguage, setCallerLanguage } from '../../fixture/base/caller-language.ts'
-import { addressesOf, planProject, type Plan } from '../../fixture/compose/plan.ts'
-import { RunningProject, type RunOptions } from '../../fixture/compose/running-project.ts'
+import { addressesOf, planProject, type Plan } from '../../containers/servers/plan.ts'
+import { RunningProject, type RunOptions } from '../../containers/servers/running-project.ts'
 import { bootstrapVariables } from '../../fixture/internal.ts'
 import { colors } from '../../src/real/colors.ts'
 import { removeDirectory, temporaryDirectory } from '../../src/real/data-directory.ts'
@@ -66,7 +66,7 @@ export async function startProject(
     timeoutMs: flags.timeout ?? TIMEOUT_MS,
     recording: recordingOf(flags, hasCommand, control.hasServers),
     trace: flags.trace,
-    programs: async () => (await import('./programs/index.ts')).PROGRAMS,
+    programs: async () => (await import('../container-tools/index.ts')).PROGRAMS,
     signal,
     log,
   })

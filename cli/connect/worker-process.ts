@@ -6,7 +6,7 @@ import { printError, printWarning } from '../print-problem.ts'
 import { Redactor } from '../../src/base/redaction.ts'
 import type { Metric, Properties } from '../../connect/index.ts'
 import { KafketteError } from '../../src/base/errors.ts'
-import { translateConnect, WORKER_RESTRICTIONS } from '../../fixture/compose/images/connect.ts'
+import { translateConnect, WORKER_RESTRICTIONS } from '../../containers/images/connect.ts'
 import { readSettingsFile } from '../../src/real/properties-file.ts'
 import type { MetricsFlags } from '../metrics-flags.ts'
 import {

@@ -1,5 +1,5 @@
-import { translateRegistry } from '../../fixture/compose/images/registry.ts'
-import type { Properties } from '../../fixture/compose/images/service.ts'
+import { translateRegistry } from '../../containers/images/registry.ts'
+import type { Properties } from '../../containers/images/service.ts'
 import { ConfigError } from '../../src/base/errors.ts'
 import { registryLog, type RegistryLog } from '../../platform/registry/registry-node.ts'
 import { parseRegistryConfig } from '../../platform/registry/registry-config.ts'

@@ -1,7 +1,7 @@
-import { checkBrokerProperties, translateBroker } from '../../fixture/compose/images/broker.ts'
-import { formClusters } from '../../fixture/compose/images/clusters.ts'
-import { parseListeners } from '../../fixture/compose/images/listeners.ts'
-import type { BrokerService, ServiceDefinition } from '../../fixture/compose/images/service.ts'
+import { checkBrokerProperties, translateBroker } from '../../containers/images/broker.ts'
+import { formClusters } from '../../containers/images/clusters.ts'
+import { parseListeners } from '../../containers/images/listeners.ts'
+import type { BrokerService, ServiceDefinition } from '../../containers/images/service.ts'
 import { parsePropertyEntries, type PropertyEntry } from '../../src/base/properties-text.ts'
 import { rejectZooKeeperMode } from '../../fixture/internal.ts'
 import { findFreePort } from '../../src/real/free-port.ts'
@@ -9,7 +9,7 @@ import { readConfigText } from '../../src/real/properties-file.ts'
 import { ownService, printNotes } from '../own-service.ts'
 import { warnOfUnreadVariables } from '../unread-variables.ts'
 import type { Warn } from './kafka-variables.ts'
-import { createsOnlyUsers } from '../../fixture/compose/images/command.ts'
+import { createsOnlyUsers } from '../../containers/images/command.ts'
 
 export interface PropertySources {
   readonly file: string | null
@@ -48,7 +48,7 @@ export async function loadServerSettings(
 
   const definition = { ...service, command: container ?? [], readYaml }
   const runsCommand = createsOnlyUsers(definition)
-  const script = runsCommand ? await import('../../fixture/compose/init/container-users.ts') : null
+  const script = runsCommand ? await import('../../containers/init/container-users.ts') : null
   const users = (await script?.runForUsers(definition, warn)) ?? []
 
   const own = translateBroker(

@@ -1,7 +1,7 @@
 // KafkaContainer's channel to its `compose` process: one line of JSON per request and per response.
 // The control API would add the start of an HTTP server to every container.
 import { messageOf } from '../../src/base/errors.ts'
-import type { ContainerRequest } from '../../fixture/compose/testcontainers/started-container.ts'
+import type { ContainerRequest } from '../../containers/testcontainers/started-container.ts'
 import type { DiagnoseOptions, Diagnosis } from '../../fixture/index.ts'
 
 export interface Diagnosable {

@@ -1,5 +1,5 @@
 import { RELEASE_SETTING } from '../../fixture/internal.ts'
-import { settingsFromVariables } from '../../fixture/compose/images/variables.ts'
+import { settingsFromVariables } from '../../containers/images/variables.ts'
 import type { StartClusterOptions } from '../../fixture/index.ts'
 import { printWarning } from '../print-problem.ts'
 
@@ -18,7 +18,7 @@ export async function withImageRelease(
   }
 
   const { describeRelease, releaseOfImage } =
-    await import('../../fixture/compose/images/image-release.ts')
+    await import('../../containers/images/image-release.ts')
   const release = releaseOfImage(image)
   const { level, text } = describeRelease(release)
   if (level === 'warning') printWarning(text)

@@ -3,7 +3,7 @@ import { once } from 'node:events'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { beforeAll, describe, expect, it } from 'vitest'
-import { UnsupportedCall } from '../../fixture/compose/init/program.ts'
+import { UnsupportedCall } from '../../containers/model/program.ts'
 import { InitContainer } from '../support/process/init-container.ts'
 
 const FORM = 'application/x-www-form-urlencoded'

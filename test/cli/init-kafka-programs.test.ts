@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join, relative } from 'node:path'
 import { beforeAll, describe, expect, it } from 'vitest'
-import { UnsupportedCall } from '../../fixture/compose/init/program.ts'
+import { UnsupportedCall } from '../../containers/model/program.ts'
 import { startCluster, type Cluster } from '../../fixture/index.ts'
 import { NodeNetwork } from '../../src/real/node-network.ts'
 import { InitContainer } from '../support/process/init-container.ts'
@@ -298,7 +298,8 @@ describe('with TLS, SASL and ACLs', () => {
 
 it("keeps this process's files and streams out of the programs' code", () => {
   const root = join(import.meta.dirname, '../../cli')
-  const files = new Set([join(root, 'compose/programs/index.ts')])
+  const folders = [root, join(root, '../containers/programs')]
+  const files = new Set([join(root, 'container-tools/index.ts')])
   const direct: string[] = []
 
   for (const file of files) {
@@ -307,7 +308,7 @@ it("keeps this process's files and streams out of the programs' code", () => {
       direct.push(relative(root, file))
     for (const [, path = ''] of text.matchAll(/'(\.[^']*\.ts)'/g)) {
       const target = join(file, '..', path)
-      if (target.startsWith(root)) files.add(target)
+      if (folders.some((folder) => target.startsWith(folder))) files.add(target)
     }
   }
 

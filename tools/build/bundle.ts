@@ -15,7 +15,7 @@ const PROGRAMS = [
   'fixture/brokers/broker-process',
   'cli/compose/server-process',
   'cli/compose/describe-process',
-  'fixture/compose/routes-preload',
+  'containers/servers/routes-preload',
   'fixture/test-failures/vitest-setup-file',
   'connect/main/task-thread',
   'connect/main/connector-thread',

@@ -10,6 +10,7 @@ const SOURCES = [
   'platform',
   'connect',
   'fixture',
+  'containers',
   'dashboard',
   'scenarios',
   'teaching',

@@ -1,4 +1,4 @@
-import { planProject, type Plan, type PlanOptions } from '../../../fixture/compose/plan.ts'
+import { planProject, type Plan, type PlanOptions } from '../../../containers/servers/plan.ts'
 import { projectFolder, type ProjectFiles } from './project-folder.ts'
 
 /** Plans a project without opening a socket. Its folder is the plan's `scratch`. */

@@ -1,7 +1,7 @@
-import { ContainerFiles } from '../../../fixture/compose/model/container-files.ts'
-import type { FileSource } from '../../../fixture/compose/model/project-files.ts'
-import type { Service } from '../../../fixture/compose/model/project.ts'
-import type { Server } from '../../../fixture/compose/servers.ts'
+import { ContainerFiles } from '../../../containers/model/container-files.ts'
+import type { FileSource } from '../../../containers/compose/project-files.ts'
+import type { Service } from '../../../containers/compose/project.ts'
+import type { Server } from '../../../containers/servers/servers.ts'
 
 /** By container path. A string is the content of a file. */
 export type Mounts = Readonly<Record<string, FileSource | string>>

@@ -1,9 +1,5 @@
-import { PROGRAMS } from '../../../cli/compose/programs/index.ts'
-import type {
-  Destination,
-  ProgramCall,
-  ProgramResult,
-} from '../../../fixture/compose/init/program.ts'
+import { PROGRAMS } from '../../../cli/container-tools/index.ts'
+import type { Destination, ProgramCall, ProgramResult } from '../../../containers/model/program.ts'
 import { present } from '../../../src/base/assert.ts'
 
 export interface ProgramRun extends ProgramResult {

@@ -3,7 +3,7 @@ import { createServer, type Server } from 'node:http'
 import { createServer as createHttpsServer } from 'node:https'
 import { Socket, type AddressInfo } from 'node:net'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
-import { installRoutes } from '../../../../fixture/compose/routes.ts'
+import { installRoutes } from '../../../../containers/network/routes.ts'
 import { generateCertificates } from '../../../../fixture/security/certificates.ts'
 import {
   createReadingSocket,

@@ -1,0 +1,105 @@
+// Translates the SASL, TLS and authorization properties of Redpanda's Kafka listeners.
+import { ConfigError } from '../../src/base/errors.ts'
+import { weakenedSecurity } from '../../src/base/restrictions.ts'
+import type { Draft } from './draft.ts'
+import { loginConfig } from './jaas.ts'
+import { settingPrefix } from './listeners.ts'
+import { isTrue, textOf, type Endpoint, type RedpandaConfig } from './redpanda-config.ts'
+import { STANDARD_AUTHORIZER } from './zookeeper-mode.ts'
+
+const SCRAM = ['SCRAM-SHA-256', 'SCRAM-SHA-512']
+
+/** Redpanda's listener names are free text, and say nothing about the protocol. */
+export function listenerName(endpoint: Endpoint): string {
+  return textOf(endpoint['name']).toUpperCase().replaceAll(/\W/g, '_') || 'PLAINTEXT'
+}
+
+/** Throws `ConfigError`. */
+export function secureListeners(
+  draft: Draft,
+  config: RedpandaConfig,
+  endpoints: readonly Endpoint[],
+): void {
+  const isSaslOn = config.takeFlag('redpanda.enable_sasl') ?? false
+  const authorizes = config.takeFlag('redpanda.kafka_enable_authorization')
+  const superUsers = config.takeList('redpanda.superusers').map((name) => `User:${name}`)
+  if (authorizes ?? isSaslOn) {
+    draft.properties['authorizer.class.name'] = STANDARD_AUTHORIZER
+    draft.properties['super.users'] = superUsers.join(';')
+  } else if (superUsers.length > 0) draft.ignore(['redpanda.superusers'], 'authorization is off')
+  const stores = config
+    .takeEndpoints('redpanda.kafka_api_tls')
+    .filter((each) => isTrue(each['enabled']))
+  const unused = stores.find((store) => !endpoints.map(listenerName).includes(listenerName(store)))
+  if (unused !== undefined) {
+    throw weakenedSecurity(`kafka_api_tls names the unknown listener ${listenerName(unused)}`)
+  }
+  const mechanisms = config.takeList('redpanda.sasl_mechanisms')
+  addBootstrapUser(draft)
+  const protocols = endpoints.map((endpoint) => {
+    const name = listenerName(endpoint)
+    const method = textOf(endpoint['authentication_method']) || (isSaslOn ? 'sasl' : 'none')
+    if (method !== 'sasl' && method !== 'none') {
+      throw weakenedSecurity(`The authentication method ${method} is not supported`)
+    }
+    const store = stores.find((each) => listenerName(each) === name)
+    if (store !== undefined) addTls(draft, name, store)
+    const transport = store === undefined ? 'PLAINTEXT' : 'SSL'
+    if (method === 'none' && !(isSaslOn && authorizes === undefined)) return `${name}:${transport}`
+    addSasl(draft, name, mechanisms)
+    return `${name}:SASL_${transport}`
+  })
+  draft.properties['listener.security.protocol.map'] = protocols.join(',')
+  if (protocols.some((entry) => entry.includes(':SASL_'))) {
+    draft.warn(
+      "only RP_BOOTSTRAP_USER and the users of init scripts can log in at first; create others with Kafka's API",
+    )
+  }
+}
+
+function addBootstrapUser(draft: Draft): void {
+  const text = draft.variable('RP_BOOTSTRAP_USER')
+  if (text === undefined) return
+  const [name, password, mechanism = 'SCRAM-SHA-256', ...extra] = text.split(':')
+  if (!name || !password || !SCRAM.includes(mechanism) || extra.length > 0) {
+    throw new ConfigError(`RP_BOOTSTRAP_USER must be name:password[:${SCRAM.join('|')}]`)
+  }
+  draft.users.push({ mechanism, name, password })
+}
+
+function addSasl(draft: Draft, listener: string, mechanisms: readonly string[]): void {
+  const unsupported = mechanisms.find((name) => name !== 'SCRAM' && name !== 'PLAIN')
+  if (unsupported !== undefined) {
+    throw weakenedSecurity(`${unsupported} in redpanda.sasl_mechanisms is not supported`)
+  }
+  const hasPlain = mechanisms.includes('PLAIN')
+  const enabled = hasPlain ? [...SCRAM, 'PLAIN'] : SCRAM
+  draft.properties[`${settingPrefix(listener)}sasl.enabled.mechanisms`] = enabled.join(',')
+  if (!hasPlain) return
+  const users = draft.users.map(({ name, password }) => [`user_${name}`, password] as const)
+  const setting = `${settingPrefix(listener, 'PLAIN')}sasl.jaas.config`
+  draft.properties[setting] = loginConfig('PLAIN', Object.fromEntries(users))
+}
+
+function addTls(draft: Draft, listener: string, store: Endpoint): void {
+  const read = (field: string): string => {
+    const text = draft.service.readFile(textOf(store[field]))
+    if (text !== null) return text
+    throw new ConfigError(
+      `kafka_api_tls: ${field} of listener ${listener} must name a mounted file`,
+    )
+  }
+  if (textOf(store['crl_file']) !== '') throw weakenedSecurity('crl_file is not supported')
+  const prefix = settingPrefix(listener)
+  draft.setDefaults({
+    [`${prefix}ssl.keystore.type`]: 'PEM',
+    [`${prefix}ssl.keystore.key`]: read('key_file'),
+    [`${prefix}ssl.keystore.certificate.chain`]: read('cert_file'),
+  })
+  if (!isTrue(store['require_client_auth'])) return
+  draft.setDefaults({
+    [`${prefix}ssl.client.auth`]: 'required',
+    [`${prefix}ssl.truststore.type`]: 'PEM',
+    [`${prefix}ssl.truststore.certificates`]: read('truststore_file'),
+  })
+}

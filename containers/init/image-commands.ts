@@ -1,0 +1,95 @@
+// The programs of a container that are not clients: server launchers, installers and probes.
+import { namedBrokerImage } from '../images/identify.ts'
+import type { Service } from '../compose/project.ts'
+import { UnsupportedCall } from '../model/program.ts'
+import { aliases, SUCCESS, type Call, type Output, type ShellCommands } from '../shell/command.ts'
+
+const ENSURE_SCRIPT = '/etc/confluent/docker/ensure'
+const LAUNCHERS = `/etc/confluent/docker/launch /etc/kafka/docker/run /etc/kafka/docker/launch /run.sh
+  /opt/bitnami/scripts/kafka/run.sh /opt/bitnami/scripts/schema-registry/run.sh start-kafka redpanda
+  kafka-server-start connect-distributed schema-registry-start`
+const ENTRYPOINTS = `/entrypoint.sh /docker-entrypoint.sh /__cacert_entrypoint.sh
+  /opt/bitnami/scripts/kafka/entrypoint.sh`
+/** The plan has already translated the settings. */
+const CONFIGURATION_STEPS = `/etc/confluent/docker/configure /etc/kafka/docker/configure
+  /etc/confluent/docker/bash-config /etc/kafka/docker/bash-config /etc/kafka/docker/configureDefaults
+  /opt/bitnami/scripts/kafka-env.sh /opt/bitnami/scripts/kafka/setup.sh kafka-server-stop`
+/** A program that they would have installed is reported when it is called. */
+const INSTALLERS = `apk apt apt-get yum dnf microdnf install_packages pip pip3 confluent-hub
+  update-ca-certificates`
+const DATABASE_PROBE = /^(ping|\\[ql]|select 1;?)$/i
+const TOOL_DIRECTORIES: Readonly<Record<string, string>> = {
+  bitnami: '/opt/bitnami/kafka/bin',
+  debezium: '/kafka/bin',
+  confluent: '/usr/bin',
+}
+
+export const SERVER_COMMANDS: ShellCommands = {
+  ...aliases(CONFIGURATION_STEPS, () => SUCCESS),
+  ...aliases(`${LAUNCHERS} zookeeper-server-start`, launch),
+  ...aliases(ENTRYPOINTS, (call) =>
+    /^(start|)$/.test(call.args[0] ?? '') ? launch(call) : call.shell.spawn(call.args, call),
+  ),
+  [ENSURE_SCRIPT]: ensure,
+  '/etc/confluent/docker/run': async (call) => {
+    await ensure(call)
+    return launch(call)
+  },
+}
+
+export const IMAGE_COMMANDS: ShellCommands = {
+  ...aliases(INSTALLERS, () => SUCCESS),
+  pg_isready: assumeDatabase,
+  ...Object.fromEntries(
+    ['psql', 'mysql', 'mysqladmin', 'redis-cli'].map((name) => [
+      name,
+      (call: Call) => {
+        if (call.args.some((arg) => DATABASE_PROBE.test(arg))) return assumeDatabase(call)
+        return call.shell.skip(name, call, `Kafkette cannot run ${name}`)
+      },
+    ]),
+  ),
+  // A redirection to /dev/tcp/HOST/PORT
+  __connect: (call) =>
+    call.shell.spawn(['nc', '-z', ...call.args.join('').split('/').slice(3)], call),
+}
+
+/** Scripts wait until the name of a service resolves. */
+export function lookupCommands(services: readonly Service[]): ShellCommands {
+  return aliases('getent nslookup ping', ({ args }) => {
+    const host = args.find((arg) => services.some(({ names }) => names.includes(arg.toLowerCase())))
+    if (host === undefined)
+      throw new UnsupportedCall("a script can look up only the project's services")
+
+    // A service has no IP address, and its name works in place of one.
+    return { exitCode: 0, stdout: `${host} ${host}\n` }
+  })
+}
+
+/** The other names of one of Kafka's tools, which scripts test for before they call it. */
+export function toolPaths({ image }: Service, name: string): string[] {
+  const directory = TOOL_DIRECTORIES[namedBrokerImage(image) ?? ''] ?? '/opt/kafka/bin'
+  return name.startsWith('kafka-') ? [`${name}.sh`, `${directory}/${name}.sh`] : []
+}
+
+/** The server starts when it is needed, with the settings of the plan. */
+export function launch({ args, shell }: Call): Output {
+  return args.includes('-daemon') ? SUCCESS : shell.idle()
+}
+
+/** Projects append `kafka-storage format` to this script of Confluent's images. */
+function ensure(call: Call): Promise<Output> {
+  const text = call.shell.readScript(ENSURE_SCRIPT)
+  return call.shell.interpret({
+    ...call,
+    text,
+    file: ENSURE_SCRIPT,
+    name: ENSURE_SCRIPT,
+    flags: [],
+  })
+}
+
+function assumeDatabase({ shell }: Call): Output {
+  shell.options.warn('assuming that the database is ready, because Kafkette does not run it')
+  return SUCCESS
+}

@@ -1,0 +1,69 @@
+import { existsSync, readlinkSync, statSync } from 'node:fs'
+import { join, posix } from 'node:path'
+import { readLimitedText } from '../../src/real/input-file.ts'
+import type { FileSource } from '../compose/project-files.ts'
+
+const MAX_LINKS = 40
+
+/** The files that a container would get from bind mounts, configs, secrets and its Dockerfile. */
+export class ContainerFiles {
+  /** By container path. */
+  readonly mounts: ReadonlyMap<string, FileSource>
+  readonly workingDirectory: string
+
+  constructor(mounts: ReadonlyMap<string, FileSource>, workingDirectory = '/') {
+    this.mounts = mounts
+    this.workingDirectory = posix.resolve('/', workingDirectory)
+  }
+
+  /** Returns null unless the path is an existing file or directory of a mount. */
+  find(containerPath: string): FileSource | null {
+    const wanted = posix.resolve(this.workingDirectory, containerPath)
+    for (let target = wanted; ; target = posix.dirname(target)) {
+      const { path, content } = this.mounts.get(target) ?? {}
+      if (content !== undefined) return target === wanted ? { content } : null
+      if (path !== undefined) {
+        const onHost = join(path, posix.relative(target, wanted))
+        return existsSync(onHost) ? { path: onHost } : null
+      }
+      if (target === '/' || this.mounts.has(target)) return null
+    }
+  }
+
+  /** Follows symbolic links inside the container, as Docker does. Returns null for a cycle. */
+  realPath(containerPath: string, depth = 0): string | null {
+    if (depth > MAX_LINKS) return null
+
+    const names = posix.resolve(this.workingDirectory, containerPath).split('/')
+    let parent = '/'
+    for (const [index, name] of names.entries()) {
+      const link = this.#readLink(parent, name)
+      if (link !== null)
+        return this.realPath(posix.resolve(parent, link, ...names.slice(index + 1)), depth + 1)
+      parent = posix.join(parent, name)
+    }
+    return parent
+  }
+
+  /** Returns null if there is no such file. Throws `ConfigError` if it cannot be read. */
+  read(containerPath: string): string | null {
+    const { path, content = null } = this.find(containerPath) ?? {}
+    if (path === undefined) return content
+
+    const stats = statSync(path)
+    if (!stats.isFile()) return null
+    // A file in /proc has no size, and reading it may block.
+    return stats.size === 0 ? '' : readLimitedText(path)
+  }
+
+  #readLink(parent: string, name: string): string | null {
+    const directory = this.find(parent)?.path
+    if (directory === undefined || this.mounts.has(posix.join(parent, name))) return null
+
+    try {
+      return readlinkSync(join(directory, name))
+    } catch {
+      return null
+    }
+  }
+}

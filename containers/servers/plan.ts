@@ -1,0 +1,162 @@
+// Everything that `kafkette compose` decides before it starts a process.
+import { join } from 'node:path'
+import { parseRelease, parseServerProperties } from '../../fixture/internal.ts'
+import { ConfigError } from '../../src/base/errors.ts'
+import { checkBrokerProperties } from '../images/index.ts'
+import { splitList } from '../images/variables.ts'
+import { checkIneffectiveRestrictions } from './ineffective-restrictions.ts'
+import { findScripts, type InitScript } from '../init/find-scripts.ts'
+import { withGeneratedJaas } from '../init/generated-jaas.ts'
+import { findClusters, type KafkaCluster } from './kafka-clusters.ts'
+import { DOCKER_HOSTS } from '../network/local-hosts.ts'
+import { loadProject, type Project, type SelectionOptions } from '../compose/project.ts'
+import { NetworkPlan, type Endpoint } from '../network/network-plan.ts'
+import { LOOPBACK } from '../network/port-forwarder.ts'
+import { findServers, inService, type Server, type Skipped } from './servers.ts'
+
+const DATABASE_HOST =
+  /(?:database\.hostname[\\": ]+|(?:jdbc:\w+|mongodb):\/\/(?:[^@\s]{0,200}@)?)([\w.-]+)/g
+
+export interface PlanOptions extends SelectionOptions {
+  /** A private directory that exists until the servers have stopped. */
+  readonly scratch: string
+  /** Keeps the brokers' data between runs. Default: in `scratch`. */
+  readonly dataDir?: string | undefined
+  /** The address of ports that Docker would publish on every interface. Default: loopback. */
+  readonly host?: string | undefined
+  /** The Kafka release of every broker. Default: the release in its image. */
+  readonly protocol?: string | undefined
+  /** Warns about a restriction that Kafka would ignore too, instead of rejecting it. */
+  readonly lenient?: boolean | undefined
+  /** Lets the connectors of init scripts name hosts outside the project. */
+  readonly trustConnectors?: boolean | undefined
+  /** Returns another unused loopback port on each call. Default: probes this machine. */
+  readonly findPort?: () => Promise<number>
+}
+
+export interface Plan {
+  readonly project: Project
+  readonly servers: readonly Server[]
+  readonly skipped: readonly Skipped[]
+  readonly clusters: readonly KafkaCluster[]
+  readonly network: NetworkPlan
+  readonly scripts: readonly InitScript[]
+  readonly trustsConnectors: boolean
+  readonly keepsData: boolean
+  readonly dataDir: string | null
+  readonly scratch: string
+}
+
+/** Throws `ConfigError`. */
+export async function planProject(options: PlanOptions): Promise<Plan> {
+  const { scratch, dataDir, protocol, findPort, host = LOOPBACK } = options
+  if (protocol !== undefined) parseRelease(protocol, '--protocol')
+
+  const loaded = loadProject(options)
+  const project = { ...loaded, services: await Promise.all(loaded.services.map(withGeneratedJaas)) }
+  const { servers, skipped } = findServers(project, scratch, protocol)
+  if (servers.length === 0) {
+    const lines = skipped.map(
+      ({ service, reason, notes }) => `\n  ${service.name}: ${notes[0]?.text ?? reason}`,
+    )
+    const files = project.files.join(', ')
+    throw new ConfigError(`${files} has no Kafka service to run${lines.join('')}`)
+  }
+
+  const clusters = findClusters(servers)
+  if (protocol !== undefined && clusters.length === 0) {
+    throw new ConfigError('--protocol applies to brokers, but no selected service is a broker')
+  }
+
+  const scripts = findScripts(project.services, servers, skipped)
+  for (const each of skipped) checkDatabasePort(each, scripts)
+
+  const network = new NetworkPlan(
+    project.services,
+    host === 'localhost' ? LOOPBACK : host,
+    findPort,
+  )
+  await network.add(servers, clusters)
+  for (const node of clusters.flatMap(({ nodes }) => nodes)) {
+    moveData(node, dataDir ?? scratch)
+    inService(node.service, () => checkIneffectiveRestrictions(node, options.lenient))
+    inService(node.service, () => checkSettings(node))
+  }
+  return {
+    project,
+    servers,
+    skipped,
+    clusters,
+    network,
+    scripts,
+    trustsConnectors: options.trustConnectors === true,
+    keepsData: dataDir !== undefined,
+    dataDir: dataDir ?? null,
+    scratch,
+  }
+}
+
+/** A connector reaches a database that runs in Docker only through a published port. */
+function checkDatabasePort({ service, notes }: Skipped, scripts: readonly InitScript[]): void {
+  if (service.usesHostNetwork || service.ports.some(({ published }) => published !== null)) return
+
+  const hosts = scripts.flatMap(({ text }) => [...text.matchAll(DATABASE_HOST)])
+  if (hosts.some(([, host = '']) => service.names.includes(host))) {
+    notes.push({
+      level: 'warning',
+      text: 'a connector uses it, but cannot reach it until its port is published',
+    })
+  }
+}
+
+/** Config providers may read the service's variables, so such a broker checks its own settings. */
+function checkSettings({ broker, properties, notes }: Server): void {
+  if (broker === null || 'config.providers' in properties) return
+  const warn = (text: string): void => void notes.push({ level: 'warning', text })
+  parseServerProperties(checkBrokerProperties({ ...broker, properties }, warn))
+}
+
+/** A mounted log directory is never used, because it may hold the data of a real broker. */
+function moveData({ properties, service }: Server, root: string): void {
+  const directory = join(root, encodeURIComponent(service.name).replace(/^\./, '%2E'))
+  const given = splitList(properties['log.dirs'] ?? properties['log.dir'])
+  const pathOf = (index: number): string =>
+    join(directory, index < 0 ? 'metadata' : `logs-${index + 1}`)
+  delete properties['log.dir']
+  properties['log.dirs'] = Array.from({ length: given.length || 1 }, (_, at) => pathOf(at)).join(
+    ',',
+  )
+  const metadata = properties['metadata.log.dir']?.trim()
+  if (metadata) properties['metadata.log.dir'] = pathOf(given.indexOf(metadata))
+}
+
+/** The addresses of one listener of the cluster: preferably one that the file meant for the host. */
+export function bootstrapServersOf({ network }: Plan, { brokers }: KafkaCluster): string {
+  const all = brokers.flatMap((broker) => network.endpoints.get(broker) ?? [])
+  const rank = ({ protocol, host, isAsWritten }: Endpoint): number =>
+    (isAsWritten && !DOCKER_HOSTS.includes(host) ? 0 : 2) + (protocol === 'PLAINTEXT' ? 0 : 1)
+  const [best] = all.toSorted((a, b) => rank(a) - rank(b))
+  return all
+    .filter(({ name }) => name === best?.name)
+    .map(({ host, port }) => `${host}:${port}`)
+    .join(',')
+}
+
+/** The first cluster, Connect worker and registry, for a program that uses the project. */
+export function addressesOf(plan: Plan): {
+  readonly bootstrapServers: string | undefined
+  readonly connectUrl: string | undefined
+  readonly schemaRegistryUrl: string | undefined
+} {
+  const urlOf = (kind: Server['kind']): string | undefined =>
+    plan.servers
+      .filter((server) => server.kind === kind)
+      .flatMap((server) => plan.network.endpoints.get(server) ?? [])
+      .map(({ protocol, host, port }) => `${protocol}://${host}:${port}`)[0]
+  const cluster = plan.clusters.find(({ brokers }) => brokers.length > 0)
+  return {
+    bootstrapServers: cluster && bootstrapServersOf(plan, cluster),
+    connectUrl: urlOf('connect'),
+    schemaRegistryUrl: urlOf('registry'),
+  }
+}

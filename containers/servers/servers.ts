@@ -1,0 +1,166 @@
+// Decides which services of a project become Kafkette servers, and with which settings.
+import { mkdtempSync, writeFileSync } from 'node:fs'
+import { join, posix } from 'node:path'
+import { ConfigError, KafketteError } from '../../src/base/errors.ts'
+import { readYamlFile } from '../../src/real/yaml-file.ts'
+import {
+  describeRelease,
+  fileReaders,
+  formClusters,
+  translateService,
+  withHostPaths,
+  type BrokerService,
+  type Note,
+  type Service as Translation,
+} from '../images/index.ts'
+import { reachableText } from '../init/reachable-text.ts'
+import { imageHooks, setsUpKafka } from '../init/setup-commands.ts'
+import { commandLineOf } from '../compose/dockerfile.ts'
+import type { Project, Service } from '../compose/project.ts'
+
+/** Variables that would let a Compose file choose the code that a server's threads or children run. */
+const RUNTIME_VARIABLE = /^(NODE_(?!ID$|ROLE$)|LD_|DYLD_|OPENSSL_|KAFKETTE_|(PATH|HOME|TMPDIR)$)/i
+const MAX_SERVERS = 100
+export const JAAS_OPTION = /(?<=-Djava\.security\.auth\.login\.config==?)[^\s"']+/
+
+/** One process. Its addresses are the container's until `planNetwork` replaces them. */
+export interface Server {
+  readonly service: Service
+  readonly kind: 'broker' | 'connect' | 'registry'
+  readonly properties: Record<string, string>
+  /** The service's variables, for config providers and the REST servers' JAAS files. */
+  readonly environment: Readonly<Record<string, string>>
+  readonly notes: Note[]
+  readonly broker: BrokerService | null
+  /** The ZooKeeper addresses by which a tool would find the broker. */
+  readonly zookeeper: readonly string[]
+}
+
+/** A service that is not a server. It may still have an init script. */
+export interface Skipped {
+  readonly service: Service
+  readonly kind: 'excluded' | 'zookeeper' | 'other'
+  readonly reason: string
+  readonly notes: Note[]
+}
+
+/** `scratch` receives the files that exist only in the Compose file. Throws `ConfigError`. */
+export function findServers(
+  project: Project,
+  scratch: string,
+  protocol: string | undefined,
+): { readonly servers: Server[]; readonly skipped: Skipped[] } {
+  const translations = project.services.map((service): Translation => {
+    if (service.exclusion !== null) return { kind: 'other', notes: [] }
+    return inService(service, () => translate(service, scratch, protocol))
+  })
+  if (translations.filter((each) => 'properties' in each).length > MAX_SERVERS) {
+    throw new ConfigError(`A project may have at most ${MAX_SERVERS} Kafka services`)
+  }
+  const [servers, skipped]: [Server[], Skipped[]] = [[], []]
+  for (const [index, translation] of formClusters(translations).entries()) {
+    const [service, original] = [project.services[index], translations[index]]
+    if (service === undefined) continue
+    const notes = [...translation.notes]
+    if (!('properties' in translation)) {
+      const kind = service.exclusion === null ? translation.kind : 'excluded'
+      skipped.push({ service, kind, reason: skipReason(service, translation), notes })
+      continue
+    }
+    const hostPathOf = hostPaths(service, scratch)
+    const broker = translation.kind === 'broker' ? translation : null
+    if (broker !== null) notes.unshift(describeRelease(broker.release))
+    const server: Server = {
+      service,
+      kind: translation.kind,
+      properties: { ...withHostPaths(translation.properties, hostPathOf) },
+      environment: inService(service, () => serverEnvironment(service, scratch)),
+      notes: [...serviceNotes(service), ...notes],
+      broker,
+      zookeeper: (original?.kind === 'broker' && original.membership?.addresses) || [],
+    }
+    servers.push(server)
+    if (broker?.registry) {
+      const properties = { ...withHostPaths(broker.registry, hostPathOf) }
+      servers.push({ ...server, kind: 'registry', properties, notes: [], broker: null })
+    }
+  }
+  return { servers, skipped }
+}
+
+/** Adds the service's name to the errors of `action`. */
+export function inService<T>({ name }: Service, action: () => T): T {
+  try {
+    return action()
+  } catch (error) {
+    throw error instanceof KafketteError ? new ConfigError(`${name}: ${error.message}`) : error
+  }
+}
+
+function translate(service: Service, scratch: string, protocol: string | undefined): Translation {
+  // A Dockerfile's CMD may turn a broker's image into an init service.
+  const runsCommand = setsUpKafka(service, commandLineOf(service.startup))
+  const definition = {
+    image: service.image,
+    hostname: service.hostname,
+    env: service.environment,
+    command: commandLineOf(runsCommand ? service.startup : service),
+    runsCommand,
+    hookText: reachableText(service, imageHooks(service)).shell,
+    ...fileReaders(hostPaths(service, scratch), readYamlFile),
+  }
+  const translation = translateService(definition, protocol)
+  const [missing] = service.missingEnvFiles
+  if (missing !== undefined && 'properties' in translation) {
+    throw new ConfigError(`its env_file ${missing} does not exist`)
+  }
+  return translation
+}
+
+function skipReason({ exclusion, image }: Service, { kind, notes }: Translation): string {
+  if (exclusion !== null) return exclusion
+  if (kind === 'zookeeper') return 'KRaft replaces ZooKeeper'
+  if (image === '') return 'its image name is empty'
+  if (notes.some(({ level }) => level === 'warning')) return 'an unsupported server'
+  return 'not a broker, Connect worker or schema registry'
+}
+
+function serviceNotes({ isBuilt, replicas }: Service): Note[] {
+  const texts = [
+    isBuilt && 'the image is not built; the RUN steps of its Dockerfile are not executed',
+    replicas > 1 && `running one replica instead of ${replicas}`,
+  ]
+  return texts.flatMap((text) => (text === false ? [] : [{ level: 'warning', text }]))
+}
+
+function hostPaths({ files }: Service, scratch: string): (containerPath: string) => string | null {
+  return (containerPath) => {
+    const { path = null, content } = files.find(containerPath) ?? {}
+    return content === undefined ? path : writeScratchFile(scratch, containerPath, content)
+  }
+}
+
+function writeScratchFile(scratch: string, containerPath: string, content: string): string {
+  const path = join(mkdtempSync(join(scratch, 'file-')), posix.basename(containerPath))
+  writeFileSync(path, content, { mode: 0o600 })
+  return path
+}
+
+/** A REST server reads its JAAS file itself, and that file names a password file in the container. */
+function serverEnvironment(service: Service, scratch: string): Record<string, string> {
+  const hostPathOf = hostPaths(service, scratch)
+  const copyJaasFile = (path: string): string => {
+    const text = service.files
+      .read(path)
+      ?.replaceAll(
+        /(?<=\bfile\s*=\s*")[^"]+/g,
+        (file) => hostPathOf(file)?.replaceAll('\\', '/') ?? file,
+      )
+    return text === undefined ? path : writeScratchFile(scratch, path, text)
+  }
+  return Object.fromEntries(
+    Object.entries(service.environment)
+      .filter(([name]) => !RUNTIME_VARIABLE.test(name))
+      .map(([name, value]) => [name, value.replace(JAAS_OPTION, copyJaasFile)]),
+  )
+}

@@ -1,0 +1,82 @@
+// What a command of the shell receives and returns.
+import type { ResolvedCommandContext } from 'just-bash/browser'
+import type { Service } from '../compose/project.ts'
+import type { Coverage } from './coverage.ts'
+import type { Location } from './rewriter.ts'
+import type { ScriptFiles } from './script-files.ts'
+
+export interface ShellOptions {
+  readonly service: Pick<Service, 'environment' | 'files' | 'hostname'>
+  readonly isServer: boolean
+  /** The programs of the image, by absolute path or by base name without `.sh`. */
+  readonly commands: ShellCommands
+  readonly sleep: (delayMs: number) => Promise<void>
+  readonly warn: (message: string) => void
+  /** Called before each step, because a busy script keeps timers from firing. */
+  readonly onStep: () => void
+}
+
+export interface ShellProcess extends Pick<Call, 'args' | 'env' | 'cwd' | 'stdin'> {
+  readonly text: string
+  /** Null for the argument of `sh -c`. */
+  readonly file: string | null
+  /** `$0` */
+  readonly name: string
+  /** The arguments of `set`. */
+  readonly flags: readonly string[]
+}
+
+/** The part of `Shell` that its commands use. */
+export interface CallingShell {
+  readonly options: ShellOptions
+  readonly files: ScriptFiles
+  readonly at: Location
+  readonly signal: AbortSignal
+  readonly coverage: Coverage
+  readonly skippedProgram: string | null
+  stop(reason: string): void
+  skip(name: string, call: Call, problem: string): Output
+  idle(options?: { readonly isCertain: boolean }): Output
+  spawn(words: readonly string[], call: Call): Promise<Output>
+  interpret(process: ShellProcess): Promise<Output>
+  load(text: string, file: string | null, args?: readonly string[]): Promise<Output>
+  isImageProgram(path: string): boolean
+  readScript(path: string): string
+}
+
+export interface Call {
+  readonly shell: CallingShell
+  readonly args: readonly string[]
+  /** The exported variables. */
+  readonly env: Readonly<Record<string, string>>
+  readonly cwd: string
+  readonly stdin: Buffer
+  /** The interpreter of the calling script. */
+  readonly context: ResolvedCommandContext
+}
+
+export interface Output {
+  readonly exitCode: number
+  readonly stdout?: string | Buffer
+  readonly stderr?: string
+}
+
+/** Throws `UnsupportedCall`. */
+export type ShellCommand = (call: Call) => Output | Promise<Output>
+export type ShellCommands = Readonly<Record<string, ShellCommand>>
+
+export const SUCCESS: Output = { exitCode: 0 }
+export const FAILURE: Output = { exitCode: 1 }
+
+/** Gives each of the names, which spaces separate, the same command. */
+export function aliases(names: string, command: ShellCommand): ShellCommands {
+  return Object.fromEntries(names.split(/\s+/).map((name) => [name, command]))
+}
+
+export function joinOutputs(outputs: readonly Partial<Output>[], exitCode: number): Output {
+  return {
+    exitCode,
+    stdout: Buffer.concat(outputs.map(({ stdout = '' }) => Buffer.from(stdout))),
+    stderr: outputs.map(({ stderr = '' }) => stderr).join(''),
+  }
+}

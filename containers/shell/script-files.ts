@@ -1,0 +1,189 @@
+// The file system of one script: a copy of its service's mounts, in memory.
+import { lstatSync, readdirSync, readFileSync, readlinkSync, statSync } from 'node:fs'
+import { join, posix } from 'node:path'
+import { InMemoryFs, type FsEntry } from 'just-bash/browser'
+import type { ContainerFiles } from '../model/container-files.ts'
+
+const MAX_ENTRIES = 20_000
+const MAX_FILE_BYTES = 16 * 2 ** 20
+const MAX_TOTAL_BYTES = 128 * 2 ** 20
+/** Projects often mount their whole folder. */
+const LEFT_OUT = /^(\.git|\.?venv|node_modules)$/
+/** Start scripts load and edit these files of the images. Empty files stand in for them. */
+const IMAGE_SCRIPT = /^\/(etc\/(confluent|kafka)\/docker|opt\/bitnami\/scripts)\/|^\/etc\/profile$/
+const IMAGE_CONFIG = /^\/(etc|opt|kafka)\/.*\.(properties|template)$/
+const SYSTEM_PATH = /^\/(dev|(usr\/(local\/)?)?s?bin)(\/|$)/
+/** A stale client config can only fail to log in. */
+const CLIENT_CONFIG = /\.(properties|conf(ig)?)$/
+
+export class ScriptFiles extends InMemoryFs {
+  /** The files that the script has read, and the directories that it has listed. */
+  readonly used = new Set<string>()
+  /** The paths that it looked for in vain. The image or another container may provide them. */
+  readonly missed = new Set<string>()
+  /** Why the content of a file or directory is unknown. */
+  readonly #unknown = new Map<string, string>()
+  /** The files that the script has replaced since then. */
+  readonly #rewritten = new Set<string>()
+  readonly #tested = new Map<string, boolean>()
+  readonly #files: ContainerFiles
+  readonly #isServer: boolean
+  readonly #stop: (reason: string) => void
+
+  /** Calls `stop` when the script needs a file whose real content is unknown. */
+  constructor(files: ContainerFiles, isServer: boolean, stop: (reason: string) => void) {
+    super({}, { maxTotalBytes: MAX_TOTAL_BYTES })
+    this.#files = files
+    this.#isServer = isServer
+    this.#stop = stop
+  }
+
+  /** Lists the mounts. A file is read from the host when the script first uses it. */
+  async mount(): Promise<void> {
+    const { mounts } = this.#files
+    const pending: (readonly [target: string, source: string])[] = []
+    this.mkdirSync('/tmp')
+    for (const [target, { path, content }] of mounts) {
+      if (content !== undefined) this.writeFileSync(target, content)
+      else if (path === undefined) this.mkdirSync(target, { recursive: true })
+      else pending.push([target, path])
+    }
+
+    for (const [target, source] of pending) {
+      const names = await this.#copy(target, source)
+      if (names.length > 0 && pending.length + names.length > MAX_ENTRIES) {
+        this.markUnknown(target, 'the mounts have over 20,000 files')
+        continue
+      }
+
+      for (const name of names) {
+        const child = posix.join(target, name)
+        if (!mounts.has(child) && !LEFT_OUT.test(name)) pending.push([child, join(source, name)])
+      }
+    }
+  }
+
+  /** The script stops if it uses this path, or one below it. */
+  markUnknown(path: string, reason: string): void {
+    this.#unknown.set(path, reason)
+    this.#rewritten.clear()
+  }
+
+  /** Like `exists`, for lookups that are not the script's own. */
+  has(path: string): boolean {
+    return this.#entryAt(path) !== undefined
+  }
+
+  /** A redirection tests its file and then replaces it, so a test counts only at the next step. */
+  checkTests(): void {
+    for (const [path, exists] of this.#tested) {
+      this.#checkKnown(path)
+      if (!exists) this.missed.add(path)
+    }
+    this.#tested.clear()
+  }
+
+  override async exists(path: string): Promise<boolean> {
+    const exists = await super.exists(path)
+    this.#tested.set(path, exists)
+    return exists
+  }
+
+  override readdirWithFileTypes(path: string): ReturnType<InMemoryFs['readdirWithFileTypes']> {
+    this.#checkKnown(path)
+    this.used.add(path)
+    if (this.#files.find(path) === null) this.missed.add(path)
+    return super.readdirWithFileTypes(path)
+  }
+
+  override async readFileBuffer(path: string): Promise<Uint8Array> {
+    return this.read(path)
+  }
+
+  override async writeFile(...args: Parameters<InMemoryFs['writeFile']>): Promise<void> {
+    this.#rewritten.add(args[0])
+    this.#tested.delete(args[0])
+    if (args[0] !== '/dev/null') await super.writeFile(...args)
+  }
+
+  /**
+   * Kafka's tools read synchronously, which the library's public interface cannot do. With
+   * `mayBeAbsent`, the caller handles a missing file, and the script continues.
+   */
+  read(path: string, mayBeAbsent = false): Buffer {
+    const entry = this.#entryAt(path)
+    if (!(mayBeAbsent && CLIENT_CONFIG.test(path))) this.#checkKnown(path)
+    this.used.add(path)
+
+    if (entry?.type === 'file') {
+      return Buffer.from('lazy' in entry ? (entry.lazy() as Uint8Array) : entry.content)
+    }
+    if (entry !== undefined) throw fileError('EISDIR', 'Is a directory', path)
+    if (this.#isImageFile(path)) return Buffer.of()
+
+    if (!mayBeAbsent && !this.isKnownAbsent(path)) this.#stop(`${path} is not in its mounts`)
+    throw fileError('ENOENT', 'No such file or directory', path)
+  }
+
+  /** Any other file may come from the image, or from a volume that another container fills. */
+  isKnownAbsent(path: string): boolean {
+    for (let parent = path; parent !== '/'; parent = posix.dirname(parent)) {
+      const mount = this.#files.mounts.get(parent)
+      if (mount !== undefined) return mount.path !== undefined && this.#files.find(path) === null
+    }
+    return path.startsWith('/tmp/')
+  }
+
+  #entryAt(path: string): FsEntry | undefined {
+    const entries = this['data'] as ReadonlyMap<string, FsEntry>
+    return entries.get(this['resolvePathWithSymlinks'](path) as string)
+  }
+
+  #isImageFile(path: string): boolean {
+    return IMAGE_SCRIPT.test(path) || (this.#isServer && IMAGE_CONFIG.test(path))
+  }
+
+  #checkKnown(path: string): void {
+    if (SYSTEM_PATH.test(path) || this.#isImageFile(path) || this.#rewritten.has(path)) return
+    // The project's scripts are taken as written.
+    if (path.endsWith('.sh') && this.has(path)) return
+
+    for (const [root, reason] of this.#unknown) {
+      if (`${path}/`.startsWith(posix.join(root, '/')))
+        this.#stop(`${path} is unknown, because ${reason}`)
+    }
+  }
+
+  /** Returns the names in a directory. Sockets and devices are left out. */
+  async #copy(target: string, source: string): Promise<readonly string[]> {
+    try {
+      const stats = this.#files.mounts.has(target) ? statSync(source) : lstatSync(source)
+      // As in Docker, a link inside a mount leads to a path in the container.
+      if (stats.isSymbolicLink()) await this.symlink(readlinkSync(source), target)
+      if (stats.isFile()) {
+        this.writeFileLazy(target, () => this.#load(target, source, stats.size), { mode: 0o755 })
+      }
+      if (!stats.isDirectory()) return []
+
+      this.mkdirSync(target, { recursive: true })
+      return readdirSync(source)
+    } catch {
+      // A data directory may not exist yet, or may belong to another user.
+      return []
+    }
+  }
+
+  #load(target: string, source: string, sizeBytes: number): Buffer {
+    try {
+      if (sizeBytes > MAX_FILE_BYTES) this.#stop(`${target} is larger than 16 MiB`)
+      else if (sizeBytes > 0) return readFileSync(source)
+    } catch {
+      this.#stop(`${target} cannot be read`)
+    }
+    return Buffer.of()
+  }
+}
+
+function fileError(code: string, text: string, path: string): Error {
+  return Object.assign(new Error(`${code}: ${text}, open '${path}'`), { code })
+}

@@ -1,0 +1,332 @@
+import { join } from 'node:path'
+import { PassThrough, type Readable } from 'node:stream'
+import { fileURLToPath } from 'node:url'
+import type { DiagnoseOptions, Diagnosis } from '../../fixture/index.ts'
+import {
+  findOrigin,
+  traceDirectory,
+  type DiagnosisSource,
+  type Origin,
+} from '../../fixture/internal.ts'
+import { LaunchedProcess } from '../../fixture/launch/process/launched-process.ts'
+import { ConfigError, KafketteError } from '../../src/base/errors.ts'
+import { removeDirectory, temporaryDirectory } from '../../src/real/data-directory.ts'
+import { programUrl } from '../../src/real/program-url.ts'
+import { assertRuntimeSupports } from '../../src/real/runtime-limits.ts'
+import {
+  BROKER_PORT,
+  COMPOSE_FILE,
+  containerPort,
+  writeComposeFile,
+  type ContainerDefinition,
+  type SaslSslListenerOptions,
+} from './container-definition.ts'
+
+const MAIN = fileURLToPath(programUrl('../../cli/main', import.meta.url))
+/** They would configure the child as the test, or point it at another project or cluster. */
+const TEST_VARIABLE = /^(KAFKA_|KAFKETTE_|COMPOSE_|NODE_OPTIONS$|FORCE_COLOR$)/
+const EXIT_TIMEOUT_MS = 15_000
+const READY_POLL_MS = 10
+const TOOL = /^(?:.*\/)?kafka-([a-z0-9-]+)(?:\.sh)?$/
+
+/** A suite may start the same image for every test, and needs each line only once. */
+const printedReleases = new Set<string>()
+
+/** The part of the output of `kafkette compose --json` that is used here. */
+interface ReadyInfo {
+  readonly services: readonly [{ readonly release: string; readonly releaseReason: string }]
+}
+
+type Call =
+  | { readonly kind: 'diagnose'; readonly options: DiagnoseOptions }
+  /** Stops the broker. The process keeps its history until standard input closes. */
+  | { readonly kind: 'stop' }
+
+/** @internal */
+export type ContainerRequest = Call & { readonly id: number }
+
+/** @internal */
+export interface StartOptions extends ContainerDefinition {
+  readonly id: string
+  readonly name: string
+  readonly labels: Readonly<Record<string, string>>
+  readonly login: SaslSslListenerOptions['sasl'] | undefined
+  readonly startupTimeoutMs: number
+  readonly logConsumer: ((stream: Readable) => unknown) | undefined
+}
+
+export interface ExecResult {
+  /** Both streams, in order of arrival. */
+  readonly output: string
+  readonly stdout: string
+  readonly stderr: string
+  readonly exitCode: number
+}
+
+export interface StoppedKafkaContainer {
+  getId(): string
+  copyArchiveFromContainer(path: string): Promise<NodeJS.ReadableStream>
+}
+
+/** A method that needs a container. It throws `KafketteError` UNSUPPORTED. */
+type Unsupported = (...args: unknown[]) => never
+
+/** A running broker. It does not keep the test's process alive, and ends with that process. */
+export class StartedKafkaContainer implements AsyncDisposable {
+  readonly #options: StartOptions
+  readonly #directory = temporaryDirectory()
+  readonly #followers: PassThrough[] = []
+  #ports: ReadonlyMap<number, number> = new Map()
+  #origin: Origin | null = null
+  #isWatched = false
+  #requests = 0
+  #process: LaunchedProcess | null = null
+  #stopped: Promise<StoppedKafkaContainer> | null = null
+
+  /** @internal */
+  constructor(options: StartOptions) {
+    this.#options = options
+  }
+
+  /** @internal */
+  static async start(options: StartOptions): Promise<StartedKafkaContainer> {
+    assertRuntimeSupports('compose')
+
+    const container = new StartedKafkaContainer(options)
+    try {
+      container.#origin = await findOrigin()
+      container.#ports = await writeComposeFile(container.#directory, options)
+      options.logConsumer?.(await container.logs())
+      await container.#launch()
+      if (options.login !== undefined) await container.#addUser(options.login)
+
+      if (container.#origin !== null) container.#watch(container.#origin)
+      return container
+    } catch (error) {
+      await container.stop()
+      throw error
+    }
+  }
+
+  /** @internal */
+  get isStopped(): boolean {
+    return this.#stopped !== null
+  }
+
+  getHost(): string {
+    return 'localhost'
+  }
+
+  /** Clients connect to `getMappedPort(9093)`. Throws `ConfigError` for a port that is not exposed. */
+  getMappedPort(port: number | `${number}/${'tcp' | 'udp'}`, protocol?: string): number {
+    const mapped = this.#ports.get(containerPort(port, protocol))
+    if (mapped !== undefined) return mapped
+    const known = [...this.#ports.keys()].join(', ')
+    throw new ConfigError(`No port binding found for :${port}; the exposed ports are ${known}`)
+  }
+
+  getFirstMappedPort(): number {
+    return this.getMappedPort([...this.#ports.keys()][0] ?? 0)
+  }
+
+  getHostname(): string {
+    return this.#options.hostname
+  }
+
+  getId(): string {
+    return this.#options.id
+  }
+
+  /** With a leading slash, as Docker reports it. */
+  getName(): string {
+    return `/${this.#options.name}`
+  }
+
+  getLabels(): Record<string, string> {
+    return { ...this.#options.labels }
+  }
+
+  getNetworkNames(): string[] {
+    return []
+  }
+
+  /** The broker's output since its last start, and then its new output until it stops. */
+  logs(options: object = {}): Promise<Readable> {
+    warnOfIgnored(Object.keys(options).map((name) => `the option ${name} of logs`))
+    const stream = new PassThrough({ encoding: 'utf8' })
+    stream.write(this.#process?.stderr ?? '')
+    if (this.#stopped === null) this.#followers.push(stream)
+    else stream.end()
+    return Promise.resolve(stream)
+  }
+
+  /**
+   * Runs one of Kafka's tools, such as `kafka-topics`, in which `localhost:9092` is this broker.
+   * Throws `KafketteError` UNSUPPORTED for any other program.
+   */
+  async exec(command: string | readonly string[], options: object = {}): Promise<ExecResult> {
+    warnOfIgnored(Object.keys(options).map((name) => `the option ${name} of exec`))
+    const [program = '', ...args] = wordsOf(command)
+    const tool = TOOL.exec(program)?.[1]
+    if (tool === undefined) {
+      const text = `exec can run only a single Kafka tool such as kafka-topics, not "${program}"`
+      throw new KafketteError('UNSUPPORTED', text)
+    }
+    const child = this.#spawn([tool, ...args.map((arg) => this.#withHostPorts(arg))])
+    child.child.stdin.end()
+    const { code, stdout, stderr } = await child.exited
+    return { output: child.output, stdout, stderr, exitCode: code ?? 1 }
+  }
+
+  /** Restarts the broker with its data and ports. */
+  async restart(_options?: object): Promise<void> {
+    await this.#exit()
+    await this.#launch()
+  }
+
+  /** Stops the broker and deletes its data. Safe to call twice. */
+  stop(_options?: object): Promise<StoppedKafkaContainer> {
+    return (this.#stopped ??= this.#stop())
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.stop()
+  }
+
+  readonly commit: Unsupported = unsupported('commit')
+  readonly copyArchiveFromContainer: Unsupported = unsupported('copyArchiveFromContainer')
+  readonly copyArchiveToContainer: Unsupported = unsupported('copyArchiveToContainer')
+  readonly copyContentToContainer: Unsupported = unsupported('copyContentToContainer')
+  readonly copyDirectoriesToContainer: Unsupported = unsupported('copyDirectoriesToContainer')
+  readonly copyFilesToContainer: Unsupported = unsupported('copyFilesToContainer')
+  readonly getIpAddress: Unsupported = unsupported('getIpAddress')
+  readonly getNetworkId: Unsupported = unsupported('getNetworkId')
+
+  async #stop(): Promise<StoppedKafkaContainer> {
+    // The test that started the container may be failing, which its runner does not know yet.
+    if (this.#isWatched && this.#origin?.isTestRunning() === true) {
+      await this.#request({ kind: 'stop' }).catch(() => this.#exit())
+    } else await this.#exit()
+
+    for (const stream of this.#followers) stream.end()
+    removeDirectory(this.#directory)
+    return { getId: () => this.getId(), copyArchiveFromContainer: this.copyArchiveFromContainer }
+  }
+
+  #watch(origin: Origin): void {
+    const source: DiagnosisSource = {
+      bootstrapServers: `${this.getHost()}:${this.getFirstMappedPort()}`,
+      isStopped: () => this.isStopped,
+      diagnose: (options) => this.#request({ kind: 'diagnose', options }) as Promise<Diagnosis>,
+      release: () => this.#process?.child.stdin.end(),
+    }
+    origin.clusters.add(source, origin)
+    this.#isWatched = true
+  }
+
+  async #request(call: Call): Promise<unknown> {
+    const launched = this.#process
+    if (launched?.child.stdin.writable !== true) {
+      throw new KafketteError('STOPPED', 'The container has stopped')
+    }
+
+    this.#requests += 1
+    const request: ContainerRequest = { id: this.#requests, ...call }
+    launched.child.stdin.write(`${JSON.stringify(request)}\n`)
+
+    const pattern = new RegExp(`^\\{"id":${request.id}\\b[^\\n]*\\n`, 'm')
+    const [line] = await launched.waitForOutput(pattern, 'stdout', EXIT_TIMEOUT_MS)
+    const { result, error } = JSON.parse(line) as { result?: unknown; error?: string }
+    if (error !== undefined) throw new Error(error)
+    return result
+  }
+
+  async #launch(): Promise<void> {
+    const timeoutMs = this.#options.startupTimeoutMs
+    const flags = ['--json', '--file', COMPOSE_FILE, '--data-dir', join(this.#directory, 'data')]
+    if (this.#origin !== null) flags.push('--diagnosis-requests')
+    const launched = this.#spawn(['compose', ...flags, '--timeout', `${timeoutMs}ms`])
+    this.#process = launched
+    launched.child.stderr.on('data', (text: string) => {
+      for (const stream of this.#followers) if (!stream.destroyed) stream.write(text)
+    })
+    const isReady = (): boolean => launched.stdout.includes('\n')
+    await launched.waitUntil('start its broker', isReady, { intervalMs: READY_POLL_MS, timeoutMs })
+    launched.unref()
+
+    printRelease(JSON.parse(launched.stdout) as ReadyInfo)
+    for (const [, text = ''] of launched.stderr.matchAll(/^.*?\bwarning: (.*)$/gm)) {
+      process.emitWarning(text, { type: 'KafketteWarning', code: 'KAFKETTE_IGNORED_SETTING' })
+    }
+  }
+
+  /** `kafkette compose --json` stops when its standard input closes. */
+  async #exit(): Promise<void> {
+    if (this.#process === null) return
+    this.#process.ref()
+    this.#process.child.stdin.end()
+    await this.#process.wait(EXIT_TIMEOUT_MS)
+  }
+
+  async #addUser({ user }: SaslSslListenerOptions['sasl']): Promise<void> {
+    const { addScramUser } = await import('./scram-user.ts')
+    await addScramUser(`127.0.0.1:${this.getMappedPort(BROKER_PORT)}`, user)
+  }
+
+  #spawn(args: readonly string[]): LaunchedProcess {
+    if (this.#stopped !== null) throw new KafketteError('STOPPED', 'The container has stopped')
+    const inherited = Object.entries(process.env).filter(([name]) => !TEST_VARIABLE.test(name))
+    const traces = traceDirectory(undefined, process.env['KAFKETTE_TRACE'])
+    return new LaunchedProcess([process.execPath, MAIN, ...args], {
+      name: 'KafkaContainer',
+      cwd: this.#directory,
+      env: { ...Object.fromEntries(inherited), NO_COLOR: '1', KAFKETTE_TRACE: traces ?? '' },
+    })
+  }
+
+  /** An unmapped port of localhost would reach another program on this machine. */
+  #withHostPorts(argument: string): string {
+    const { hostname, aliases } = this.#options
+    const own = new Set(['localhost', '127.0.0.1', '0.0.0.0', '', hostname, ...aliases])
+    const published = new Set(this.#ports.values())
+    return argument.replaceAll(
+      /(?<=^|^--[\w-]+=|,)([\w.-]*):(\d{4,5})(?=,|$)/g,
+      (address, host: string, port: string) =>
+        own.has(host) && !published.has(Number(port))
+          ? `localhost:${this.getMappedPort(Number(port))}`
+          : address,
+    )
+  }
+}
+
+/** @internal */
+export function warnOfIgnored(names: readonly string[], hint = ''): void {
+  if (names.length === 0) return
+  process.emitWarning(
+    `KafkaContainer runs without Docker, and ignores ${names.join(', ')}${hint}`,
+    {
+      type: 'KafketteWarning',
+      code: 'KAFKETTE_IGNORED_OPTION',
+    },
+  )
+}
+
+function printRelease({ services: [{ release, releaseReason }] }: ReadyInfo): void {
+  const line = `KafkaContainer is running as Kafka ${release}, because ${releaseReason}\n`
+  if (!printedReleases.has(line)) process.stderr.write(line)
+  printedReleases.add(line)
+}
+
+/** Also unwraps `sh -c` around a command that needs no shell. */
+function wordsOf(command: string | readonly string[]): readonly string[] {
+  const words = typeof command === 'string' ? command.trim().split(/\s+/) : command
+  const [shell = '', flag, script = '', ...rest] = words
+  const isWrapped = /(^|\/)(ba)?sh$/.test(shell) && flag === '-c' && rest.length === 0
+  return isWrapped && /^[\w ./:=,-]+$/.test(script) ? wordsOf(script) : words
+}
+
+function unsupported(method: string): Unsupported {
+  return () => {
+    throw new KafketteError('UNSUPPORTED', `${method} needs a container, and the broker has none`)
+  }
+}
