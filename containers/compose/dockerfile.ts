@@ -1,4 +1,5 @@
 // Finds the image that a service's Dockerfile starts from, with the variables and files that it adds.
+import type { Startup } from '../model/container-spec.ts'
 import { existsSync, globSync, statSync } from 'node:fs'
 import { basename, posix, resolve } from 'node:path'
 import { ConfigError } from '../../src/base/errors.ts'
@@ -8,12 +9,6 @@ import type { BuildDefinition } from './service-definition.ts'
 
 const WORD = /(?:"(?:\\.|[^"\\])*"|'[^']*'|[^\s"'])+/g
 const INSTRUCTION = /^\s*(from|arg|env|copy|add|workdir|entrypoint|cmd)\s+(.*)/i
-
-/** Null stands for the default of the base image. */
-export interface Startup {
-  entrypoint: readonly string[] | null
-  command: readonly string[] | null
-}
 
 export interface BuildStage extends Startup {
   workingDirectory: string
@@ -88,10 +83,6 @@ export function readBuild(
     }
   }
   return stage
-}
-
-export function commandLineOf({ entrypoint, command }: Startup): string[] {
-  return [...(entrypoint ?? []), ...(command ?? [])]
 }
 
 function copyFiles(stage: BuildStage, words: readonly string[], context: string): void {

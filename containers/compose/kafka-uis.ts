@@ -1,7 +1,7 @@
 // Recognizes the web UIs of a project, whose ports the dashboard can take.
 import type { KafkaCluster } from '../servers/kafka-clusters.ts'
 import { findPublished } from '../model/ports.ts'
-import type { Service } from './project.ts'
+import type { ContainerSpec } from '../model/container-spec.ts'
 import type { Plan } from '../servers/plan.ts'
 import type { Skipped } from '../servers/servers.ts'
 
@@ -94,7 +94,7 @@ export function findKafkaUis({ skipped, clusters }: Plan): readonly KafkaUi[] {
 }
 
 function publishedAddress(
-  { environment, ports, usesHostNetwork }: Service,
+  { environment, ports, usesHostNetwork }: ContainerSpec,
   product: Product,
 ): Pick<KafkaUi, 'hostIp' | 'port'> | undefined {
   const port =
@@ -106,7 +106,13 @@ function publishedAddress(
   )[0]
 }
 
-function readSettings({ environment, entrypoint, command, files, missingEnvFiles }: Service): {
+function readSettings({
+  environment,
+  entrypoint,
+  command,
+  files,
+  missingEnvFiles,
+}: ContainerSpec): {
   readonly text: string
   readonly isComplete: boolean
 } {

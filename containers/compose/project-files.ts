@@ -1,4 +1,5 @@
 // Finds a project's files, and merges them with the files that they include or extend.
+import type { FileSource } from '../model/container-files.ts'
 import { existsSync, statSync } from 'node:fs'
 import { basename, delimiter, dirname, join, relative, resolve } from 'node:path'
 import { ConfigError } from '../../src/base/errors.ts'
@@ -30,12 +31,6 @@ export interface ProjectOptions {
   readonly projectDirectory?: string | undefined
   readonly projectName?: string | undefined
   readonly warn: (message: string) => void
-}
-
-/** The source of a config or secret. An external one has neither field. */
-export interface FileSource {
-  readonly path?: string
-  readonly content?: string
 }
 
 export interface MergedProject {

@@ -2,14 +2,13 @@
 import { existsSync } from 'node:fs'
 import { ConfigError } from '../../src/base/errors.ts'
 import { didYouMean } from '../../src/base/nearest-name.ts'
-import { ContainerFiles } from '../model/container-files.ts'
-import { readBuild, type Startup } from './dockerfile.ts'
+import { ContainerFiles, type FileSource } from '../model/container-files.ts'
+import type { Project, ContainerSpec } from '../model/container-spec.ts'
+import { readBuild } from './dockerfile.ts'
 import { readEnvFile } from './env-file.ts'
 import type { Variables } from './interpolation.ts'
-import type { PortRange } from '../model/ports.ts'
 import {
   mergeProject,
-  type FileSource,
   type LocatedService,
   type MergedProject,
   type ProjectOptions,
@@ -22,43 +21,6 @@ export interface SelectionOptions extends ProjectOptions {
   readonly services?: readonly string[] | undefined
   /** Leaves these services out, even if others depend on them. */
   readonly skip?: readonly string[] | undefined
-}
-
-export interface Service {
-  readonly name: string
-  /** For a service that is built, the image that its Dockerfile starts from. */
-  readonly image: string | null
-  readonly isBuilt: boolean
-  readonly environment: Readonly<Record<string, string>>
-  /** Required `env_file`s that do not exist. They matter only if the service is going to run. */
-  readonly missingEnvFiles: readonly string[]
-  readonly entrypoint: readonly string[] | null
-  readonly command: readonly string[] | null
-  /** The entry point and command that apply, with the defaults of the Dockerfile. */
-  readonly startup: Startup
-  readonly postStart: readonly (readonly string[])[]
-  readonly healthCheck: readonly string[]
-  /** For each service that it depends on, whether that one must have exited with code 0. */
-  readonly dependencies: ReadonlyMap<string, boolean>
-  readonly restartsOnFailure: boolean
-  /** Whether the file expects it to exit: it has `restart: no`, or a service awaits its completion. */
-  readonly isOneShot: boolean
-  readonly ports: readonly PortRange[]
-  readonly usesHostNetwork: boolean
-  readonly hostname: string
-  /** The host names and addresses under which other services reach it, in lower case. */
-  readonly names: readonly string[]
-  readonly extraHosts: Readonly<Record<string, string | null>>
-  readonly files: ContainerFiles
-  readonly replicas: number
-  /** Why the service is not selected, or null if it is. */
-  readonly exclusion: string | null
-}
-
-export interface Project {
-  readonly name: string
-  readonly files: readonly string[]
-  readonly services: readonly Service[]
 }
 
 /** Throws `ConfigError`, which names the file and the line or attribute. */
@@ -114,7 +76,7 @@ function resolveService(
   definition: LocatedService,
   project: MergedProject,
   links: ReadonlyMap<string, readonly string[]>,
-): Omit<Service, 'exclusion'> {
+): Omit<ContainerSpec, 'exclusion'> {
   // With `network_mode: service:app`, the ports and names of `app` lead to this service too.
   const owner = /^service:(.*)/.exec(definition.network_mode ?? '')?.[1] ?? name
   const network = project.services[owner] ?? definition

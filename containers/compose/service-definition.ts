@@ -4,7 +4,8 @@ import { posix, resolve } from 'node:path'
 import { didYouMean } from '../../src/base/nearest-name.ts'
 import type { Field } from './field.ts'
 import { Replacement } from './merge.ts'
-import { parsePorts, type PortRange } from '../model/ports.ts'
+import type { PortRange } from '../model/ports.ts'
+import { parsePorts } from './port-syntax.ts'
 
 /** A service after merging. Host paths are absolute. */
 export interface ServiceDefinition {

@@ -2,7 +2,7 @@
 import { unescape } from 'node:querystring'
 import { ConfigError } from '../../src/base/errors.ts'
 import { DOCKER_HOSTS, isLocalHost } from '../network/local-hosts.ts'
-import type { Service } from '../compose/project.ts'
+import type { ContainerSpec } from '../model/container-spec.ts'
 import type { Plan } from '../servers/plan.ts'
 import { findRoute } from '../network/routes.ts'
 import type { Server } from '../servers/servers.ts'
@@ -70,7 +70,7 @@ function entriesOf(name: string, value: string): string[] {
   return name === 'mongodb.hosts' ? entries.map((entry) => entry.replace(/^[\w-]+\//, '')) : entries
 }
 
-function isInProject(plan: Plan, worker: Service, address: Address): boolean {
+function isInProject(plan: Plan, worker: ContainerSpec, address: Address): boolean {
   const { host } = address
   const { kind } = findTarget(plan, worker, address)
   const isRouted = findRoute(plan.network.routesOf({ service: worker }), address) !== null

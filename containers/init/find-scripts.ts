@@ -1,8 +1,7 @@
 // Selects the services whose commands set up Kafka.
 import { ConfigError } from '../../src/base/errors.ts'
 import { namedBrokerImage } from '../images/identify.ts'
-import { commandLineOf } from '../compose/dockerfile.ts'
-import type { Service } from '../compose/project.ts'
+import { commandLineOf, type ContainerSpec } from '../model/container-spec.ts'
 import type { Server, Skipped } from '../servers/servers.ts'
 import { reachableText } from './reachable-text.ts'
 import { imageHooks, setsUpKafka } from './setup-commands.ts'
@@ -31,7 +30,7 @@ export interface InitCommand {
 }
 
 export interface InitScript {
-  readonly service: Service
+  readonly service: ContainerSpec
   readonly commands: readonly InitCommand[]
   /** The text that its commands can reach. It shows whether a failure concerns security. */
   readonly text: string
@@ -39,7 +38,7 @@ export interface InitScript {
 
 /** Adds a warning to each service that sets up Kafka without a shell script. Throws `ConfigError`. */
 export function findScripts(
-  services: readonly Service[],
+  services: readonly ContainerSpec[],
   servers: readonly Server[],
   skipped: readonly Skipped[],
 ): InitScript[] {
@@ -69,7 +68,7 @@ export function findScripts(
 
 /** Whether its variables or its command have the address of a broker. */
 export function namesBroker(
-  { environment, startup }: Service,
+  { environment, startup }: ContainerSpec,
   servers: readonly Server[],
 ): boolean {
   const values = Object.values(environment)
@@ -95,7 +94,7 @@ export function mentionsAcls(text: string): boolean {
 }
 
 function commandsOf(
-  service: Service,
+  service: ContainerSpec,
   isServer: boolean,
 ): [main: InitCommand, ...hooks: InitCommand[]] {
   const { startup, image, postStart, healthCheck } = service
@@ -122,7 +121,7 @@ function defaultEntrypoint(image: string | null, [first]: readonly string[]): st
 }
 
 function seemsToSetUp(
-  service: Service,
+  service: ContainerSpec,
   { words }: InitCommand,
   servers: readonly Server[],
 ): boolean {
@@ -159,7 +158,11 @@ function seemsToSetUp(
   )
 }
 
-function rejectIfOpen(service: Service, { words }: InitCommand, servers: readonly Server[]): void {
+function rejectIfOpen(
+  service: ContainerSpec,
+  { words }: InitCommand,
+  servers: readonly Server[],
+): void {
   const { name, image, files, environment } = service
   const mayCreateAcls = (): boolean => {
     const { shell, other } = reachableText(service, [...words, ...files.mounts.keys()], true)

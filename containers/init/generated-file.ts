@@ -1,5 +1,5 @@
 // Runs a broker's command up to its launcher, for a file that the plan needs.
-import type { Service } from '../compose/project.ts'
+import type { ContainerSpec } from '../model/container-spec.ts'
 import { IMAGE_COMMANDS, SERVER_COMMANDS } from './image-commands.ts'
 import { SUCCESS } from '../shell/command.ts'
 import { Shell } from '../shell/shell.ts'
@@ -8,7 +8,7 @@ const TIMEOUT_MS = 10_000
 
 /** Returns null unless the command writes the file, and nothing about its run was assumed. */
 export async function generateFile(
-  service: Service,
+  service: ContainerSpec,
   words: readonly string[],
   path: string,
 ): Promise<string | null> {

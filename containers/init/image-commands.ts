@@ -1,6 +1,6 @@
 // The programs of a container that are not clients: server launchers, installers and probes.
 import { namedBrokerImage } from '../images/identify.ts'
-import type { Service } from '../compose/project.ts'
+import type { ContainerSpec } from '../model/container-spec.ts'
 import { UnsupportedCall } from '../model/program.ts'
 import { aliases, SUCCESS, type Call, type Output, type ShellCommands } from '../shell/command.ts'
 
@@ -55,7 +55,7 @@ export const IMAGE_COMMANDS: ShellCommands = {
 }
 
 /** Scripts wait until the name of a service resolves. */
-export function lookupCommands(services: readonly Service[]): ShellCommands {
+export function lookupCommands(services: readonly ContainerSpec[]): ShellCommands {
   return aliases('getent nslookup ping', ({ args }) => {
     const host = args.find((arg) => services.some(({ names }) => names.includes(arg.toLowerCase())))
     if (host === undefined)
@@ -67,7 +67,7 @@ export function lookupCommands(services: readonly Service[]): ShellCommands {
 }
 
 /** The other names of one of Kafka's tools, which scripts test for before they call it. */
-export function toolPaths({ image }: Service, name: string): string[] {
+export function toolPaths({ image }: ContainerSpec, name: string): string[] {
   const directory = TOOL_DIRECTORIES[namedBrokerImage(image) ?? ''] ?? '/opt/kafka/bin'
   return name.startsWith('kafka-') ? [`${name}.sh`, `${directory}/${name}.sh`] : []
 }

@@ -3,7 +3,7 @@ import { readdirSync } from 'node:fs'
 import { posix } from 'node:path'
 import { readScript } from '../images/command-text.ts'
 import type { ContainerFiles } from '../model/container-files.ts'
-import type { Service } from '../compose/project.ts'
+import type { ContainerSpec } from '../model/container-spec.ts'
 
 const MAX_FILES = 50
 const MAX_LOOKUPS = 5000
@@ -28,7 +28,7 @@ export interface ReachableText {
  * /proc in a monitoring service. With `listsAll`, it also reads those in each named directory.
  */
 export function reachableText(
-  { files, environment }: Service,
+  { files, environment }: ContainerSpec,
   words: readonly string[],
   listsAll = false,
 ): ReachableText {

@@ -1,7 +1,7 @@
 // Orders a project's init scripts and servers. A server starts when a script first connects to it,
 // or else after the scripts. A script can therefore add the users that a broker needs to start.
 import type { KafkaCluster } from '../servers/kafka-clusters.ts'
-import type { Service } from '../compose/project.ts'
+import type { ContainerSpec } from '../model/container-spec.ts'
 import type { Plan } from '../servers/plan.ts'
 import type { Server } from '../servers/servers.ts'
 import type { InitScript } from './find-scripts.ts'
@@ -35,7 +35,7 @@ export class Schedule {
   readonly options: StartOptions
   readonly turns = new Turns()
   /** The scripts that have ended. */
-  readonly statuses = new Map<Service, ScriptStatus>()
+  readonly statuses = new Map<ContainerSpec, ScriptStatus>()
   readonly started = new Set<Server>()
 
   constructor(plan: Plan, options: StartOptions) {
@@ -78,7 +78,7 @@ export class Schedule {
   }
 
   /** The scripts of these services and of all that they depend on, apart from `own`. */
-  scriptsBefore(services: readonly Service[], own: InitScript): InitScript[] {
+  scriptsBefore(services: readonly ContainerSpec[], own: InitScript): InitScript[] {
     const found = new Set(services)
     for (const { dependencies } of found) {
       for (const other of this.plan.project.services) {

@@ -1,5 +1,5 @@
 import { namedBrokerImage } from '../images/identify.ts'
-import type { Service } from '../compose/project.ts'
+import type { ContainerSpec } from '../model/container-spec.ts'
 import { listDirectory, reachableText } from './reachable-text.ts'
 
 /** A text sets up Kafka if it matches both patterns of a row. Applications often only wait for it. */
@@ -19,13 +19,13 @@ const REST_PATH =
 const REST_CHANGE = /\b(POST|PUT|DELETE|PATCH)\b|\s(-d|--data|--json|--post-|--body-)/
 
 /** The scripts that Bitnami's image runs before its broker. */
-export function imageHooks({ image, files }: Service): string[] {
+export function imageHooks({ image, files }: ContainerSpec): string[] {
   if (namedBrokerImage(image) !== 'bitnami') return []
   return listDirectory(files, '/docker-entrypoint-initdb.d').filter((path) => path.endsWith('.sh'))
 }
 
 /** Whether the command may change a server's state, and is therefore worth running. */
-export function setsUpKafka(service: Service, words: readonly string[]): boolean {
+export function setsUpKafka(service: ContainerSpec, words: readonly string[]): boolean {
   const { shell: text, isPartial } = reachableText(service, words)
   return (
     isPartial ||

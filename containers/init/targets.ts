@@ -1,7 +1,7 @@
 // Finds what an address means inside a service's container.
 import { namedBrokerImage } from '../images/identify.ts'
 import { DOCKER_HOSTS, isLocalHost } from '../network/local-hosts.ts'
-import type { Service } from '../compose/project.ts'
+import type { ContainerSpec } from '../model/container-spec.ts'
 import type { Plan } from '../servers/plan.ts'
 import { LOOPBACK } from '../network/port-forwarder.ts'
 import { findRoute } from '../network/routes.ts'
@@ -18,7 +18,7 @@ export type Target =
   | { readonly kind: 'zookeeper' | 'redpanda-admin' | 'redpanda-proxy'; readonly server: Server }
   | Extract<Destination, { kind: 'skipped' | 'closed' | 'external' }>
 
-export function findTarget(plan: Plan, service: Service, given: Address): Target {
+export function findTarget(plan: Plan, service: ContainerSpec, given: Address): Target {
   const { network, project, servers } = plan
   const host = given.host.toLowerCase()
   const { port } = given
@@ -64,7 +64,7 @@ export function findTarget(plan: Plan, service: Service, given: Address): Target
 }
 
 /** Whether the address reaches a server only because all services share this machine's network. */
-export function isWrongLocalhost(plan: Plan, service: Service, address: Address): boolean {
+export function isWrongLocalhost(plan: Plan, service: ContainerSpec, address: Address): boolean {
   if (!isLocalHost(address.host) || service.usesHostNetwork) return false
 
   const target = findTarget(plan, service, address)

@@ -1,9 +1,14 @@
 import { existsSync, readlinkSync, statSync } from 'node:fs'
 import { join, posix } from 'node:path'
 import { readLimitedText } from '../../src/real/input-file.ts'
-import type { FileSource } from '../compose/project-files.ts'
 
 const MAX_LINKS = 40
+
+/** A path on this machine, or a file's content. A volume or an external secret has neither. */
+export interface FileSource {
+  readonly path?: string
+  readonly content?: string | Buffer
+}
 
 /** The files that a container would get from bind mounts, configs, secrets and its Dockerfile. */
 export class ContainerFiles {
@@ -47,8 +52,8 @@ export class ContainerFiles {
 
   /** Returns null if there is no such file. Throws `ConfigError` if it cannot be read. */
   read(containerPath: string): string | null {
-    const { path, content = null } = this.find(containerPath) ?? {}
-    if (path === undefined) return content
+    const { path, content } = this.find(containerPath) ?? {}
+    if (path === undefined) return content?.toString() ?? null
 
     const stats = statSync(path)
     if (!stats.isFile()) return null

@@ -9,7 +9,7 @@ import { splitList } from '../images/variables.ts'
 import { idOf, type KafkaCluster } from '../servers/kafka-clusters.ts'
 import { DOCKER_HOSTS, isLocalHost, LOCAL_HOSTS, readLoopbackNames } from './local-hosts.ts'
 import { findPublished } from '../model/ports.ts'
-import type { Service } from '../compose/project.ts'
+import type { ContainerSpec } from '../model/container-spec.ts'
 import { LOOPBACK, type Forward } from './port-forwarder.ts'
 import { findRoute, type Routes } from './routes.ts'
 import type { Server } from '../servers/servers.ts'
@@ -44,13 +44,13 @@ export class NetworkPlan {
   readonly #ownPorts = new Map<Server, number>()
   readonly #routes = new Map<string, Routes[string]>()
   readonly #loopbackNames = readLoopbackNames()
-  readonly #services: readonly Service[]
+  readonly #services: readonly ContainerSpec[]
   readonly #bindHost: string
   readonly #findPort: () => Promise<number>
 
   /** `bindHost` applies to ports that Docker would publish on every interface. */
   constructor(
-    services: readonly Service[],
+    services: readonly ContainerSpec[],
     bindHost: string,
     findPort: () => Promise<number> = findFreePort,
   ) {
@@ -169,7 +169,7 @@ export class NetworkPlan {
   }
 
   #publish(
-    service: Service,
+    service: ContainerSpec,
     { name, containerPort, realPort }: Omit<Binding, 'published'>,
   ): Forward[] {
     const addresses =
@@ -333,7 +333,7 @@ export class NetworkPlan {
   }
 
   /** A skipped service, such as a database, may be running in Docker on its published ports. */
-  #routeSkipped({ names, ports, usesHostNetwork }: Service): void {
+  #routeSkipped({ names, ports, usesHostNetwork }: ContainerSpec): void {
     for (const name of names.filter((each) => !isLocalHost(each))) {
       if (usesHostNetwork) this.#routes.set(name, { host: LOOPBACK })
       for (const { target, published, count } of ports) {

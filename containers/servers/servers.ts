@@ -15,8 +15,7 @@ import {
 } from '../images/index.ts'
 import { reachableText } from '../init/reachable-text.ts'
 import { imageHooks, setsUpKafka } from '../init/setup-commands.ts'
-import { commandLineOf } from '../compose/dockerfile.ts'
-import type { Project, Service } from '../compose/project.ts'
+import { commandLineOf, type Project, type ContainerSpec } from '../model/container-spec.ts'
 
 /** Variables that would let a Compose file choose the code that a server's threads or children run. */
 const RUNTIME_VARIABLE = /^(NODE_(?!ID$|ROLE$)|LD_|DYLD_|OPENSSL_|KAFKETTE_|(PATH|HOME|TMPDIR)$)/i
@@ -25,7 +24,7 @@ export const JAAS_OPTION = /(?<=-Djava\.security\.auth\.login\.config==?)[^\s"']
 
 /** One process. Its addresses are the container's until `planNetwork` replaces them. */
 export interface Server {
-  readonly service: Service
+  readonly service: ContainerSpec
   readonly kind: 'broker' | 'connect' | 'registry'
   readonly properties: Record<string, string>
   /** The service's variables, for config providers and the REST servers' JAAS files. */
@@ -38,7 +37,7 @@ export interface Server {
 
 /** A service that is not a server. It may still have an init script. */
 export interface Skipped {
-  readonly service: Service
+  readonly service: ContainerSpec
   readonly kind: 'excluded' | 'zookeeper' | 'other'
   readonly reason: string
   readonly notes: Note[]
@@ -89,7 +88,7 @@ export function findServers(
 }
 
 /** Adds the service's name to the errors of `action`. */
-export function inService<T>({ name }: Service, action: () => T): T {
+export function inService<T>({ name }: ContainerSpec, action: () => T): T {
   try {
     return action()
   } catch (error) {
@@ -97,7 +96,11 @@ export function inService<T>({ name }: Service, action: () => T): T {
   }
 }
 
-function translate(service: Service, scratch: string, protocol: string | undefined): Translation {
+function translate(
+  service: ContainerSpec,
+  scratch: string,
+  protocol: string | undefined,
+): Translation {
   // A Dockerfile's CMD may turn a broker's image into an init service.
   const runsCommand = setsUpKafka(service, commandLineOf(service.startup))
   const definition = {
@@ -117,7 +120,7 @@ function translate(service: Service, scratch: string, protocol: string | undefin
   return translation
 }
 
-function skipReason({ exclusion, image }: Service, { kind, notes }: Translation): string {
+function skipReason({ exclusion, image }: ContainerSpec, { kind, notes }: Translation): string {
   if (exclusion !== null) return exclusion
   if (kind === 'zookeeper') return 'KRaft replaces ZooKeeper'
   if (image === '') return 'its image name is empty'
@@ -125,7 +128,7 @@ function skipReason({ exclusion, image }: Service, { kind, notes }: Translation)
   return 'not a broker, Connect worker or schema registry'
 }
 
-function serviceNotes({ isBuilt, replicas }: Service): Note[] {
+function serviceNotes({ isBuilt, replicas }: ContainerSpec): Note[] {
   const texts = [
     isBuilt && 'the image is not built; the RUN steps of its Dockerfile are not executed',
     replicas > 1 && `running one replica instead of ${replicas}`,
@@ -133,21 +136,28 @@ function serviceNotes({ isBuilt, replicas }: Service): Note[] {
   return texts.flatMap((text) => (text === false ? [] : [{ level: 'warning', text }]))
 }
 
-function hostPaths({ files }: Service, scratch: string): (containerPath: string) => string | null {
+function hostPaths(
+  { files }: ContainerSpec,
+  scratch: string,
+): (containerPath: string) => string | null {
   return (containerPath) => {
     const { path = null, content } = files.find(containerPath) ?? {}
     return content === undefined ? path : writeScratchFile(scratch, containerPath, content)
   }
 }
 
-function writeScratchFile(scratch: string, containerPath: string, content: string): string {
+function writeScratchFile(
+  scratch: string,
+  containerPath: string,
+  content: string | Buffer,
+): string {
   const path = join(mkdtempSync(join(scratch, 'file-')), posix.basename(containerPath))
   writeFileSync(path, content, { mode: 0o600 })
   return path
 }
 
 /** A REST server reads its JAAS file itself, and that file names a password file in the container. */
-function serverEnvironment(service: Service, scratch: string): Record<string, string> {
+function serverEnvironment(service: ContainerSpec, scratch: string): Record<string, string> {
   const hostPathOf = hostPaths(service, scratch)
   const copyJaasFile = (path: string): string => {
     const text = service.files

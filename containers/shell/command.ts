@@ -1,19 +1,30 @@
 // What a command of the shell receives and returns.
 import type { ResolvedCommandContext } from 'just-bash/browser'
-import type { Service } from '../compose/project.ts'
+import type { ContainerSpec } from '../model/container-spec.ts'
 import type { Coverage } from './coverage.ts'
 import type { Location } from './rewriter.ts'
 import type { ScriptFiles } from './script-files.ts'
 
 export interface ShellOptions {
-  readonly service: Pick<Service, 'environment' | 'files' | 'hostname'>
+  readonly service: Pick<ContainerSpec, 'environment' | 'files' | 'hostname'>
   readonly isServer: boolean
+  /** The files of a running container, which its processes share. Default: a copy of the mounts. */
+  readonly files?: ScriptFiles
   /** The programs of the image, by absolute path or by base name without `.sh`. */
   readonly commands: ShellCommands
   readonly sleep: (delayMs: number) => Promise<void>
   readonly warn: (message: string) => void
   /** Called before each step, because a busy script keeps timers from firing. */
   readonly onStep: () => void
+}
+
+/** How a running container starts a process. Each field defaults to the service's value, or to none. */
+export interface ProcessOptions extends Partial<Pick<Call, 'env' | 'cwd' | 'stdin' | 'write'>> {
+  /**
+   * Whether `write` also receives the output of each command of a script, instead of only the
+   * script's. The output of built-in commands such as `type` then arrives out of order.
+   */
+  readonly streamsScripts?: boolean
 }
 
 export interface ShellProcess extends Pick<Call, 'args' | 'env' | 'cwd' | 'stdin'> {
@@ -51,6 +62,8 @@ export interface Call {
   readonly env: Readonly<Record<string, string>>
   readonly cwd: string
   readonly stdin: Buffer
+  /** Sends output at once, instead of with the result. Undefined if the script captures it. */
+  readonly write?: ((output: Partial<Output>) => void) | undefined
   /** The interpreter of the calling script. */
   readonly context: ResolvedCommandContext
 }

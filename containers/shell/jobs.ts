@@ -24,6 +24,10 @@ export class Jobs {
     kill: (call) => this.#kill(call),
   }
 
+  get isInJob(): boolean {
+    return this.#depth > 0
+  }
+
   get isSuspended(): boolean {
     return this.#suspendedDepth !== null
   }

@@ -1,8 +1,8 @@
-// The file system of one script: a copy of its service's mounts, in memory.
+// The file system of a container: a copy of its mounts, in memory.
 import { lstatSync, readdirSync, readFileSync, readlinkSync, statSync } from 'node:fs'
 import { join, posix } from 'node:path'
 import { InMemoryFs, type FsEntry } from 'just-bash/browser'
-import type { ContainerFiles } from '../model/container-files.ts'
+import { ContainerFiles } from '../model/container-files.ts'
 
 const MAX_ENTRIES = 20_000
 const MAX_FILE_BYTES = 16 * 2 ** 20
@@ -11,7 +11,8 @@ const MAX_TOTAL_BYTES = 128 * 2 ** 20
 const LEFT_OUT = /^(\.git|\.?venv|node_modules)$/
 /** Start scripts load and edit these files of the images. Empty files stand in for them. */
 const IMAGE_SCRIPT = /^\/(etc\/(confluent|kafka)\/docker|opt\/bitnami\/scripts)\/|^\/etc\/profile$/
-const IMAGE_CONFIG = /^\/(etc|opt|kafka)\/.*\.(properties|template)$/
+const IMAGE_CONFIG =
+  /^\/(etc|opt|kafka)\/.*\.(properties|template)$|^\/etc\/redpanda\/redpanda\.yaml$/
 const SYSTEM_PATH = /^\/(dev|(usr\/(local\/)?)?s?bin)(\/|$)/
 /** A stale client config can only fail to log in. */
 const CLIENT_CONFIG = /\.(properties|conf(ig)?)$/
@@ -28,7 +29,9 @@ export class ScriptFiles extends InMemoryFs {
   readonly #tested = new Map<string, boolean>()
   readonly #files: ContainerFiles
   readonly #isServer: boolean
+  readonly #uploaded = new Set<string>()
   readonly #stop: (reason: string) => void
+  #mounted: Promise<void> | null = null
 
   /** Calls `stop` when the script needs a file whose real content is unknown. */
   constructor(files: ContainerFiles, isServer: boolean, stop: (reason: string) => void) {
@@ -38,8 +41,37 @@ export class ScriptFiles extends InMemoryFs {
     this.#stop = stop
   }
 
-  /** Lists the mounts. A file is read from the host when the script first uses it. */
-  async mount(): Promise<void> {
+  /** Lists the mounts, once. A file is read from the host when a script first uses it. */
+  mount(): Promise<void> {
+    return (this.#mounted ??= this.#mount())
+  }
+
+  /** Adds a file from outside the container. Throws if the container's files exceed their limit. */
+  async upload(path: string, content: Uint8Array): Promise<void> {
+    await this.mount()
+    await this.writeFile(path, content)
+    await this.chmod(path, 0o755)
+    this.#uploaded.add(path)
+  }
+
+  /** Whether the file is the user's, and not a stand-in for a program of the image. */
+  isProvided(path: string): boolean {
+    return this.#uploaded.has(path) || this.#files.find(path) !== null
+  }
+
+  /** The mounts, with the files that have been uploaded or written since. */
+  snapshot(): ContainerFiles {
+    const mounts = new Map(this.#files.mounts)
+    for (const path of this.getAllPaths()) {
+      const entry = this.#entryAt(path)
+      if (entry?.type !== 'file' || 'lazy' in entry) continue
+      if (entry.content.length > 0 || this.isProvided(path))
+        mounts.set(path, { content: Buffer.from(entry.content) })
+    }
+    return new ContainerFiles(mounts, this.#files.workingDirectory)
+  }
+
+  async #mount(): Promise<void> {
     const { mounts } = this.#files
     const pending: (readonly [target: string, source: string])[] = []
     this.mkdirSync('/tmp')

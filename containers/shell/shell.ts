@@ -1,4 +1,5 @@
 // Runs one command of a service. Each `sh` process in it is an instance of the interpreter.
+import { AsyncLocalStorage } from 'node:async_hooks'
 import { isUtf8 } from 'node:buffer'
 import { posix } from 'node:path'
 import { setImmediate } from 'node:timers/promises'
@@ -12,6 +13,7 @@ import {
 } from 'just-bash/browser'
 import { messageOf } from '../../src/base/errors.ts'
 import { decodeConfigText } from '../../src/base/properties-text.ts'
+import type { ContainerFiles } from '../model/container-files.ts'
 import { UnsupportedCall } from '../model/program.ts'
 import {
   FAILURE,
@@ -19,6 +21,7 @@ import {
   type Call,
   type CallingShell,
   type Output,
+  type ProcessOptions,
   type ShellCommand,
   type ShellOptions,
   type ShellProcess,
@@ -31,6 +34,7 @@ import { PROCESS_COMMANDS } from './process-commands.ts'
 import {
   LOCATION_VARIABLE,
   PRELUDE,
+  REDIRECTED_VARIABLE,
   Rewriter,
   RUN,
   USE_VARIABLE,
@@ -74,6 +78,14 @@ export type Outcome = { readonly at: Location } & (
   | { readonly kind: 'stopped'; readonly reason: string; readonly concernsSecurity: boolean }
 )
 
+/** The processes of a container share its files, and the interpreter does not say which one reads. */
+const runningShell = new AsyncLocalStorage<CallingShell>()
+
+/** A shell stops if it needs one of these files and the real content is unknown. */
+export function createFiles(files: ContainerFiles, isServer: boolean): ScriptFiles {
+  return new ScriptFiles(files, isServer, (reason) => runningShell.getStore()?.stop(reason))
+}
+
 export class Shell implements CallingShell {
   readonly options: ShellOptions
   readonly files: ScriptFiles
@@ -94,12 +106,12 @@ export class Shell implements CallingShell {
   #outcome: Outcome | null = null
   /** Its output has the paths that the interpreter removes from its result. */
   #limitError: Partial<ExecResult> | null = null
-  #isMounted = false
+  #process: ProcessOptions = {}
   #steps = 0
 
   constructor(options: ShellOptions) {
     this.options = options
-    this.files = new ScriptFiles(options.service.files, options.isServer, (text) => this.stop(text))
+    this.files = options.files ?? createFiles(options.service.files, options.isServer)
     this.#commands = new Map(
       Object.entries({
         ...UTILITIES,
@@ -120,14 +132,21 @@ export class Shell implements CallingShell {
   }
 
   /** Runs a command of the Compose file. `source` names it in locations. Files outlast the call. */
-  async run(words: readonly string[], source: string): Promise<Outcome> {
-    const { environment, files, hostname } = this.options.service
+  run(words: readonly string[], source: string, process: ProcessOptions = {}): Promise<Outcome> {
+    this.#process = process
+    return runningShell.run(this, () => this.#run(words, source))
+  }
+
+  async #run(words: readonly string[], source: string): Promise<Outcome> {
+    const { files, hostname } = this.options.service
+    const { cwd = '.', stdin = Buffer.of() } = this.#process
+    const environment = { ...this.options.service.environment, ...this.#process.env }
     this.at = { file: source, line: 1, use: ResultUse.NONE }
     this.#ended = new AbortController()
     this.#stopped = new AbortController()
     this.#outcome = null
     this.#limitError = null
-    if (!this.#isMounted) await this.#mount()
+    await this.#mount()
 
     const env = { HOME: '/root', HOSTNAME: hostname, ...environment }
     const {
@@ -141,8 +160,8 @@ export class Shell implements CallingShell {
       flags: [],
       args: words,
       env: { ...env, PATH: [environment['PATH'], PATH].filter(Boolean).join(':') },
-      cwd: files.workingDirectory,
-      stdin: Buffer.of(),
+      cwd: posix.resolve(files.workingDirectory, cwd),
+      stdin,
     })
     return (
       this.#outcome ?? { kind: 'exited', at: this.at, exitCode, stdout: String(stdout), stderr }
@@ -202,7 +221,7 @@ export class Shell implements CallingShell {
 
   /** Whether a built-in command stands in for this existing file. */
   isImageProgram(path: string): boolean {
-    if (this.#commands.has(path) && !this.#isMountedFile(path)) return true
+    if (this.#commands.has(path) && !this.files.isProvided(path)) return true
     return this.#findCommand(path) !== undefined && STOCK_SCRIPT.test(this.readScript(path))
   }
 
@@ -298,8 +317,8 @@ export class Shell implements CallingShell {
       (name) =>
         !name.includes('/') &&
         !own.has(name) &&
-        !this.#isMountedFile(`/usr/bin/${name}`) &&
-        !this.#isMountedFile(`/bin/${name}`),
+        !this.files.isProvided(`/usr/bin/${name}`) &&
+        !this.files.isProvided(`/bin/${name}`),
     )
     return [
       defineCommand(posix.basename(RUN), (args, context) => this.#call(args, context)),
@@ -313,7 +332,12 @@ export class Shell implements CallingShell {
     const at = this.#rewriter.locations[Number(context.env.get(LOCATION_VARIABLE))] ?? this.at
     const inherited = Object.values(ResultUse).filter((use) => context.env.has(USE_VARIABLE + use))
     this.#rewriter.reach(at)
-    this.at = { ...at, use: Math.max(at.use, ...inherited) }
+    this.at = {
+      ...at,
+      use: Math.max(at.use, ...inherited),
+      ...(context.env.has(REDIRECTED_VARIABLE) && { isRedirected: true }),
+    }
+    const write = this.#isStreamed() ? this.#process.write : undefined
 
     const env = Object.fromEntries(
       Object.entries(context.exportedEnv ?? {}).filter(
@@ -325,8 +349,12 @@ export class Shell implements CallingShell {
     await setImmediate()
 
     try {
-      const call = { shell: this, args: [], env, cwd: context.cwd, stdin, context }
-      const { exitCode, stdout = '', stderr = '' } = await this.spawn(words, call)
+      const call = { shell: this, args: [], env, cwd: context.cwd, stdin, write, context }
+      const output = await this.spawn(words, call)
+      write?.(output)
+
+      const { exitCode } = output
+      const { stdout = '', stderr = '' } = write === undefined ? output : {}
       return typeof stdout === 'string' || isUtf8(stdout)
         ? { exitCode, stderr, stdout: String(stdout), stdoutKind: 'text' }
         : { exitCode, stderr, stdout: stdout.toString('latin1'), stdoutKind: 'bytes' }
@@ -336,6 +364,11 @@ export class Shell implements CallingShell {
     } finally {
       if (this.#outcome?.kind === 'idle') this.#unwind(context)
     }
+  }
+
+  #isStreamed(): boolean {
+    const isCaptured = this.at.use === ResultUse.OUTPUT || this.at.isRedirected === true
+    return !isCaptured && (this.#depth === 1 || this.#process.streamsScripts === true)
   }
 
   /** An abort would discard the errors that the interpreter has printed, but a limit collects them. */
@@ -369,12 +402,12 @@ export class Shell implements CallingShell {
   }
 
   async #mount(): Promise<void> {
-    this.#isMounted = true
+    await this.files.mount()
     // For tests such as `[ -x /opt/kafka/bin/kafka-topics.sh ]`.
     for (const name of this.#commands.keys()) {
-      this.files.writeFileSync(posix.resolve('/usr/bin', name), '', undefined, { mode: 0o755 })
+      const path = posix.resolve('/usr/bin', name)
+      if (!this.files.has(path)) this.files.writeFileSync(path, '', undefined, { mode: 0o755 })
     }
-    await this.files.mount()
   }
 
   #findCommand(name: string): ShellCommand | undefined {
@@ -387,14 +420,10 @@ export class Shell implements CallingShell {
   #findFile(name: string, { cwd, env }: Call): string | null {
     for (const directory of name.includes('/') ? [''] : (env['PATH'] ?? PATH).split(':')) {
       const path = posix.resolve(cwd, directory, name)
-      const isPlaceholder = /^(\/usr)?\/bin\//.test(path) && !this.#isMountedFile(path)
+      const isPlaceholder = /^(\/usr)?\/bin\//.test(path) && !this.files.isProvided(path)
       if (!isPlaceholder && this.files.has(path)) return path
     }
     return null
-  }
-
-  #isMountedFile(path: string): boolean {
-    return this.options.service.files.find(path) !== null
   }
 
   #step(): void {

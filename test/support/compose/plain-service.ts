@@ -1,12 +1,11 @@
-import { ContainerFiles } from '../../../containers/model/container-files.ts'
-import type { FileSource } from '../../../containers/compose/project-files.ts'
-import type { Service } from '../../../containers/compose/project.ts'
+import { ContainerFiles, type FileSource } from '../../../containers/model/container-files.ts'
+import type { ContainerSpec } from '../../../containers/model/container-spec.ts'
 import type { Server } from '../../../containers/servers/servers.ts'
 
 /** By container path. A string is the content of a file. */
 export type Mounts = Readonly<Record<string, FileSource | string>>
 
-export interface ServiceFields extends Partial<Service> {
+export interface ServiceFields extends Partial<ContainerSpec> {
   readonly mounts?: Mounts
   readonly dependsOn?: readonly string[]
 }
@@ -19,7 +18,11 @@ export function containerFiles(mounts: Mounts = {}): ContainerFiles {
 }
 
 /** A service that needs no Compose file. */
-export function plainService({ mounts, dependsOn = [], ...fields }: ServiceFields = {}): Service {
+export function plainService({
+  mounts,
+  dependsOn = [],
+  ...fields
+}: ServiceFields = {}): ContainerSpec {
   const { name = 'job', entrypoint = null, command = null } = fields
   return {
     name,

@@ -2,11 +2,8 @@
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { findPublished } from '../../../containers/model/ports.ts'
-import {
-  loadProject,
-  type SelectionOptions,
-  type Service,
-} from '../../../containers/compose/project.ts'
+import { loadProject, type SelectionOptions } from '../../../containers/compose/project.ts'
+import type { ContainerSpec } from '../../../containers/model/container-spec.ts'
 import { projectFolder, type ProjectFiles } from '../../support/compose/project-folder.ts'
 
 type Options = Partial<SelectionOptions>
@@ -22,7 +19,7 @@ function load(files: ProjectFiles, options: Options = {}) {
     cwd: join(folder, options.cwd ?? ''),
   })
   const byName = Object.fromEntries(services.map((service) => [service.name, service]))
-  return { folder, warnings, services, a: byName['a'] as Service }
+  return { folder, warnings, services, a: byName['a'] as ContainerSpec }
 }
 
 const only = (a: object, top: object = {}) => ({ 'compose.yaml': { services: { a }, ...top } })

@@ -1,0 +1,52 @@
+import type { ContainerFiles } from './container-files.ts'
+import type { PortRange } from './ports.ts'
+
+/** Null stands for the default of the base image. */
+export interface Startup {
+  entrypoint: readonly string[] | null
+  command: readonly string[] | null
+}
+
+/** One container, whether a Compose file, a request to the Docker API or a KafkaContainer defines it. */
+export interface ContainerSpec {
+  readonly name: string
+  /** For a service that is built, the image that its Dockerfile starts from. */
+  readonly image: string | null
+  readonly isBuilt: boolean
+  readonly environment: Readonly<Record<string, string>>
+  /** Required `env_file`s that do not exist. They matter only if the service is going to run. */
+  readonly missingEnvFiles: readonly string[]
+  readonly entrypoint: readonly string[] | null
+  readonly command: readonly string[] | null
+  /** The entry point and command that apply, with the defaults of the Dockerfile. */
+  readonly startup: Startup
+  /** Set if the container's shell has run its command, of which only the server's launcher remains. */
+  readonly isLaunch?: boolean
+  readonly postStart: readonly (readonly string[])[]
+  readonly healthCheck: readonly string[]
+  /** For each service that it depends on, whether that one must have exited with code 0. */
+  readonly dependencies: ReadonlyMap<string, boolean>
+  readonly restartsOnFailure: boolean
+  /** Whether the file expects it to exit: it has `restart: no`, or a service awaits its completion. */
+  readonly isOneShot: boolean
+  readonly ports: readonly PortRange[]
+  readonly usesHostNetwork: boolean
+  readonly hostname: string
+  /** The host names and addresses under which other services reach it, in lower case. */
+  readonly names: readonly string[]
+  readonly extraHosts: Readonly<Record<string, string | null>>
+  readonly files: ContainerFiles
+  readonly replicas: number
+  /** Why the service is not selected, or null if it is. */
+  readonly exclusion: string | null
+}
+
+export interface Project {
+  readonly name: string
+  readonly files: readonly string[]
+  readonly services: readonly ContainerSpec[]
+}
+
+export function commandLineOf({ entrypoint, command }: Startup): string[] {
+  return [...(entrypoint ?? []), ...(command ?? [])]
+}
