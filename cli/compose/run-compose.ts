@@ -1,5 +1,6 @@
 import { resolve } from 'node:path'
 import { callerLanguage, setCallerLanguage } from '../../fixture/base/caller-language.ts'
+import { diagnoseClusters } from '../../containers/servers/diagnose-clusters.ts'
 import { addressesOf, planProject, type Plan } from '../../containers/servers/plan.ts'
 import { RunningProject, type RunOptions } from '../../containers/servers/running-project.ts'
 import { bootstrapVariables } from '../../fixture/internal.ts'
@@ -100,7 +101,9 @@ export async function startProject(
     secretEnv,
     banner: `${colors.green('ready')}  in ${startMs} ms\n${describeAddresses(plan, running)}${banner}`,
     failure: running.failure,
-    ...(served.length > 0 && { diagnose: (options) => running.diagnose(options) }),
+    ...(served.length > 0 && {
+      diagnose: (options) => diagnoseClusters(running.brokerClusters, options),
+    }),
     stop,
   }
 }

@@ -11,11 +11,11 @@ import {
   usedProtocols,
 } from './listeners.ts'
 import { defaultsFor } from './select-release.ts'
-import type { BrokerService, Membership, Note, Properties, Service } from './service.ts'
+import type { BrokerService, Membership, Note, Properties, ScramUser, Service } from './service.ts'
 import { splitList } from './variables.ts'
 import { interBrokerUsers, zookeeperAddresses } from './zookeeper-mode.ts'
 
-type Member = BrokerService & { readonly membership: Membership }
+export type Member = BrokerService & { readonly membership: Membership }
 
 /** Chooses the address of a listener that is added to a broker, apart from the ports in use. */
 export type ChooseAddress = (
@@ -30,6 +30,11 @@ const FIRST_ADDED_PORT = 39_093
 export const NODE_USER = 'kafkette-node'
 /** Redpanda replicates through its RPC port instead of a Kafka listener. */
 const RPC_LISTENER = 'KAFKETTE_RPC'
+/** Above the IDs that ZooKeeper assigns, and those that users choose. */
+const CONTROLLER_ID = '1000000'
+/** The settings of a broker's own listeners and directories. */
+const BROKER_ONLY =
+  /^(advertised\.listeners$|listener\.name\.|ssl\.|sasl\.(?!mechanism\.controller)|(security\.)?inter\.broker\.(listener|protocol$)|log\.dirs?$|broker\.rack$)/
 
 /**
  * Returns the services in the same order, with every broker a complete KRaft node. A registry that
@@ -52,7 +57,71 @@ export function formClusters(
   )
 }
 
-function isMember(service: Service): service is Member {
+/** The node that stands in for a ZooKeeper container. */
+export interface SharedController {
+  readonly host: string
+  /** Protects its listener, because a later broker may have TLS, a login or ACLs. */
+  readonly password: string
+  readonly users: readonly ScramUser[]
+}
+
+/** The first ID from `FIRST_ID` that is not taken, as ZooKeeper would assign it. */
+export function nextBrokerId(taken: readonly string[], style: Membership['style']): string {
+  let next = FIRST_ID[style]
+  while (taken.includes(String(next))) next += 1
+  return String(next)
+}
+
+/**
+ * Splits a ZooKeeper-mode broker into a KRaft broker and a controller with the same settings. Brokers
+ * that start one by one cannot be voters, because the quorum is static.
+ */
+export function splitRoles(
+  member: Member,
+  id: string,
+  { host, password, users }: SharedController,
+): { readonly broker: BrokerService; readonly controller: BrokerService } {
+  const address = { host, port: FIRST_ADDED_PORT }
+  const { properties, controller } = addListeners(member, password, () => address)
+  const name = properties['controller.listener.names'] ?? ''
+  const shared = { ...properties, 'controller.quorum.voters': `${CONTROLLER_ID}@${controller}` }
+  const controllerSettings = Object.entries(shared).filter(
+    ([setting]) => setting.startsWith(settingPrefix(name)) || !BROKER_ONLY.test(setting),
+  )
+  const text = `ZooKeeper mode runs as KRaft node ${id}; the ZooKeeper container is its controller`
+
+  return {
+    broker: {
+      ...member,
+      properties: {
+        ...shared,
+        listeners: member.properties['listeners'] ?? '',
+        'node.id': id,
+        'process.roles': 'broker',
+      },
+      users: [],
+      clusterId: null,
+      membership: null,
+      notes: [...member.notes, { level: 'info', text }],
+    },
+    controller: {
+      ...member,
+      properties: {
+        ...Object.fromEntries(controllerSettings),
+        listeners: `${name}://${controller}`,
+        'node.id': CONTROLLER_ID,
+        'process.roles': 'controller',
+      },
+      users: [...interBrokerUsers(member.properties), ...member.users, ...users],
+      topics: {},
+      clusterId: null,
+      membership: null,
+      notes: [],
+    },
+  }
+}
+
+export function isMember(service: Service): service is Member {
   return service.kind === 'broker' && service.membership !== null
 }
 
@@ -109,11 +178,14 @@ function assignIds(group: readonly Member[]): readonly string[] {
   const given = group.map(({ properties }) => properties['node.id']?.trim())
   const repeated = given.find((id, index) => id !== undefined && given.indexOf(id) < index)
   if (repeated !== undefined) throw new ConfigError(`Two brokers of a cluster have ID ${repeated}`)
-  let next = FIRST_ID[group[0]?.membership.style ?? 'single']
+
+  const taken = given.filter((id) => id !== undefined)
   return given.map((id) => {
     if (id !== undefined) return id
-    while (given.includes(String(next))) next += 1
-    return String(next++)
+
+    const next = nextBrokerId(taken, group[0]?.membership.style ?? 'single')
+    taken.push(next)
+    return next
   })
 }
 

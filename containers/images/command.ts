@@ -77,7 +77,7 @@ export function checkCommand(draft: Draft, restrictions: readonly Restriction[])
   )
 
   const text = draft.commandText.trim()
-  if (DEFAULT_COMMAND.test(text)) return
+  if (draft.service.isLaunch === true || DEFAULT_COMMAND.test(text)) return
 
   if (draft.service.runsCommand !== true) {
     checkScript(draft, 'the command', text, restrictions)

@@ -40,6 +40,8 @@ interface Binding {
 export class NetworkPlan {
   readonly forwards: Forward[] = []
   readonly endpoints = new Map<Server, Endpoint[]>()
+  /** A file with the routes to other containers, which change while the servers run. */
+  readonly routesFile: string | undefined
   readonly #bindings = new Map<Server, Binding[]>()
   readonly #ownPorts = new Map<Server, number>()
   readonly #routes = new Map<string, Routes[string]>()
@@ -53,7 +55,9 @@ export class NetworkPlan {
     services: readonly ContainerSpec[],
     bindHost: string,
     findPort: () => Promise<number> = findFreePort,
+    routesFile?: string,
   ) {
+    this.routesFile = routesFile
     this.#services = services
     this.#bindHost = bindHost
     this.#findPort = findPort

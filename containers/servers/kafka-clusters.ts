@@ -24,16 +24,19 @@ export function hasRole({ properties }: Server, role: 'broker' | 'controller'): 
   return splitList(properties['process.roles']).includes(role)
 }
 
-/** Nodes with a common controller form a cluster. Throws `ConfigError`. */
-export function findClusters(servers: readonly Server[]): KafkaCluster[] {
+/**
+ * Nodes with a common controller form a cluster. With `isPartial`, a cluster may have nodes that are
+ * not among the servers. Throws `ConfigError`.
+ */
+export function findClusters(servers: readonly Server[], isPartial = false): KafkaCluster[] {
   const nodes = servers.filter(({ kind }) => kind === 'broker')
   return linkedGroups(nodes, (node) => [
     node,
-    ...inService(node.service, () => findControllers(node, nodes)),
+    ...inService(node.service, () => findControllers(node, nodes, isPartial)),
   ]).map(toCluster)
 }
 
-function findControllers(node: Server, nodes: readonly Server[]): Server[] {
+function findControllers(node: Server, nodes: readonly Server[], isPartial: boolean): Server[] {
   const { properties } = node
   const setting = properties[VOTERS]?.trim() ? VOTERS : 'controller.quorum.bootstrap.servers'
   const entries = splitList(properties[setting])
@@ -47,6 +50,14 @@ function findControllers(node: Server, nodes: readonly Server[]): Server[] {
     )
     return controllers.find(isMatch) ?? []
   })
+
+  if (isPartial) {
+    // Each of several controllers would otherwise form a quorum of its own.
+    if (setting === VOTERS || !hasRole(node, 'controller') || found.length === entries.length)
+      return found
+    throw new ConfigError(`Several controllers need ${VOTERS} instead of ${setting}`)
+  }
+
   const needed = setting === VOTERS ? Math.floor(entries.length / 2) + 1 : 1
   if (entries.length === 0 || found.length >= needed) return found
   throw new ConfigError(

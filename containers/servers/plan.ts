@@ -1,4 +1,4 @@
-// Everything that `kafkette compose` decides before it starts a process.
+// Everything that is decided about a set of containers before a process starts.
 import { join } from 'node:path'
 import { parseRelease, parseServerProperties } from '../../fixture/internal.ts'
 import { ConfigError } from '../../src/base/errors.ts'
@@ -13,12 +13,14 @@ import { loadProject, type SelectionOptions } from '../compose/project.ts'
 import type { Project } from '../model/container-spec.ts'
 import { NetworkPlan, type Endpoint } from '../network/network-plan.ts'
 import { LOOPBACK } from '../network/port-forwarder.ts'
-import { findServers, inService, type Server, type Skipped } from './servers.ts'
+import { findServers, inService, type FormClusters, type Server, type Skipped } from './servers.ts'
 
 const DATABASE_HOST =
   /(?:database\.hostname[\\": ]+|(?:jdbc:\w+|mongodb):\/\/(?:[^@\s]{0,200}@)?)([\w.-]+)/g
 
-export interface PlanOptions extends SelectionOptions {
+export interface PlanOptions extends SelectionOptions, ServerOptions {}
+
+export interface ServerOptions {
   /** A private directory that exists until the servers have stopped. */
   readonly scratch: string
   /** Keeps the brokers' data between runs. Default: in `scratch`. */
@@ -33,6 +35,12 @@ export interface PlanOptions extends SelectionOptions {
   readonly trustConnectors?: boolean | undefined
   /** Returns another unused loopback port on each call. Default: probes this machine. */
   readonly findPort?: () => Promise<number>
+  /** Set for a container whose neighbours are planned separately, and may start later. */
+  readonly joining?: {
+    /** The file with the routes to the neighbours. */
+    readonly routesFile: string
+    readonly formClusters: FormClusters
+  }
 }
 
 export interface Plan {
@@ -50,12 +58,17 @@ export interface Plan {
 
 /** Throws `ConfigError`. */
 export async function planProject(options: PlanOptions): Promise<Plan> {
-  const { scratch, dataDir, protocol, findPort, host = LOOPBACK } = options
-  if (protocol !== undefined) parseRelease(protocol, '--protocol')
+  if (options.protocol !== undefined) parseRelease(options.protocol, '--protocol')
 
   const loaded = loadProject(options)
-  const project = { ...loaded, services: await Promise.all(loaded.services.map(withGeneratedJaas)) }
-  const { servers, skipped } = findServers(project, scratch, protocol)
+  const services = await Promise.all(loaded.services.map(withGeneratedJaas))
+  return planContainers({ ...loaded, services }, options)
+}
+
+/** Throws `ConfigError`. */
+export async function planContainers(project: Project, options: ServerOptions): Promise<Plan> {
+  const { scratch, dataDir, protocol, findPort, joining, host = LOOPBACK } = options
+  const { servers, skipped } = findServers(project, scratch, protocol, joining?.formClusters)
   if (servers.length === 0) {
     const lines = skipped.map(
       ({ service, reason, notes }) => `\n  ${service.name}: ${notes[0]?.text ?? reason}`,
@@ -64,8 +77,8 @@ export async function planProject(options: PlanOptions): Promise<Plan> {
     throw new ConfigError(`${files} has no Kafka service to run${lines.join('')}`)
   }
 
-  const clusters = findClusters(servers)
-  if (protocol !== undefined && clusters.length === 0) {
+  const clusters = findClusters(servers, joining !== undefined)
+  if (protocol !== undefined && joining === undefined && clusters.length === 0) {
     throw new ConfigError('--protocol applies to brokers, but no selected service is a broker')
   }
 
@@ -76,6 +89,7 @@ export async function planProject(options: PlanOptions): Promise<Plan> {
     project.services,
     host === 'localhost' ? LOOPBACK : host,
     findPort,
+    joining?.routesFile,
   )
   await network.add(servers, clusters)
   for (const node of clusters.flatMap(({ nodes }) => nodes)) {

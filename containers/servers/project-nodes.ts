@@ -47,7 +47,7 @@ export function prepareNode(server: Server, context: NodeContext): ProjectNode {
   const { plan, cluster, password, logLevel } = context
   const routes = plan.network.routesOf(server)
   const ownPort = plan.network.ownPortOf(server)
-  const launch = processOptionsOf(routes)
+  const launch = processOptionsOf(plan.network, server)
   const env = { ...launch.env, ...server.environment }
 
   const given = resolveProperties(server, env, context)

@@ -9,7 +9,7 @@ import { programUrl } from '../../src/real/program-url.ts'
 import { INTERNAL_USER, OWN_CLIENT_ID, ProcessPause } from '../../fixture/internal.ts'
 import type { NetworkPlan } from '../network/network-plan.ts'
 import { LOOPBACK } from '../network/port-forwarder.ts'
-import { ROUTES_VARIABLE, type Routes } from '../network/routes.ts'
+import { ROUTES_FILE_VARIABLE, ROUTES_VARIABLE } from '../network/routes.ts'
 import type { Server } from './servers.ts'
 
 const STOP_TIMEOUT_MS = 10_000
@@ -62,11 +62,18 @@ export function newPassword(): string {
 }
 
 /** The variables and the network of a server's process. */
-export function processOptionsOf(routes: Routes): Pick<ChildOptions, 'execArgv' | 'env'> {
+export function processOptionsOf(
+  network: NetworkPlan,
+  server: Server,
+): Pick<ChildOptions, 'execArgv' | 'env'> {
   const inherited = Object.entries(process.env).filter(([name]) => INHERITED.test(name))
   return {
     execArgv: ['--import', PRELOAD],
-    env: { ...Object.fromEntries(inherited), [ROUTES_VARIABLE]: JSON.stringify(routes) },
+    env: {
+      ...Object.fromEntries(inherited),
+      [ROUTES_VARIABLE]: JSON.stringify(network.routesOf(server)),
+      [ROUTES_FILE_VARIABLE]: network.routesFile ?? '',
+    },
   }
 }
 
@@ -104,7 +111,7 @@ export class RestProcess {
       import.meta.url,
       this.#killer.signal,
       {
-        ...processOptionsOf(network.routesOf(server)),
+        ...processOptionsOf(network, server),
         onLine,
         onNotice: (notice: ServerNotice) => this.#onNotice(notice),
       },
@@ -122,6 +129,10 @@ export class RestProcess {
 
   get hasEnded(): boolean {
     return this.crash !== null || this.#killer.signal.aborted
+  }
+
+  get isReady(): boolean {
+    return this.#isReady && !this.hasEnded
   }
 
   /** Safe to call twice. */

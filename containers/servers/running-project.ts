@@ -5,13 +5,7 @@ import type { LogLevel } from '../../src/base/log-options.ts'
 import { NodeNetwork } from '../../src/real/node-network.ts'
 import { systemMonotonicMs } from '../../src/real/system-timers.ts'
 import { poll, within } from '../../src/real/until.ts'
-import type {
-  Broker,
-  Cluster,
-  DiagnoseOptions,
-  Diagnosis,
-  StartClusterOptions,
-} from '../../fixture/index.ts'
+import type { Broker, Cluster, StartClusterOptions } from '../../fixture/index.ts'
 import { restServersOf } from './cluster-services.ts'
 import type { SuperUser } from '../model/program.ts'
 import { startInOrder, type StartOptions } from '../init/start-order.ts'
@@ -42,14 +36,23 @@ export interface RunOptions
   readonly recording?: ClusterContext['recording']
   /** Publishes no port, so that it can run beside the same project. Default false. */
   readonly isPrivate?: boolean
+  /** For the fixture's own clients. The nodes of one cluster need the same. Default: a new one. */
+  readonly password?: string
+}
+
+export interface ServerHandle {
+  stop(): Promise<void>
+  kill(): Promise<void>
+  pause(): Promise<void> | void
+  resume(): Promise<void>
 }
 
 export class RunningProject {
   /** After `start`, the services whose scripts did not finish. */
   unfinished: readonly string[] = []
-  readonly #plan: Plan
+  readonly plan: Plan
   readonly #options: RunOptions
-  readonly #password = newPassword()
+  readonly #password: string
   readonly #forwarder = new PortForwarder()
   readonly #starts = new Map<KafkaCluster, Promise<Cluster>>()
   readonly #clusters = new Map<KafkaCluster, Cluster>()
@@ -64,8 +67,9 @@ export class RunningProject {
   #stopped: Promise<void> | null = null
 
   constructor(plan: Plan, options: RunOptions) {
-    this.#plan = plan
+    this.plan = plan
     this.#options = options
+    this.#password = options.password ?? newPassword()
   }
 
   /** Resolves when no broker is left, or no server in a project without brokers. */
@@ -81,6 +85,35 @@ export class RunningProject {
     return present(this.#clusters.get(cluster), 'a cluster that has started')
   }
 
+  isRunning(server: Server): boolean {
+    return this.#nodes.get(server)?.isRunning ?? this.#processes.get(server)?.isReady ?? false
+  }
+
+  /** Undefined until the server has been started once. */
+  handleOf(server: Server): ServerHandle | undefined {
+    return this.#nodes.get(server) ?? this.#processes.get(server)
+  }
+
+  /** Starts a server that has been stopped or killed, with its data. */
+  async restart(server: Server): Promise<void> {
+    await (this.#nodes.get(server)?.start() ?? this.#start(server))
+  }
+
+  /** Null until the node's cluster has started. */
+  superUserOf(node: Server): SuperUser | null {
+    const k = this.#runningClusterOf(node)
+    return k === undefined ? null : superUserOf(k)
+  }
+
+  setSuperUsers(node: Server, names: readonly string[]): Promise<void> {
+    return setSuperUsers(present(this.#runningClusterOf(node), 'a running cluster'), names)
+  }
+
+  /** Resolves when every running broker has the latest metadata. */
+  awaitMetadata(): Promise<unknown> {
+    return Promise.all([...this.#clusters.values()].map(awaitTopics))
+  }
+
   /** The topics that existed when the project became ready, except those of the servers. */
   topicsOf(cluster: KafkaCluster): readonly string[] {
     return this.#topics.get(cluster) ?? []
@@ -90,7 +123,7 @@ export class RunningProject {
   async start(): Promise<void> {
     const signal = AbortSignal.any([this.#options.signal, this.#ending.signal])
     try {
-      const forwards = this.#options.isPrivate === true ? [] : this.#plan.network.forwards
+      const forwards = this.#options.isPrivate === true ? [] : this.plan.network.forwards
       for (const forward of forwards) await this.#forwarder.listen(forward)
       signal.throwIfAborted()
       await within({ timeoutMs: Infinity, signal }, this.#startAll())
@@ -103,19 +136,11 @@ export class RunningProject {
     this.#forwarder.open()
   }
 
-  /** Prefers a cluster that was used and has a cause, or else the most to say. There must be one. */
-  async diagnose(options: DiagnoseOptions): Promise<Diagnosis> {
-    const clusters = this.#plan.clusters
-      .map((each) => this.clusterOf(each))
+  /** The clusters that have started, and have brokers to explain a failure. */
+  get brokerClusters(): Cluster[] {
+    return this.plan.clusters
+      .flatMap((cluster) => this.#clusters.get(cluster) ?? [])
       .filter(({ brokers }) => brokers.length > 0)
-    const all = await Promise.all(clusters.map((k) => k.diagnose(options)))
-
-    const used = all.filter(({ isIdle }) => !isIdle).sort((a, b) => b.text.length - a.text.length)
-    const best = used.find(({ cause }) => cause !== null) ?? used[0] ?? present(all[0], 'a cluster')
-    if (all.length === 1 || best.isIdle || best.text === '') return best
-
-    const servers = clusters[all.indexOf(best)]?.bootstrapServers
-    return { ...best, text: best.text.replace(/$/m, () => ` (cluster ${servers})`) }
   }
 
   stop(): Promise<void> {
@@ -123,31 +148,30 @@ export class RunningProject {
   }
 
   async #startAll(): Promise<void> {
-    const { servers, clusters } = this.#plan
+    const { servers, clusters } = this.plan
     for (const server of servers) if (server.kind !== 'broker') this.#processOf(server)
 
-    this.unfinished = await startInOrder(this.#plan, {
+    this.unfinished = await startInOrder(this.plan, {
       ...this.#options,
       signal: this.#ending.signal,
       start: (server) => this.#start(server),
-      superUser: (cluster) => this.#superUser(cluster),
+      superUser: async (cluster) => superUserOf(await this.#startCluster(cluster)),
       setSuperUsers: async (cluster, names) =>
         setSuperUsers(await this.#startCluster(cluster), names),
-      awaitMetadata: () => Promise.all([...this.#clusters.values()].map(awaitTopics)),
+      awaitMetadata: () => this.awaitMetadata(),
     })
     await Promise.all(clusters.map((cluster) => this.#finishStart(cluster)))
   }
 
   /** A broker or controller starts with its whole cluster. Safe to call twice. */
   async #start(server: Server): Promise<void> {
-    const cluster = this.#plan.clusters.find(({ nodes }) => nodes.includes(server))
+    const cluster = this.plan.clusters.find(({ nodes }) => nodes.includes(server))
     if (cluster !== undefined) await this.#startCluster(cluster)
     else await this.#withTimeout([server], () => this.#launch(server, this.#ending.signal))
   }
 
-  async #superUser(cluster: KafkaCluster): Promise<SuperUser> {
-    const k = await this.#startCluster(cluster)
-    return { properties: k.ownConnection, network: new NodeNetwork() }
+  #runningClusterOf(node: Server): Cluster | undefined {
+    return [...this.#clusters].find(([{ nodes }]) => nodes.includes(node))?.[1]
   }
 
   #startCluster(cluster: KafkaCluster): Promise<Cluster> {
@@ -167,7 +191,7 @@ export class RunningProject {
     const k = await startNodes({
       ...this.#options,
       recording: this.#options.recording ?? 'none',
-      plan: this.#plan,
+      plan: this.plan,
       cluster,
       password: this.#password,
       signal,
@@ -188,14 +212,14 @@ export class RunningProject {
     const { connect, registry, history, upgrade, trace } = k.components
     const [topics] = await Promise.all([awaitTopics(k), connect?.start(), registry?.start()])
 
-    this.#topics.set(cluster, withoutServerTopics(topics, this.#plan))
+    this.#topics.set(cluster, withoutServerTopics(topics, this.plan))
 
-    const [worker] = restServersOf(this.#plan, cluster, 'connect')
+    const [worker] = restServersOf(this.plan, cluster, 'connect')
     if (worker !== undefined) upgrade?.ignoreWorkers(worker.properties['group.id'])
     history.readyMs = systemMonotonicMs()
 
-    for (const { properties } of this.#plan.servers) trace?.hide(properties)
-    for (const { environment } of this.#plan.project.services) trace?.hide(environment)
+    for (const { properties } of this.plan.servers) trace?.hide(properties)
+    for (const { environment } of this.plan.project.services) trace?.hide(environment)
     for (const { password } of cluster.users) trace?.hide({ password })
     trace?.restart()
   }
@@ -209,7 +233,7 @@ export class RunningProject {
     if (last?.hasEnded === false) return last
 
     const running = new RestProcess(server, {
-      network: this.#plan.network,
+      network: this.plan.network,
       password: this.#password,
       logLevel,
       onLine: (line) => {
@@ -254,8 +278,8 @@ export class RunningProject {
     const isLogged = server.kind === 'broker' && logLevel !== 'silent'
     if (!isLogged) log(server.service.name, `error: the process has ended (${reason})`)
 
-    const brokers = this.#plan.clusters.flatMap((cluster) => cluster.brokers)
-    const essential = brokers.length > 0 ? brokers : this.#plan.servers
+    const brokers = this.plan.clusters.flatMap((cluster) => cluster.brokers)
+    const essential = brokers.length > 0 ? brokers : this.plan.servers
     const hasEnded = (each: Server): boolean =>
       this.#nodes.get(each)?.isRunning === false || this.#processes.get(each)?.hasEnded === true
     if (!essential.includes(server) || !essential.every(hasEnded)) return
@@ -283,6 +307,10 @@ export class RunningProject {
       await Promise.all([...this.#processes.values()].map((running) => running.kill()))
     }
   }
+}
+
+function superUserOf({ ownConnection }: Cluster): SuperUser {
+  return { properties: ownConnection, network: new NodeNetwork() }
 }
 
 /** Returns the names of the topics, once every broker has the metadata that any node has now. */

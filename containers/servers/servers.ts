@@ -43,11 +43,14 @@ export interface Skipped {
   readonly notes: Note[]
 }
 
+export type FormClusters = (translations: readonly Translation[]) => readonly Translation[]
+
 /** `scratch` receives the files that exist only in the Compose file. Throws `ConfigError`. */
 export function findServers(
   project: Project,
   scratch: string,
   protocol: string | undefined,
+  form: FormClusters = formClusters,
 ): { readonly servers: Server[]; readonly skipped: Skipped[] } {
   const translations = project.services.map((service): Translation => {
     if (service.exclusion !== null) return { kind: 'other', notes: [] }
@@ -57,7 +60,7 @@ export function findServers(
     throw new ConfigError(`A project may have at most ${MAX_SERVERS} Kafka services`)
   }
   const [servers, skipped]: [Server[], Skipped[]] = [[], []]
-  for (const [index, translation] of formClusters(translations).entries()) {
+  for (const [index, translation] of form(translations).entries()) {
     const [service, original] = [project.services[index], translations[index]]
     if (service === undefined) continue
     const notes = [...translation.notes]
@@ -109,6 +112,7 @@ function translate(
     env: service.environment,
     command: commandLineOf(runsCommand ? service.startup : service),
     runsCommand,
+    isLaunch: service.isLaunch,
     hookText: reachableText(service, imageHooks(service)).shell,
     ...fileReaders(hostPaths(service, scratch), readYamlFile),
   }

@@ -1,0 +1,17 @@
+import type { Cluster, DiagnoseOptions, Diagnosis } from '../../fixture/index.ts'
+import { present } from '../../src/base/assert.ts'
+
+/** Prefers a cluster that was used and has a cause, or else the most to say. There must be one. */
+export async function diagnoseClusters(
+  clusters: readonly Cluster[],
+  options: DiagnoseOptions,
+): Promise<Diagnosis> {
+  const all = await Promise.all(clusters.map((k) => k.diagnose(options)))
+
+  const used = all.filter(({ isIdle }) => !isIdle).sort((a, b) => b.text.length - a.text.length)
+  const best = used.find(({ cause }) => cause !== null) ?? used[0] ?? present(all[0], 'a cluster')
+  if (all.length === 1 || best.isIdle || best.text === '') return best
+
+  const servers = clusters[all.indexOf(best)]?.bootstrapServers
+  return { ...best, text: best.text.replace(/$/m, () => ` (cluster ${servers})`) }
+}
