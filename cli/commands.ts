@@ -10,6 +10,7 @@ export const COMMANDS: Readonly<Record<string, Readonly<Record<string, Load>>>> 
     status: async () => (await import('./commands/status.ts')).statusCommand(),
     stop: async () => (await import('./commands/stop.ts')).stopCommand(),
     compose: async () => (await import('./commands/compose.ts')).composeCommand(),
+    containers: async () => (await import('./commands/containers.ts')).containersCommand(),
     server: async () => (await import('./commands/server.ts')).serverCommand(),
     storage: async () => (await import('./commands/storage.ts')).storageCommand(),
     connect: async () => (await import('./commands/connect.ts')).connectCommand(),

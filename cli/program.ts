@@ -12,7 +12,7 @@ import { checkOutputFlags } from './output-option.ts'
 const FAILED = 1
 const USAGE = 2
 
-const RUNS_COMMAND = ['start', 'compose', 'chaos', 'init']
+const RUNS_COMMAND = ['start', 'compose', 'containers', 'chaos', 'init']
 
 const MANUAL = `
 Run "kafkette docs" for the manual, or "kafkette docs tutorial" to get started.`

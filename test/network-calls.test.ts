@@ -6,7 +6,7 @@ import { listFiles } from './support/repository-files.ts'
 
 /** The bundled connectors are left out, because a test may mock their external systems. */
 const RUNS_IN_TESTS =
-  /^(src|platform|fixture|containers(?!\/programs)|dashboard(?!\/app)|scenarios\/chaos|connect(?!\/bundled|\/built-in))\//
+  /^(src|platform|fixture|containers(?!\/programs|\/docker)|dashboard(?!\/app)|scenarios\/chaos|connect(?!\/bundled|\/built-in))\//
 
 const NETWORK_CALLS = [
   // A method named `fetch` is declared at the start of a line.

@@ -1,5 +1,6 @@
 import { Command } from 'commander'
 import { hasVariablesOf } from '../../containers/images/identify.ts'
+import { CONNECT_READY_LINE } from '../../containers/images/ready-lines.ts'
 import { startDistributed, type DistributedPhase } from '../../connect/index.ts'
 import { HttpInterWorkerClient, RestServer } from '../../connect/rest/index.ts'
 import { bundle } from '../../connect/bundled/index.ts'
@@ -22,8 +23,6 @@ const STARTUP_FAILED = 2
 
 const USAGE_TEXT = `usage: kafkette connect-distributed worker.properties
 Without a file, set the CONNECT_* variables of Confluent's image, or those of Debezium's.`
-/** The log message of Kafka's worker that test harnesses wait for. */
-const KAFKA_READY_LINE = 'Kafka Connect started'
 
 export function connectDistributedCommand(): Command {
   const command = new Command('connect-distributed')
@@ -83,7 +82,7 @@ async function run(
         worker,
         metricSource: worker.herder,
         readyText: `REST API at ${worker.url}  `,
-        readyLines: [KAFKA_READY_LINE],
+        readyLines: [CONNECT_READY_LINE],
       }
     },
   })

@@ -107,6 +107,10 @@ export function readyInfo(plan: Plan, running: RunningProject | null): Record<st
   return { ...addressesOf(plan), services, skipped, initScripts }
 }
 
+export function printServiceLine(service: string, line: string): void {
+  process.stderr.write(`${colors.dim(`${service} |`)} ${line}\n`)
+}
+
 function addressesOfServer({ network }: Plan, server: Server): string[] {
   return (network.endpoints.get(server) ?? []).map(
     ({ name, host, port }) => `${name}://${host}:${port}`,

@@ -11,7 +11,7 @@ import type { LogFlags } from '../log-flags.ts'
 import { printWarning } from '../print-problem.ts'
 import type { ServeFlags, Service } from '../start/serve.ts'
 import { announceControl, planControl, type ControlFlags } from './control-output.ts'
-import { describeAddresses, describePlan, readyInfo } from './plan-output.ts'
+import { describeAddresses, describePlan, printServiceLine, readyInfo } from './plan-output.ts'
 
 export interface ComposeFlags extends ServeFlags, LogFlags, ControlFlags {
   readonly file?: readonly string[]
@@ -35,7 +35,7 @@ const TIMEOUT_MS = 60_000
 export async function printPlan(services: readonly string[], flags: ComposeFlags): Promise<void> {
   const plan = await planOf(services, flags, temporaryDirectory())
   // This checks the flags, and adds a note to each Kafka UI.
-  planControl(plan, flags, log)
+  planControl(plan, flags, printServiceLine)
 
   process.stdout.write(
     flags.json === true
@@ -56,7 +56,7 @@ export async function startProject(
   const startedMs = performance.now()
   const scratch = temporaryDirectory()
   const plan = await planOf(services, flags, scratch)
-  const control = planControl(plan, flags, log)
+  const control = planControl(plan, flags, printServiceLine)
   process.stderr.write(`${describePlan(plan)}\n`)
   if (flags.trace !== undefined && !hasCommand && flags.controlPort === undefined) {
     printWarning('Traces need a command or --control-port; without them, no failure is reported')
@@ -69,7 +69,7 @@ export async function startProject(
     trace: flags.trace,
     programs: async () => (await import('../container-tools/index.ts')).PROGRAMS,
     signal,
-    log,
+    log: printServiceLine,
   })
   const stop = async (): Promise<void> => {
     control.close()
@@ -116,10 +116,6 @@ function recordingOf(
   if (flags.controlPort !== undefined) return 'all'
   if (hasCommand || flags.diagnosisRequests === true) return 'diagnosis'
   return hasDashboard ? 'sample' : 'none'
-}
-
-function log(service: string, line: string): void {
-  process.stderr.write(`${colors.dim(`${service} |`)} ${line}\n`)
 }
 
 function planOf(services: readonly string[], flags: ComposeFlags, scratch: string): Promise<Plan> {

@@ -13,7 +13,7 @@ import { readMapping } from '../../containers/programs/files.ts'
 import { defineProgram, ProgramExit, unsupported } from '../../containers/programs/outcome.ts'
 import {
   parseDurationMs,
-  timeOut,
+  awaitReady,
   waitForAll,
 } from '../../containers/programs/wait/wait-helpers.ts'
 
@@ -128,13 +128,20 @@ async function waitForBrokers(call: ProgramCall, flags: Flags): Promise<void> {
   }
   const countBrokers = async (admin: Admin): Promise<number> =>
     (await admin.describeCluster()).brokers.length
-  const count =
+  const count = (): Promise<number> =>
     zookeeper === undefined
-      ? await withConfiguredAdmin(call, source, countBrokers)
-      : await asSuperUser(call, findZooKeeper(call, zookeeper), countBrokers)
+      ? withConfiguredAdmin(call, source, countBrokers)
+      : asSuperUser(call, findZooKeeper(call, zookeeper), countBrokers)
 
-  if (count < expected)
-    throw await timeOut(call, `${expected} brokers; found ${count}`, timeoutOf(flags))
+  let found = 0
+  const error = await awaitReady(call, `${expected} brokers`, timeoutOf(flags), async () => {
+    found = await count().catch((cause: unknown) => {
+      if (call.serversMayStart === true && cause instanceof ProgramExit) return 0
+      throw cause
+    })
+    return found >= expected
+  })
+  if (error !== null) throw new ProgramExit(1, `${error.message}; found ${found}`)
 }
 
 function ensureTopic(call: ProgramCall, flags: Flags): Promise<void> {

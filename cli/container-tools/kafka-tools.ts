@@ -116,6 +116,7 @@ async function runKafkaTool(call: ProgramCall, given: ToolRun, outcome: Outcome)
   outcome.change = changeOf(given)
   if (
     given.tool === 'console-consumer' &&
+    call.isLive !== true &&
     !hasOption(given.args, 'max-messages', 'timeout-ms', 'help', 'version')
   ) {
     return consumeForever(call, 'kafka-console-consumer')

@@ -1,3 +1,4 @@
+import { REGISTRY_READY_LINE } from '../../containers/images/ready-lines.ts'
 import { translateRegistry } from '../../containers/images/registry.ts'
 import type { Properties } from '../../containers/images/service.ts'
 import { ConfigError } from '../../src/base/errors.ts'
@@ -29,9 +30,6 @@ import { rejectImageVariables, warnOfUnreadVariables } from '../unread-variables
 export interface RegistryFlags extends LogFlags, ReadyFlags {
   readonly json?: true
 }
-
-/** The log message of Confluent's registry that test harnesses wait for. */
-const CONFLUENT_READY_LINE = 'Server started, listening for requests...'
 
 /** Throws `ConfigError`. */
 export function createRegistry(
@@ -68,7 +66,7 @@ export async function runRegistry(file: string | null, flags: RegistryFlags): Pr
     process.stdout.write(
       json
         ? `${JSON.stringify({ schemaRegistryUrl: urls[0], urls, pid: process.pid })}\n`
-        : `${colors.green('ready')}  schema registry at ${urls.join(', ')}  ${colors.dim('Press Ctrl-C to stop.')}\n${CONFLUENT_READY_LINE}\n`,
+        : `${colors.green('ready')}  schema registry at ${urls.join(', ')}  ${colors.dim('Press Ctrl-C to stop.')}\n${REGISTRY_READY_LINE}\n`,
     )
     await stop.requested
   } finally {

@@ -1,3 +1,4 @@
+import { nodeReadyLines } from '../../containers/images/ready-lines.ts'
 import { ConfigError, KafketteError, messageOf } from '../../src/base/errors.ts'
 import type { ControlServer } from '../../fixture/index.ts'
 import type { HttpOptions } from '../../src/base/http-options.ts'
@@ -66,7 +67,8 @@ export async function runServer(options: RunServerOptions): Promise<number> {
     const startMs = performance.now() - startedMs
     process.stdout.write(readyText(server, metrics, options.isJson, startMs))
     for (const url of extras.registry?.urls ?? []) say(options, `  schema registry at ${url}`)
-    for (const line of kafkaReadyLines(server, settings)) say(options, line)
+    for (const line of nodeReadyLines(server.nodeId, server.plan.roles.isBroker, settings.origin))
+      say(options, line)
     keepHeapSmall('broker')
   }
   const reason = await Promise.race([stop.requested, death])
@@ -115,18 +117,6 @@ async function startExtras(
     await server.stop()
     return process.exit(FAILED)
   }
-}
-
-/** The log messages of Kafka and Redpanda that Testcontainers and similar tools wait for. */
-function kafkaReadyLines({ nodeId, plan }: ServerNode, { origin }: ServerSettings): string[] {
-  return [
-    ...(plan.roles.isBroker
-      ? [`[BrokerLifecycleManager id=${nodeId}] Transitioning from RECOVERY to RUNNING`]
-      : []),
-    `[KafkaRaftServer nodeId=${nodeId}] Kafka Server started`,
-    ...(origin === 'zookeeper' ? [`[KafkaServer id=${nodeId}] started`] : []),
-    ...(origin === 'redpanda' ? ['Successfully started Redpanda!'] : []),
-  ]
 }
 
 async function startServer(

@@ -139,10 +139,11 @@ async function runUntilShutdown(
 /** The command owns standard output and the exit code, unless a report follows it. */
 async function runCommand(
   command: readonly string[],
-  { env, secretEnv, diagnose, afterCommand }: Service,
+  service: Service,
   stop: StopRequest,
   isJson: boolean,
 ): Promise<void> {
+  const { env, secretEnv, afterCommand } = service
   const { startApplication } = await import('../commands/start-application.ts')
   const variables = { ...env, ...secretEnv }
   const output = isJson ? 'stderr' : 'stdout'
@@ -151,7 +152,7 @@ async function runCommand(
   const isInterrupted = stop.signal.aborted
   // A command that reads the terminal in raw mode is the only process that sees Ctrl-C.
   if (exitCode !== 0 && exitCode !== INTERRUPTED && !isInterrupted) {
-    await printDiagnosis(diagnose, command)
+    await printDiagnosis(service.diagnose, command)
   }
 
   process.exitCode = (await afterCommand?.({ exitCode, isInterrupted })) ?? exitCode

@@ -94,6 +94,7 @@ function resolveService(
   ])
   return {
     name,
+    containerName: definition.container_name,
     image: stage?.image ?? definition.image ?? null,
     isBuilt: stage !== null,
     environment: Object.fromEntries([...(stage?.environment ?? []), ...environment]),

@@ -112,7 +112,7 @@ function commandsOf(
   ]
 }
 
-function defaultEntrypoint(image: string | null, [first]: readonly string[]): string[] {
+export function defaultEntrypoint(image: string | null, [first]: readonly string[]): string[] {
   const program = ENTRYPOINTS.find(([pattern]) => pattern.test(image ?? ''))?.[1]
   if (program === undefined || first === undefined) return []
 

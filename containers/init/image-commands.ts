@@ -4,14 +4,22 @@ import type { ContainerSpec } from '../model/container-spec.ts'
 import { UnsupportedCall } from '../model/program.ts'
 import { aliases, SUCCESS, type Call, type Output, type ShellCommands } from '../shell/command.ts'
 
-const ENSURE_SCRIPT = '/etc/confluent/docker/ensure'
-const LAUNCHERS = `/etc/confluent/docker/launch /etc/kafka/docker/run /etc/kafka/docker/launch /run.sh
-  /opt/bitnami/scripts/kafka/run.sh /opt/bitnami/scripts/schema-registry/run.sh start-kafka redpanda
-  kafka-server-start connect-distributed schema-registry-start`
+/** Projects and test libraries append `kafka-storage format` to these scripts of Confluent's images. */
+const SETUP_SCRIPTS = ['/etc/confluent/docker/configure', '/etc/confluent/docker/ensure']
+/** These start the server of the image. */
+const IMAGE_LAUNCHERS = `/etc/confluent/docker/launch /etc/kafka/docker/run /etc/kafka/docker/launch
+  /run.sh /opt/bitnami/scripts/kafka/run.sh /opt/bitnami/scripts/schema-registry/run.sh start-kafka`
+/** These name their server, and may have its settings as arguments. */
+const SERVER_LAUNCHERS = [
+  'kafka-server-start',
+  'connect-distributed',
+  'schema-registry-start',
+  'zookeeper-server-start',
+]
 const ENTRYPOINTS = `/entrypoint.sh /docker-entrypoint.sh /__cacert_entrypoint.sh
   /opt/bitnami/scripts/kafka/entrypoint.sh`
 /** The plan has already translated the settings. */
-const CONFIGURATION_STEPS = `/etc/confluent/docker/configure /etc/kafka/docker/configure
+const CONFIGURATION_STEPS = `/etc/kafka/docker/configure
   /etc/confluent/docker/bash-config /etc/kafka/docker/bash-config /etc/kafka/docker/configureDefaults
   /opt/bitnami/scripts/kafka-env.sh /opt/bitnami/scripts/kafka/setup.sh kafka-server-stop`
 /** A program that they would have installed is reported when it is called. */
@@ -24,18 +32,42 @@ const TOOL_DIRECTORIES: Readonly<Record<string, string>> = {
   confluent: '/usr/bin',
 }
 
-export const SERVER_COMMANDS: ShellCommands = {
-  ...aliases(CONFIGURATION_STEPS, () => SUCCESS),
-  ...aliases(`${LAUNCHERS} zookeeper-server-start`, launch),
-  ...aliases(ENTRYPOINTS, (call) =>
-    /^(start|)$/.test(call.args[0] ?? '') ? launch(call) : call.shell.spawn(call.args, call),
-  ),
-  [ENSURE_SCRIPT]: ensure,
-  '/etc/confluent/docker/run': async (call) => {
-    await ensure(call)
-    return launch(call)
-  },
+/** `words` are the launcher and its arguments, or empty for the image's own server. */
+export type Launch = (call: Call, words: readonly string[]) => void
+
+/** The commands with which an image starts its server. They block, as the server does. */
+export function serverCommands(start: Launch): ShellCommands {
+  const launch = (call: Call, words: readonly string[] = []): Output => {
+    start(call, words)
+    return call.args.includes('-daemon') ? SUCCESS : call.shell.idle()
+  }
+
+  return {
+    ...aliases(CONFIGURATION_STEPS, () => SUCCESS),
+    ...aliases(IMAGE_LAUNCHERS, (call) => launch(call)),
+    ...Object.fromEntries([
+      ...SERVER_LAUNCHERS.map((name) => [name, (call: Call) => launch(call, [name, ...call.args])]),
+      ...SETUP_SCRIPTS.map((path) => [path, (call: Call) => runImageScript(path, call)]),
+    ]),
+    ...aliases(ENTRYPOINTS, (call) =>
+      /^(start|)$/.test(call.args[0] ?? '') ? launch(call) : call.shell.spawn(call.args, call),
+    ),
+    '/etc/confluent/docker/run': async (call) => {
+      for (const path of SETUP_SCRIPTS) await runImageScript(path, call)
+      return launch(call)
+    },
+    redpanda: (call) => {
+      const [action = 'start'] = call.args
+      if (/^(start$|-)/.test(action)) return launch(call, ['redpanda', ...call.args])
+
+      call.shell.options.warn(`rpk redpanda ${action} does not affect the server's settings`)
+      return SUCCESS
+    },
+  }
 }
+
+/** For a server that starts when it is needed, with the settings of the plan. */
+export const SERVER_COMMANDS: ShellCommands = serverCommands(() => undefined)
 
 export const IMAGE_COMMANDS: ShellCommands = {
   ...aliases(INSTALLERS, () => SUCCESS),
@@ -72,21 +104,10 @@ export function toolPaths({ image }: ContainerSpec, name: string): string[] {
   return name.startsWith('kafka-') ? [`${name}.sh`, `${directory}/${name}.sh`] : []
 }
 
-/** The server starts when it is needed, with the settings of the plan. */
-export function launch({ args, shell }: Call): Output {
-  return args.includes('-daemon') ? SUCCESS : shell.idle()
-}
-
-/** Projects append `kafka-storage format` to this script of Confluent's images. */
-function ensure(call: Call): Promise<Output> {
-  const text = call.shell.readScript(ENSURE_SCRIPT)
-  return call.shell.interpret({
-    ...call,
-    text,
-    file: ENSURE_SCRIPT,
-    name: ENSURE_SCRIPT,
-    flags: [],
-  })
+/** Only the lines that a script has added to the file exist. */
+function runImageScript(path: string, call: Call): Promise<Output> {
+  const text = call.shell.readScript(path)
+  return call.shell.interpret({ ...call, text, file: path, name: path, flags: [] })
 }
 
 function assumeDatabase({ shell }: Call): Output {

@@ -1,13 +1,8 @@
-// Connects the programs that a script calls to its files, its report and the project's servers.
+// Connects the programs that a script calls to its files, its report and the servers that it reaches.
 import { createHash } from 'node:crypto'
 import { posix } from 'node:path'
-import { present } from '../../src/base/assert.ts'
 import type { ScramUser } from '../images/index.ts'
-import type { Server } from '../servers/servers.ts'
-import { ConnectorRequests } from './connector-request.ts'
-import type { InitScript } from './find-scripts.ts'
-import { launch } from './image-commands.ts'
-import { runStorage, zookeeperUsers } from './initial-users.ts'
+import type { ContainerSpec } from '../model/container-spec.ts'
 import {
   UnsupportedCall,
   type Address,
@@ -15,22 +10,53 @@ import {
   type Program,
   type ProgramCall,
   type ProgramResult,
-  type SuperUser,
 } from '../model/program.ts'
-import type { Schedule } from './schedule.ts'
-import { locate, type ScriptReport } from './script-report.ts'
-import { joinOutputs, SUCCESS, type Call, type Output } from '../shell/command.ts'
+import {
+  joinOutputs,
+  SUCCESS,
+  type Call,
+  type Output,
+  type ShellCommand,
+  type ShellCommands,
+} from '../shell/command.ts'
 import { MAX_OUTPUT_BYTES } from '../shell/shell.ts'
-import { findTarget, isWrongLocalhost } from './targets.ts'
+import { toolPaths } from './image-commands.ts'
+import { runStorage, zookeeperUsers } from './initial-users.ts'
+import { locate, type ScriptReport } from './script-report.ts'
 
 const PRODUCER = /^kafka-\S*producer|^rpk .*\bproduce\b|^k(afka)?cat .*-P\b/
 
+export interface Lookup {
+  readonly warn: (text: string) => void
+  /** Abandons the program's call, and repeats it after `prepare`. */
+  readonly repeatAfter: (prepare: () => Promise<void>) => void
+}
+
+/** The SCRAM users with which a cluster is formatted. */
+export interface InitialUsers {
+  readonly users: ScramUser[]
+  readonly hasStarted: boolean
+}
+
+/** The servers, as one container sees them. */
+export interface ServerAccess {
+  /** Whether something else than `resolve` starts the servers. */
+  readonly mayStartLater: boolean
+  resolve(address: Address, lookup: Lookup): Destination
+  /** Whether the address reaches a server only because all containers share this machine's network. */
+  isWrongLocalhost(address: Address): boolean
+  /** Those of a ZooKeeper's cluster or, without an address, of the container's own. Null if there is none. */
+  initialUsers(zookeeper: Address | null): InitialUsers | null
+  /** Resolves when every running broker has the latest metadata. */
+  awaitMetadata(): Promise<unknown>
+}
+
 export interface CallingScript {
-  readonly script: InitScript
-  readonly schedule: Schedule
+  readonly service: ContainerSpec
+  readonly servers: ServerAccess
   readonly report: ScriptReport
-  readonly stoppedDependency: string | undefined
-  startServer(server: Server): Promise<void>
+  /** An earlier service whose topics may be missing. */
+  readonly stoppedDependency?: string | undefined
 }
 
 export class ProgramCalls {
@@ -39,19 +65,36 @@ export class ProgramCalls {
   /** The last address at which no server listens, unless a later call succeeded. */
   closedAddress: string | null = null
   readonly #run: CallingScript
-  readonly #superUsers = new Map<Server, SuperUser>()
 
   constructor(run: CallingScript) {
     this.#run = run
   }
 
+  /** The shell's commands for these programs, under each of their names in the image. */
+  commandsFor(programs: Readonly<Record<string, Program>>): ShellCommands {
+    const clients = Object.entries(programs).flatMap(([name, program]) => {
+      const command: ShellCommand = (call) => this.#call(name, program, call)
+      return [name, ...toolPaths(this.#run.service, name)].map((each) => [each, command] as const)
+    })
+
+    return {
+      ...Object.fromEntries(clients),
+      'kafka-storage': ({ args }) =>
+        runStorage(args, (users) => this.#addUsers(this.#run.servers.initialUsers(null), users)),
+    }
+  }
+
   /** Throws `UnsupportedCall`. */
-  async call(name: string, program: Program, call: Call): Promise<Output> {
-    const { report, stoppedDependency } = this.#run
+  async #call(name: string, program: Program, call: Call): Promise<Output> {
+    const { report, servers, stoppedDependency } = this.#run
     const { args, shell } = call
     const { at } = shell
-    const prepared = this.#prepareServer(name, call)
-    if (prepared !== null) return prepared
+    if (name === 'rpk' && args[0] === 'redpanda' && args[1] !== 'admin')
+      return shell.spawn(args, call)
+
+    const added = name === 'kafka-configs' ? zookeeperUsers(args) : null
+    const initial = added && servers.initialUsers(added.address)
+    if (added !== null && initial?.hasStarted === false) return this.#addUsers(initial, added.users)
 
     const unfinished = stoppedDependency ?? shell.skippedProgram
     if (unfinished !== null && PRODUCER.test([name, ...args].join(' '))) {
@@ -66,7 +109,7 @@ export class ProgramCalls {
     if (change === undefined || shell.signal.aborted) return output
 
     // Scripts rely on the seconds that the next tool's JVM takes to start.
-    await this.#run.schedule.options.awaitMetadata()
+    await servers.awaitMetadata()
 
     const words = [name, ...args, createHash('sha256').update(call.stdin).digest('hex')]
     if (output.exitCode === 0 && failure === undefined) report.succeed(words, change)
@@ -78,65 +121,31 @@ export class ProgramCalls {
     return output
   }
 
-  /** `kafka-storage`. */
-  storage({ args }: Call): Output {
-    const { clusters } = this.#run.schedule.plan
-    const own = this.#run.script.service
-    const nodes = clusters.flatMap((cluster) => cluster.nodes)
-    // Another service may format a volume that it shares with the broker.
-    const node =
-      nodes.find(({ service }) => service === own) ??
-      nodes.find(({ service }) => service.dependencies.has(own.name) || clusters.length === 1)
-    return runStorage(args, (users) => this.#addUsers(node, users))
-  }
-
-  /** Handles the calls that need no running server. Returns null for the others. */
-  #prepareServer(name: string, call: Call): Output | null {
-    const { schedule, script } = this.#run
-    const { plan } = schedule
-    const [action] = call.args
-    if (name === 'rpk' && action === 'redpanda' && call.args[1] !== 'admin') {
-      return call.args[1] === 'start' ? launch(call) : SUCCESS
-    }
-
-    const found = name === 'kafka-configs' ? zookeeperUsers(call.args) : null
-    if (found === null) return null
-    const target = findTarget(plan, script.service, found.address)
-    const isEarly = target.kind === 'zookeeper' && !schedule.started.has(target.server)
-    return isEarly ? this.#addUsers(target.server, found.users) : null
-  }
-
-  #addUsers(node: Server | undefined, users: readonly ScramUser[]): Output {
-    const { schedule, report } = this.#run
-    const cluster = node && schedule.clusterOf(node)
+  #addUsers(initial: InitialUsers | null, users: readonly ScramUser[]): Output {
     for (const user of users) {
       const index =
-        cluster?.users.findIndex(
+        initial?.users.findIndex(
           ({ name, mechanism }) => name === user.name && mechanism === user.mechanism,
         ) ?? -1
-      if (
-        node === undefined ||
-        cluster === undefined ||
-        (index < 0 && schedule.started.has(node))
-      ) {
+      if (initial === null || (index < 0 && initial.hasStarted)) {
         throw new UnsupportedCall('kafka-storage can add users only before its cluster starts')
       }
 
-      cluster.users[index < 0 ? cluster.users.length : index] = user
-      report.succeed([user.mechanism, user.name], 'users')
+      initial.users[index < 0 ? initial.users.length : index] = user
+      this.#run.report.succeed([user.mechanism, user.name], 'users')
     }
     return SUCCESS
   }
 
-  /** A call that needs a server that is not running is abandoned, and repeated after its start. */
+  /** A call that needs a server that is not running may be abandoned, and repeated after its start. */
   async #callWithServers(program: Program, call: Call): Promise<Output & ProgramResult> {
-    const { schedule, script } = this.#run
+    const { servers } = this.#run
+    const { warn } = call.shell.options
     const abandoned = new AbortController()
-    const needed: Server[] = []
-    const need = (server: Server): Destination => {
-      needed.push(server)
+    const preparations: (() => Promise<void>)[] = []
+    const repeatAfter: Lookup['repeatAfter'] = (prepare) => {
+      preparations.push(prepare)
       abandoned.abort()
-      return { kind: 'closed' }
     }
 
     const outputs: Partial<Output>[] = []
@@ -145,62 +154,27 @@ export class ProgramCalls {
     const result = await program({
       ...this.#shellAccess(call, outputs, signal),
       resolve: (address) => {
+        const name = `${address.host}:${address.port}`
         // The later addresses of a call are the ones that the brokers advertise.
-        if (isFirstAddress && isWrongLocalhost(schedule.plan, script.service, address)) {
-          call.shell.options.warn(
-            `in Docker, ${address.host}:${address.port} would not reach another container`,
-          )
-        }
+        if (isFirstAddress && servers.isWrongLocalhost(address))
+          warn(`in Docker, ${name} would not reach another container`)
         isFirstAddress = false
-        return this.#resolve(address, call, need)
+
+        const destination = servers.resolve(address, { warn, repeatAfter })
+        if (destination.kind === 'closed') this.closedAddress = name
+        return destination
       },
     }).catch((error: unknown) => {
       if (!abandoned.signal.aborted) throw error
       return SUCCESS
     })
 
-    const [server] = needed
-    if (server === undefined) return { ...result, ...joinOutputs(outputs, result.exitCode) }
+    const [prepare] = preparations
+    if (prepare === undefined) return { ...result, ...joinOutputs(outputs, result.exitCode) }
 
-    if (!schedule.started.has(server)) await this.#run.startServer(server)
-    else
-      this.#superUsers.set(
-        server,
-        await schedule.options.superUser(present(schedule.clusterOf(server), 'a cluster')),
-      )
+    await prepare()
+    this.closedAddress = null
     return this.#callWithServers(program, call)
-  }
-
-  #resolve(address: Address, { shell }: Call, need: (server: Server) => Destination): Destination {
-    const { schedule, script } = this.#run
-    const target = findTarget(schedule.plan, script.service, address)
-    if (target.kind === 'closed') this.closedAddress = `${address.host}:${address.port}`
-    if (!('server' in target)) return target
-
-    const { server } = target
-    if (target.kind === 'listener') {
-      if (!schedule.started.has(server)) return need(server)
-      if (server.kind !== 'connect') return { kind: server.kind, address: target.address }
-
-      const requests = new ConnectorRequests(schedule.plan, server, shell.options.warn)
-      return {
-        kind: 'connect',
-        address: target.address,
-        translate: (method, body) => requests.translate(method, body),
-      }
-    }
-
-    // A script that only waits for ZooKeeper must not start the brokers.
-    const superUser = this.#superUsers.get(server)
-    return {
-      kind: target.kind,
-      setSuperUsers: (names) =>
-        schedule.options.setSuperUsers(present(schedule.clusterOf(server), 'a cluster'), names),
-      get superUser(): SuperUser {
-        if (superUser === undefined) need(server)
-        return present(superUser, 'a running cluster')
-      },
-    }
   }
 
   #shellAccess(
@@ -213,7 +187,8 @@ export class ProgramCalls {
     const write = (output: Partial<Output>): void => {
       outputBytes += (output.stdout?.length ?? 0) + (output.stderr?.length ?? 0)
       if (outputBytes > MAX_OUTPUT_BYTES) shell.stop('a program printed over 32 MiB')
-      else outputs.push(output)
+      else if (call.write === undefined) outputs.push(output)
+      else call.write(output)
     }
 
     return {
@@ -221,7 +196,9 @@ export class ProgramCalls {
       env,
       stdin,
       signal,
-      image: this.#run.script.service.image,
+      image: this.#run.service.image,
+      serversMayStart: this.#run.servers.mayStartLater,
+      isLive: call.write !== undefined,
       stdout: (stdout) => write({ stdout }),
       stderr: (stderr) => write({ stderr }),
       readFile: (path) => {

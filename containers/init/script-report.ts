@@ -115,11 +115,7 @@ export class ScriptReport {
       ...[...texts].slice(0, MAX_LINES),
       ...omitted,
       ...(this.ending ? [this.ending.text] : []),
-    ].map((text) =>
-      redactText(text)
-        .replaceAll(/\p{Cc}/gu, ' ')
-        .slice(0, MAX_LINE_LENGTH),
-    )
+    ].map(printable)
   }
 
   summary(text: string): string {
@@ -162,4 +158,11 @@ function commandsMatching(text: string, pattern: RegExp): string[] {
 
 export function locate({ file, line }: Location, text: string): string {
   return `${file}, line ${line}: ${text}`
+}
+
+/** One short line without secrets, for text that quotes a script. */
+export function printable(text: string): string {
+  return redactText(text)
+    .replaceAll(/\p{Cc}/gu, ' ')
+    .slice(0, MAX_LINE_LENGTH)
 }

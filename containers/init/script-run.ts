@@ -4,14 +4,14 @@ import { ConfigError } from '../../src/base/errors.ts'
 import type { Server } from '../servers/servers.ts'
 import { hasCompleted, recordCompletion } from './completed-scripts.ts'
 import type { InitCommand, InitScript } from './find-scripts.ts'
-import { IMAGE_COMMANDS, lookupCommands, SERVER_COMMANDS, toolPaths } from './image-commands.ts'
-import { ProgramCalls, type CallingScript } from './program-calls.ts'
+import { IMAGE_COMMANDS, lookupCommands, SERVER_COMMANDS } from './image-commands.ts'
+import { ProgramCalls } from './program-calls.ts'
 import type { Program } from '../model/program.ts'
 import { reachableText } from './reachable-text.ts'
 import type { Schedule, ScriptStatus } from './schedule.ts'
 import { changesSecurity, locate, ScriptReport } from './script-report.ts'
+import { ScriptServers } from './script-servers.ts'
 import { setsUpKafka } from './setup-commands.ts'
-import type { ShellCommand } from '../shell/command.ts'
 import { Shell, type Outcome } from '../shell/shell.ts'
 
 const MAX_RESTARTS = 3
@@ -29,13 +29,11 @@ const PROGRAM_LOOKUP = /\bcommand -v|(?<![\w-])(which|type|hash) /
 const PROGRAM_PATH = /\/s?bin(\/|$)/
 const ALL_ARGUMENTS = /\$[@*]/
 
-export class ScriptRun implements CallingScript {
+export class ScriptRun {
   readonly script: InitScript
   readonly schedule: Schedule
   readonly report = new ScriptReport()
-  /** An earlier service whose topics may be missing. */
-  readonly stoppedDependency: string | undefined
-  readonly #calls: ProgramCalls = new ProgramCalls(this)
+  readonly #calls: ProgramCalls
   readonly #shell: Shell
   #deadlineMs: number
   #waited = { realMs: 0, simulatedMs: 0, sleeps: 0, changeCount: 0 }
@@ -46,15 +44,14 @@ export class ScriptRun implements CallingScript {
     const { service } = script
     this.script = script
     this.schedule = schedule
-    this.stoppedDependency = schedule
-      .scriptsBefore([service], script)
-      .find((each) => schedule.statuses.get(each.service) === 'stopped')?.service.name
     this.#deadlineMs = performance.now() + schedule.options.timeoutMs
 
-    const clients = Object.entries(programs).flatMap(([name, program]) => {
-      const command: ShellCommand = (call) => this.#calls.call(name, program, call)
-      return [name, ...toolPaths(service, name)].map((each) => [each, command] as const)
-    })
+    const stoppedDependency = schedule
+      .scriptsBefore([service], script)
+      .find((each) => schedule.statuses.get(each.service) === 'stopped')?.service.name
+    const servers = new ScriptServers(service, schedule, (server) => this.#startServer(server))
+    this.#calls = new ProgramCalls({ service, servers, stoppedDependency, report: this.report })
+
     const isServer = !schedule.plan.skipped.some(
       (each) => each.service === service && each.kind === 'other',
     )
@@ -65,8 +62,7 @@ export class ScriptRun implements CallingScript {
         ...IMAGE_COMMANDS,
         ...lookupCommands(schedule.plan.project.services),
         ...(isServer && SERVER_COMMANDS),
-        ...Object.fromEntries(clients),
-        'kafka-storage': (call) => this.#calls.storage(call),
+        ...this.#calls.commandsFor(programs),
       },
       sleep: (delayMs) => this.#sleep(delayMs),
       warn: (text) => this.report.warn(locate(this.#shell.at, text)),
@@ -108,7 +104,7 @@ export class ScriptRun implements CallingScript {
     return report.hasSkippedProgram ? 'stopped' : status
   }
 
-  startServer(server: Server): Promise<void> {
+  #startServer(server: Server): Promise<void> {
     this.#serverStart = this.#withoutDeadline(() => this.schedule.startFor(this.script, server))
     return this.#serverStart
   }

@@ -1,4 +1,4 @@
-import type { ContainerFiles } from './container-files.ts'
+import { ContainerFiles } from './container-files.ts'
 import type { PortRange } from './ports.ts'
 
 /** Null stands for the default of the base image. */
@@ -10,6 +10,8 @@ export interface Startup {
 /** One container, whether a Compose file, a request to the Docker API or a KafkaContainer defines it. */
 export interface ContainerSpec {
   readonly name: string
+  /** The `container_name` of a Compose service. */
+  readonly containerName?: string | undefined
   /** For a service that is built, the image that its Dockerfile starts from. */
   readonly image: string | null
   readonly isBuilt: boolean
@@ -49,4 +51,33 @@ export interface Project {
 
 export function commandLineOf({ entrypoint, command }: Startup): string[] {
   return [...(entrypoint ?? []), ...(command ?? [])]
+}
+
+/** A container that no Compose file defines. */
+export function plainSpec(
+  fields: Partial<ContainerSpec> & Pick<ContainerSpec, 'name' | 'image'>,
+): ContainerSpec {
+  const { name, entrypoint = null, command = null } = fields
+  return {
+    isBuilt: false,
+    environment: {},
+    missingEnvFiles: [],
+    entrypoint,
+    command,
+    startup: { entrypoint, command },
+    postStart: [],
+    healthCheck: [],
+    dependencies: new Map(),
+    restartsOnFailure: false,
+    isOneShot: false,
+    ports: [],
+    usesHostNetwork: false,
+    hostname: name,
+    names: [name],
+    extraHosts: {},
+    files: new ContainerFiles(new Map()),
+    replicas: 1,
+    exclusion: null,
+    ...fields,
+  }
 }

@@ -41,6 +41,10 @@ export interface ProgramCall {
   readonly image: string | null
   readonly env: Readonly<Record<string, string>>
   readonly stdin: Buffer
+  /** Whether the output reaches a reader while the program runs, so that it need not end. */
+  readonly isLive?: boolean
+  /** Whether a closed port may open later. Otherwise `resolve` has already started what it can. */
+  readonly serversMayStart?: boolean
   readonly stdout: (data: string | Buffer) => void
   readonly stderr: (text: string) => void
   /** The script's files. A relative path starts at its working directory. Errors have a `code`. */

@@ -14,7 +14,7 @@ import type { Server } from './servers.ts'
 
 const STOP_TIMEOUT_MS = 10_000
 const PASSWORD_BYTES = 24
-const PRELOAD = programUrl('routes-preload', import.meta.url).href
+const PRELOAD = programUrl('../network/routes-preload', import.meta.url).href
 /** Like a container, a server gets none of the shell's variables, except those that Node needs. */
 const INHERITED =
   /^(NODE_|KAFKETTE_(?!CONTROL_TOKEN$)|LD_|DYLD_|(PATH|HOME|TMPDIR|TE?MP|TZ|SYSTEMROOT)$)/i

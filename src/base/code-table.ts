@@ -31,6 +31,8 @@ export const ERROR_CODES = {
     NO_BROKER: ['The cluster has no broker with this ID.', 'Use one of the IDs in the message.'],
     NO_CLUSTER: ['A Kafkette matcher was applied to a value that is not a cluster.', 'Write `expect(k)`.'],
     NO_CONTROLLER: ['The broker cannot become the active controller, because it is not a voter.', 'Choose one of the initial brokers.'],
+    NOT_FOUND: ['The Docker API has no such container, exec, network or file, or Kafkette cannot run the image.', 'Check the name. For another image than those of Kafka, follow the message.'],
+    CONTAINER_STATE: ['A container is not in the state that the request needs, or its name is taken.', 'Start or resume the container, or choose another name.'],
     NO_JEST: ['The jest environment cannot find `jest-environment-node`.', 'Install jest 29 or later.'],
     NO_METHOD: ['`k.admin` has no such method or property.', 'Correct the name.'],
     NO_PORT: ['No free port was found for a listener.', 'Run fewer clusters at once, or pass explicit ports.'],

@@ -15,7 +15,7 @@ const PROGRAMS = [
   'fixture/brokers/broker-process',
   'cli/compose/server-process',
   'cli/compose/describe-process',
-  'containers/servers/routes-preload',
+  'containers/network/routes-preload',
   'fixture/test-failures/vitest-setup-file',
   'connect/main/task-thread',
   'connect/main/connector-thread',

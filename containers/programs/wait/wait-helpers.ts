@@ -1,4 +1,4 @@
-// A server is ready before a program reaches it, so a wait either succeeds at once or times out.
+// The programs with which scripts wait for a server.
 import { isIP } from 'node:net'
 import { UnsupportedCall, type Program, type ProgramCall } from '../../model/program.ts'
 import { Flags } from '../flags.ts'
@@ -7,6 +7,7 @@ import { isListening, parseAddress } from '../network.ts'
 import { defineProgram, ProgramExit, unsupported } from '../outcome.ts'
 
 const TIMED_OUT = 124
+const POLL_MS = 200
 
 export const netcat: Program = defineProgram((call) => {
   const flags = new Flags(call.args, {
@@ -46,8 +47,9 @@ export const waitForIt: Program = defineProgram(async (call) => {
     flags.positionals.at(-1) ?? `${flags.value('host') ?? ''}:${flags.value('port') ?? ''}`
   if (!/^.+:\d+$/.test(target)) throw flags.usageError('expected a host and a port')
 
-  if (!(await isReady(call, target))) {
-    const error = await timeOut(call, target, flags.durationMs('timeout') ?? 15_000)
+  const timeoutMs = flags.durationMs('timeout') ?? 15_000
+  const error = await awaitReady(call, target, timeoutMs, () => isReady(call, target))
+  if (error !== null) {
     call.stderr(`${error.message}\n`)
     if (flags.has('strict') || command.length === 0) return TIMED_OUT
   }
@@ -104,20 +106,28 @@ export async function waitForAll(
   options: Pick<Request, 'headers' | 'tls'> = {},
 ): Promise<void> {
   for (const target of targets) {
-    if (!(await isReady(call, target, options))) throw await timeOut(call, target, timeoutMs)
+    const error = await awaitReady(call, target, timeoutMs, () => isReady(call, target, options))
+    if (error !== null) throw error
   }
 }
 
-/** A timeout of 0 never expires. */
-export async function timeOut(
+/** Returns the error of a timeout, or null. A timeout of 0 never expires. */
+export async function awaitReady(
   call: ProgramCall,
   subject: string,
   timeoutMs: number,
-): Promise<ProgramExit> {
-  call.signal.throwIfAborted()
-  if (timeoutMs === 0) throw new UnsupportedCall(`the wait for ${subject} would never end`)
+  probe: () => Promise<boolean>,
+): Promise<ProgramExit | null> {
+  // An init script's servers are ready before it reaches them, so it needs only one probe.
+  const stepMs = call.serversMayStart === true ? POLL_MS : timeoutMs
 
-  await call.sleep(timeoutMs)
+  for (let waitedMs = 0; timeoutMs === 0 || waitedMs < timeoutMs; waitedMs += stepMs) {
+    if (await probe()) return null
+
+    call.signal.throwIfAborted()
+    if (stepMs === 0) throw new UnsupportedCall(`the wait for ${subject} would never end`)
+    await call.sleep(stepMs)
+  }
   return new ProgramExit(1, `Error: timeout while waiting for ${subject}`)
 }
 

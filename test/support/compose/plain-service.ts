@@ -1,5 +1,5 @@
 import { ContainerFiles, type FileSource } from '../../../containers/model/container-files.ts'
-import type { ContainerSpec } from '../../../containers/model/container-spec.ts'
+import { plainSpec, type ContainerSpec } from '../../../containers/model/container-spec.ts'
 import type { Server } from '../../../containers/servers/servers.ts'
 
 /** By container path. A string is the content of a file. */
@@ -23,31 +23,14 @@ export function plainService({
   dependsOn = [],
   ...fields
 }: ServiceFields = {}): ContainerSpec {
-  const { name = 'job', entrypoint = null, command = null } = fields
-  return {
-    name,
+  const dependencies = new Map(dependsOn.map((each) => [each, false]))
+  return plainSpec({
+    name: 'job',
     image: 'own',
-    isBuilt: false,
-    environment: {},
-    missingEnvFiles: [],
-    entrypoint,
-    command,
-    startup: { entrypoint, command },
-    postStart: [],
-    healthCheck: [],
-    dependencies: new Map(dependsOn.map((each) => [each, false])),
-    restartsOnFailure: false,
-    isOneShot: false,
-    ports: [],
-    usesHostNetwork: false,
-    hostname: name,
-    names: [name],
-    extraHosts: {},
+    dependencies,
     files: containerFiles(mounts),
-    replicas: 1,
-    exclusion: null,
     ...fields,
-  }
+  })
 }
 
 export function plainServer(fields: Partial<Server> = {}): Server {

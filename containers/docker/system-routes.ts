@@ -1,0 +1,69 @@
+// The routes that describe the engine and its images. No image is stored or pulled, and there are no volumes.
+import { availableParallelism, totalmem } from 'node:os'
+import type { FastifyInstance } from 'fastify'
+import { KafketteError } from '../../src/base/errors.ts'
+import type { Engine } from '../engine/engine.ts'
+import { mayBeKafkaImage } from '../images/identify.ts'
+import { idOfName } from './container-json.ts'
+import { parameter } from './requests.ts'
+
+export const API_VERSION = '1.47'
+/** The release of Docker that has this version of the API. Libraries compare it with their minimum. */
+const ENGINE_VERSION = '27.5.0'
+const ARCHITECTURE = process.arch === 'x64' ? 'amd64' : process.arch
+
+export function addSystemRoutes(app: FastifyInstance, engine: Engine): void {
+  const created = new Date().toISOString()
+
+  app.get('/_ping', (_, reply) => reply.type('text/plain').send('OK'))
+  app.get('/version', () => ({
+    Platform: { Name: 'Kafkette' },
+    Version: ENGINE_VERSION,
+    ApiVersion: API_VERSION,
+    MinAPIVersion: '1.24',
+    Os: 'linux',
+    Arch: ARCHITECTURE,
+  }))
+  app.get('/info', () => ({
+    Name: 'kafkette',
+    OperatingSystem: 'Kafkette',
+    OSType: 'linux',
+    Architecture: ARCHITECTURE === 'amd64' ? 'x86_64' : 'aarch64',
+    ServerVersion: ENGINE_VERSION,
+    NCPU: availableParallelism(),
+    MemTotal: totalmem(),
+    Containers: engine.containers.length,
+    IndexServerAddress: 'localhost',
+    Labels: [],
+    Runtimes: {},
+  }))
+
+  // The name of an image may contain slashes.
+  app.get('/images/*', (request, reply) => {
+    const [, name] = /^(.+)\/json$/.exec(parameter(request, '*')) ?? []
+    if (name === undefined) return reply.callNotFound()
+    if (!mayBeKafkaImage(name)) throw new KafketteError('NOT_FOUND', `No such image: ${name}`)
+
+    const id = `sha256:${idOfName(name)}`
+    return {
+      Id: id,
+      RepoTags: [name],
+      Created: created,
+      Os: 'linux',
+      Architecture: ARCHITECTURE,
+      Config: {},
+    }
+  })
+  app.post('/images/create', (request) => {
+    const name = [parameter(request, 'fromImage'), parameter(request, 'tag')]
+      .filter(Boolean)
+      .join(':')
+    if (!mayBeKafkaImage(name)) throw engine.rejectImage(name)
+    return { status: `Status: Image is up to date for ${name}` }
+  })
+
+  app.get('/images/json', () => [])
+  app.post('/images/prune', () => ({ ImagesDeleted: [], SpaceReclaimed: 0 }))
+  app.get('/volumes', () => ({ Volumes: [], Warnings: [] }))
+  app.post('/volumes/prune', () => ({ VolumesDeleted: [], SpaceReclaimed: 0 }))
+}

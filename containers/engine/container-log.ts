@@ -1,0 +1,47 @@
+// The output of a container, for readers that come at any time.
+const MAX_BYTES = 8 * 2 ** 20
+/** The heap of an entry, which matters if the lines are short. */
+const ENTRY_BYTES = 200
+const NEWLINE = 0x0a
+
+export interface LogEntry {
+  readonly stream: 'stdout' | 'stderr'
+  /** At most one line. */
+  readonly data: Buffer
+  readonly timeMs: number
+}
+
+/** Keeps the last 8 MiB. */
+export class ContainerLog {
+  readonly #entries: LogEntry[] = []
+  readonly #followers = new Set<(entry: LogEntry) => void>()
+  #bytes = 0
+
+  get entries(): readonly LogEntry[] {
+    return this.#entries
+  }
+
+  write(stream: LogEntry['stream'], output: string | Buffer): void {
+    let rest = Buffer.from(output)
+    while (rest.length > 0) {
+      const length = rest.indexOf(NEWLINE) + 1 || rest.length
+      this.#append({ stream, data: Buffer.from(rest.subarray(0, length)), timeMs: Date.now() })
+      rest = rest.subarray(length)
+    }
+  }
+
+  /** Returns a function that ends the subscription. */
+  follow(listener: (entry: LogEntry) => void): () => void {
+    this.#followers.add(listener)
+    return () => this.#followers.delete(listener)
+  }
+
+  #append(entry: LogEntry): void {
+    this.#entries.push(entry)
+    this.#bytes += entry.data.length + ENTRY_BYTES
+    while (this.#bytes > MAX_BYTES)
+      this.#bytes -= (this.#entries.shift()?.data.length ?? 0) + ENTRY_BYTES
+
+    for (const listener of this.#followers) listener(entry)
+  }
+}

@@ -1,0 +1,130 @@
+// Runs a process in a running container, with the shell and the programs of an init script.
+import { setTimeout as delay } from 'node:timers/promises'
+import {
+  IMAGE_COMMANDS,
+  lookupCommands,
+  serverCommands,
+  type Launch,
+} from '../init/image-commands.ts'
+import { ProgramCalls } from '../init/program-calls.ts'
+import { reachableText } from '../init/reachable-text.ts'
+import { changesSecurity, locate, printable, ScriptReport } from '../init/script-report.ts'
+import { UnsupportedCall } from '../model/program.ts'
+import type { Call, Output, ProcessOptions } from '../shell/command.ts'
+import { Shell, type Outcome } from '../shell/shell.ts'
+import type { Container } from './container.ts'
+import type { EngineContext } from './engine-context.ts'
+import { RunningServers } from './running-servers.ts'
+
+/** A container polls for its starter script, and a test library for the server's port. */
+const MAX_POLL_MS = 20
+const POLLING_SLEEP_MS = 100
+const SOCKET_TABLE = '/proc/net/tcp'
+
+export interface ProcessRequest extends ProcessOptions {
+  readonly words: readonly string[]
+  readonly write: NonNullable<ProcessOptions['write']>
+  /** Ends the process. So does the container's end. */
+  readonly signal?: AbortSignal
+  /** Set for the container's own command, which alone may start a server. */
+  readonly launch?: Launch
+  /** Called before each sleep, and each time that a program looks for a server. */
+  readonly onBlock?: () => void
+}
+
+export type ProcessResult =
+  | { readonly kind: 'exited'; readonly exitCode: number }
+  /** It would block until it is killed. */
+  | { readonly kind: 'idle' }
+  | { readonly kind: 'aborted' }
+  /** Kafkette cannot run all of it. */
+  | { readonly kind: 'unsupported'; readonly reason: string; readonly concernsSecurity: boolean }
+
+export async function runProcess(
+  container: Container,
+  context: EngineContext,
+  request: ProcessRequest,
+): Promise<ProcessResult> {
+  const { spec } = container
+  const { words, write, launch, onBlock } = request
+  const signal = AbortSignal.any([container.signal, ...(request.signal ? [request.signal] : [])])
+  const report = new ScriptReport()
+  const servers = new RunningServers(container, context.network, { signal, onLookup: onBlock })
+  const calls = new ProgramCalls({ service: spec, servers, report })
+  const [files, programs] = await Promise.all([container.files(), context.options.programs()])
+  await files.upload(SOCKET_TABLE, Buffer.from(socketTable(container, servers)))
+
+  let hasLaunched = false
+  const shell: Shell = new Shell({
+    service: spec,
+    isServer: true,
+    files,
+    commands: {
+      ...IMAGE_COMMANDS,
+      ...lookupCommands(context.network.neighboursOf(container).map((each) => each.spec)),
+      ...serverCommands((call, launcher) => {
+        if (launch === undefined) throw new UnsupportedCall('exec cannot start a server')
+        launch(call, launcher)
+        hasLaunched = true
+      }),
+      ...calls.commandsFor(programs),
+      hostname: (call) => hostname(container, call),
+    },
+    sleep: async (delayMs) => {
+      onBlock?.()
+      // A job runs to its end before the script continues, so it would wait for ever.
+      if (launch !== undefined && !hasLaunched && shell.jobs.isInJob)
+        shell.stop('a background job waits before the server has started; start the server first')
+
+      const realMs = delayMs <= POLLING_SLEEP_MS ? Math.min(delayMs, MAX_POLL_MS) : delayMs
+      await delay(realMs, undefined, { signal: shell.signal }).catch(() => undefined)
+    },
+    warn: (text) => {
+      const line = `warning: ${printable(locate(shell.at, text))}`
+      write({ stderr: `kafkette: ${line}\n` })
+      context.tell(container, line)
+    },
+    onStep: () => {
+      if (signal.aborted) abort()
+    },
+  })
+
+  const abort = (): void => shell.stop('it was killed')
+  signal.addEventListener('abort', abort)
+  const outcome = await shell
+    .run(words, launch === undefined ? 'exec' : 'command', request)
+    .finally(() => signal.removeEventListener('abort', abort))
+  if (signal.aborted) return { kind: 'aborted' }
+  if (outcome.kind === 'exited') write(outcome)
+
+  const reason = findGap(outcome, shell.skippedProgram)
+  if (reason === null) return outcome.kind === 'exited' ? outcome : { kind: 'idle' }
+
+  const concernsSecurity =
+    (outcome.kind === 'stopped' && outcome.concernsSecurity) ||
+    changesSecurity(reachableText({ ...spec, files: files.snapshot() }, words))
+  return { kind: 'unsupported', reason: printable(reason), concernsSecurity }
+}
+
+/** Returns null if the whole process ran. */
+function findGap(outcome: Outcome, skippedProgram: string | null): string | null {
+  if (outcome.kind === 'stopped') return locate(outcome.at, outcome.reason)
+  return skippedProgram === null ? null : `its result is unknown without ${skippedProgram}`
+}
+
+function hostname({ address, spec }: Container, { args }: Call): Output {
+  const isAddress = args.some((arg) => /^(-[iI]|--ip-address|--all-ip-addresses)$/.test(arg))
+  return { exitCode: 0, stdout: `${isAddress ? address : spec.hostname}\n` }
+}
+
+/** Test libraries read this file of Linux to see whether a published port is open in the container. */
+function socketTable({ spec }: Container, servers: RunningServers): string {
+  const open = spec.ports
+    .map(({ target: port }) => ({ host: 'localhost', port }))
+    .filter((address) => servers.destinationOf(address, () => undefined).kind !== 'closed')
+  const rows = open.map(({ port }, index) => {
+    const hex = port.toString(16).toUpperCase().padStart(4, '0')
+    return `   ${index}: 00000000:${hex} 00000000:0000 0A\n`
+  })
+  return `  sl  local_address rem_address   st\n${rows.join('')}`
+}

@@ -1,0 +1,138 @@
+// The containers of one command: those that a test creates, and those of a Compose project.
+import { KafketteError } from '../../src/base/errors.ts'
+import { removeDirectory } from '../../src/real/data-directory.ts'
+import { identifyService, isKnownImage } from '../images/identify.ts'
+import { describeUnsupportedServer } from '../images/unsupported-servers.ts'
+import { commandLineOf, type ContainerSpec } from '../model/container-spec.ts'
+import type { RunningProject } from '../servers/running-project.ts'
+import type { ContainerLog } from './container-log.ts'
+import { Container, type ContainerOptions, type Starter } from './container.ts'
+import { EngineContext } from './engine-context.ts'
+import { MainProcess } from './main-process.ts'
+import { directoryOf, logReadyLines } from './server-launch.ts'
+
+const OTHER_ROUTES =
+  'For a suite that also needs other containers, such as a database, keep Docker and replace only Kafka; ' +
+  'see "kafkette docs existing-tests"'
+
+export class Engine extends EngineContext {
+  /** The number of containers that tests have created. */
+  createdCount = 0
+  /** The containers of a Compose project, which stops them itself. */
+  readonly #adopted = new Set<Container>()
+  #isStopped = false
+
+  get containers(): Container[] {
+    return [...this.network.containers]
+  }
+
+  /** Accepts a name, an ID or a unique start of one. Throws `KafketteError` NOT_FOUND. */
+  find(reference: string): Container {
+    const { containers } = this
+    const [byId, other] = containers.filter(
+      ({ id }) => reference !== '' && id.startsWith(reference),
+    )
+    const found =
+      containers.find(({ spec }) => spec.name === reference.replace(/^\//, '')) ??
+      (other === undefined ? byId : undefined)
+    if (found === undefined) throw new KafketteError('NOT_FOUND', `No such container: ${reference}`)
+    return found
+  }
+
+  /** Fails the command, and returns the error for the client. */
+  rejectImage(given: string): KafketteError {
+    const image = given.replace(/^docker\.io\/(library\/)?/, '')
+    const [note] = describeUnsupportedServer({ image, command: [] })
+    const problem =
+      note?.text ?? 'Kafkette runs only Kafka brokers, ZooKeeper, Connect and schema registries'
+    const reason = `${problem}. ${OTHER_ROUTES}`
+
+    this.reject(image, reason)
+    return new KafketteError('NOT_FOUND', `Cannot run ${image}: ${reason}`)
+  }
+
+  /** Throws `KafketteError`. */
+  create(options: ContainerOptions): Container {
+    const { spec } = options
+    if (this.#isStopped) throw new KafketteError('STOPPED', 'The command has ended')
+    if (!isRunnable(spec)) throw this.rejectImage(spec.image ?? '')
+    if (this.containers.some((each) => each.spec.name === spec.name)) {
+      throw new KafketteError(
+        'CONTAINER_STATE',
+        `Conflict. The container name "/${spec.name}" is already in use`,
+      )
+    }
+
+    this.createdCount += 1
+    return this.#add(options, (container, signal) =>
+      new MainProcess(container, this, signal).start(),
+    )
+  }
+
+  /** Adds the Kafka services of a project that has started, under the names that Docker Compose gives them. */
+  async adopt(project: RunningProject, logOf: (service: string) => ContainerLog): Promise<void> {
+    const { name: projectName, services } = project.plan.project
+    const starter: Starter = async (container) => {
+      const stopped = container.servers.filter((server) => !project.isRunning(server))
+      for (const server of stopped) await project.restart(server)
+
+      logReadyLines(container)
+      return () => Promise.resolve()
+    }
+
+    for (const spec of services) {
+      const hasServer = project.plan.servers.some(({ service }) => service === spec)
+      if (spec.exclusion !== null || !(hasServer || isKnownImage(spec.image))) continue
+
+      const container = this.#add(
+        {
+          spec: { ...spec, name: spec.containerName ?? `${projectName}-${spec.name}-1` },
+          log: logOf(spec.name),
+          networks: [`${projectName}_default`],
+          labels: {
+            'com.docker.compose.project': projectName,
+            'com.docker.compose.service': spec.name,
+          },
+        },
+        starter,
+      )
+      container.project = project
+      this.#adopted.add(container)
+      await container.start()
+    }
+  }
+
+  /** Kills the container, and deletes its data. */
+  async remove(container: Container): Promise<void> {
+    await container.stop(0)
+    this.network.containers.delete(container)
+    removeDirectory(directoryOf(container, this))
+  }
+
+  /** Removes the containers that tests have left. Safe to call twice. */
+  async stop(): Promise<void> {
+    this.#isStopped = true
+    const own = this.containers.filter((container) => !this.#adopted.has(container))
+    await Promise.all(own.map((container) => this.remove(container)))
+  }
+
+  #add(options: ContainerOptions, starter: Starter): Container {
+    const container = new Container(options, this.network.freeAddress(), starter)
+    this.network.containers.add(container)
+    if (options.removesOnExit === true) void this.#removeOnExit(container)
+    return container
+  }
+
+  async #removeOnExit(container: Container): Promise<void> {
+    do await container.nextExit
+    while (container.isRestarting)
+    await this.remove(container)
+  }
+}
+
+/** An image that is derived from a known one needs the variables or the command of a server. */
+function isRunnable({ image, hostname, environment: env, startup }: ContainerSpec): boolean {
+  const files = { readFile: () => null, readYaml: () => null }
+  const definition = { ...files, image, hostname, env, command: commandLineOf(startup) }
+  return isKnownImage(image) || identifyService(definition) !== 'other'
+}

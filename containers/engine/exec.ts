@@ -1,0 +1,66 @@
+// `docker exec`, and the health check, which is an exec at intervals.
+import { once } from 'node:events'
+import { setTimeout as delay } from 'node:timers/promises'
+import type { ProcessRequest } from './container-shell.ts'
+import { KILLED, type Container, type HealthCheck } from './container.ts'
+import type { EngineContext } from './engine-context.ts'
+
+/** Docker's exit code for a failure of the engine, as opposed to one of the command. */
+export const CANNOT_RUN = 125
+/** Docker would wait for a whole interval, which is meant for a server that takes seconds to start. */
+const STARTING_INTERVAL_MS = 100
+
+export type ExecRequest = Omit<ProcessRequest, 'launch' | 'onBlock' | 'streamsScripts'>
+
+/** Returns the exit code. A command that may have left a restriction out also fails the engine. */
+export async function exec(
+  container: Container,
+  context: EngineContext,
+  request: ExecRequest,
+): Promise<number> {
+  const signal = AbortSignal.any([container.signal, ...(request.signal ? [request.signal] : [])])
+  const { runProcess } = await import('./container-shell.ts')
+  const result = await runProcess(container, context, request)
+
+  if (result.kind === 'exited') return result.exitCode
+  if (result.kind !== 'unsupported') {
+    if (!signal.aborted) await once(signal, 'abort')
+    return KILLED
+  }
+
+  const { image, name } = container.spec
+  request.write({ stderr: `kafkette: ${result.reason}\n` })
+  if (result.concernsSecurity)
+    context.reject(image ?? name, `${result.reason}, so ACLs or users may be missing`)
+  else context.tell(container, `warning: ${result.reason}`)
+  return CANNOT_RUN
+}
+
+/** Updates `container.health` until the container stops. */
+export async function watchHealth(
+  container: Container,
+  context: EngineContext,
+  { intervalMs, timeoutMs, startPeriodMs, retries }: HealthCheck,
+): Promise<void> {
+  const { signal } = container
+  let deadlineMs = performance.now() + startPeriodMs + intervalMs * retries
+  container.health = 'starting'
+
+  while (!signal.aborted) {
+    const isStarting: boolean = container.health === 'starting'
+    const waitMs = isStarting ? Math.min(intervalMs, STARTING_INTERVAL_MS) : intervalMs
+    await delay(waitMs, undefined, { signal }).catch(() => undefined)
+    if (signal.aborted) return
+
+    const exitCode = await exec(container, context, {
+      words: container.spec.healthCheck,
+      write: () => undefined,
+      signal: AbortSignal.timeout(timeoutMs),
+    })
+    if (exitCode === 0) {
+      container.health = 'healthy'
+      deadlineMs = performance.now() + intervalMs * retries
+    } else if (exitCode === CANNOT_RUN || performance.now() >= deadlineMs)
+      container.health = 'unhealthy'
+  }
+}

@@ -1,0 +1,214 @@
+// Runs the command of a container in the shell. Its launcher starts a server with the variables and
+// files that the script has prepared, and the container exits when the command or the server does.
+import { posix } from 'node:path'
+import { messageOf } from '../../src/base/errors.ts'
+import { findFreePort } from '../../src/real/free-port.ts'
+import { within } from '../../src/real/until.ts'
+import { identifyService } from '../images/identify.ts'
+import { defaultEntrypoint } from '../init/find-scripts.ts'
+import type { ContainerSpec } from '../model/container-spec.ts'
+import { UnsupportedCall } from '../model/program.ts'
+import { LOOPBACK, PortForwarder } from '../network/port-forwarder.ts'
+import { findRoute } from '../network/routes.ts'
+import type { FormClusters } from '../servers/servers.ts'
+import type { Call } from '../shell/command.ts'
+import type { Container } from './container.ts'
+import type { EngineContext } from './engine-context.ts'
+import { CANNOT_RUN, watchHealth } from './exec.ts'
+import { launchServers, logReadyLines } from './server-launch.ts'
+import { ZooKeeper } from './zookeeper.ts'
+
+/** Stands for the command that an image has by default. */
+const DEFAULT_COMMAND = ['/entrypoint.sh']
+const ZOOKEEPER_PORT = '2181'
+/** The image generates or ships these files, so a script's additions to them are not the whole configuration. */
+const SERVER_PROPERTIES =
+  /^\/(etc|opt)\/.*\/(kafka|server|kafka-connect|schema-registry)\.properties$/
+
+export class MainProcess {
+  readonly #container: Container
+  readonly #context: EngineContext
+  readonly #signal: AbortSignal
+  readonly #forwarder = new PortForwarder()
+  /** Resolves when the published ports lead to a server, or never will. */
+  readonly #serving = Promise.withResolvers<void>()
+  /** Resolves when the command has launched its server, waits for something, or has ended. */
+  readonly #blocked = Promise.withResolvers<void>()
+  #hasServer = false
+
+  constructor(container: Container, context: EngineContext, signal: AbortSignal) {
+    this.#container = container
+    this.#context = context
+    this.#signal = signal
+  }
+
+  /** A `Starter`. Rejects if a published port is in use. */
+  async start(): Promise<() => Promise<void>> {
+    const container = this.#container
+    await this.#publishPorts().catch((error: unknown) => {
+      this.#forwarder.close()
+      throw error
+    })
+
+    const { health } = container.options
+    if (health !== undefined) void watchHealth(container, this.#context, health)
+    void this.#runCommand()
+      .catch((error: unknown) => this.#fail(messageOf(error)))
+      .finally(this.#blocked.resolve)
+
+    // A container that starts next then finds this one's server starting, and waits for it.
+    await this.#blocked.promise
+    return () => this.#release()
+  }
+
+  async #release(): Promise<void> {
+    const container = this.#container
+    this.#forwarder.close()
+    await container.serverStart
+    await container.project?.stop()
+
+    container.project = null
+    this.#context.network.publishRoutes()
+  }
+
+  /** A port keeps its number after a restart, because a broker has advertised it. */
+  async #publishPorts(): Promise<void> {
+    const container = this.#container
+    const ports = []
+    for (const port of container.spec.ports) {
+      const published = port.published ?? (await findFreePort())
+      const to = (): Promise<number> => this.#serverPortOf(port.target)
+      await this.#forwarder.listen({
+        service: container.spec.name,
+        host: LOOPBACK,
+        port: published,
+        to,
+      })
+      ports.push({ ...port, published })
+    }
+
+    container.spec = { ...container.spec, ports }
+    this.#forwarder.open()
+  }
+
+  async #serverPortOf(port: number): Promise<number> {
+    await this.#serving.promise
+
+    const { project, spec, address } = this.#container
+    const route = findRoute(project?.plan.network.routesOf({ service: spec }) ?? {}, {
+      host: address,
+      port,
+    })
+    if (route === null) throw new Error(`No server listens on port ${port}`)
+    return route.port
+  }
+
+  async #runCommand(): Promise<void> {
+    const container = this.#container
+    const { entrypoint, command } = container.spec.startup
+    const given = [
+      ...(entrypoint ?? defaultEntrypoint(container.spec.image, command ?? [])),
+      ...(command ?? []),
+    ]
+
+    const { runProcess } = await import('./container-shell.ts')
+    const result = await runProcess(container, this.#context, {
+      words: given.length === 0 || given.join(' ') === 'start' ? DEFAULT_COMMAND : given,
+      streamsScripts: true,
+      write: ({ stdout = '', stderr = '' }) => {
+        container.log.write('stdout', stdout)
+        container.log.write('stderr', stderr)
+      },
+      onBlock: this.#blocked.resolve,
+      launch: (call, words) => this.#onLauncher(call, words),
+    })
+
+    if (result.kind === 'unsupported') return this.#fail(result.reason)
+    // The shell has no jobs to wait for, so a script that ends in `wait` returns at once.
+    const keepsRunning = result.kind !== 'exited' || (result.exitCode === 0 && this.#hasServer)
+    if (!keepsRunning) this.#exit(result.exitCode)
+  }
+
+  /** Throws `UnsupportedCall`. */
+  #onLauncher({ env, cwd, shell }: Call, given: readonly string[]): void {
+    const { spec, address } = this.#container
+    const command = given.map((word) =>
+      /^[^=]*\.properties$/.test(word) ? posix.resolve(cwd, word) : word,
+    )
+    const files = shell.files.snapshot()
+    const launched: ContainerSpec = {
+      ...spec,
+      environment: env,
+      entrypoint: null,
+      command,
+      startup: { entrypoint: null, command },
+      isLaunch: true,
+      healthCheck: [],
+      files,
+    }
+
+    const definition = { ...launched, env, command, readFile: () => null, readYaml: () => null }
+    if (identifyService(definition) === 'zookeeper') {
+      const port = Number(env['ZOOKEEPER_CLIENT_PORT'] ?? env['ZOO_PORT_NUMBER'] ?? ZOOKEEPER_PORT)
+      const shared = {
+        host: address,
+        password: this.#context.password,
+        users: this.#container.users,
+      }
+      return this.#startZooKeeper(
+        launched,
+        this.#container.zookeeper ?? new ZooKeeper(port, shared),
+      )
+    }
+
+    if (this.#hasServer) throw new UnsupportedCall('a container can run only one server')
+    const edited = [...files.mounts.keys()].find(
+      (path) => SERVER_PROPERTIES.test(path) && !shell.files.isProvided(path),
+    )
+    if (edited !== undefined) {
+      throw new UnsupportedCall(
+        `it edits the image's ${edited}, whose content is unknown; set variables instead`,
+      )
+    }
+    this.#startServer(launched)
+  }
+
+  #startZooKeeper(launched: ContainerSpec, zookeeper: ZooKeeper): void {
+    const container = this.#container
+    container.zookeeper = zookeeper
+    container.log.write('stdout', `binding to port 0.0.0.0/0.0.0.0:${zookeeper.port}\n`)
+
+    within({ timeoutMs: Infinity, signal: this.#signal }, zookeeper.controller).then(
+      (controller) =>
+        this.#startServer({ ...launched, ports: [] }, () => [controller ?? []].flat()),
+      () => undefined,
+    )
+  }
+
+  #startServer(launched: ContainerSpec, form?: FormClusters): void {
+    const start = async (): Promise<void> => {
+      const project = await launchServers(this.#container, this.#context, launched, form)
+      this.#serving.resolve()
+      logReadyLines(this.#container)
+      void project.failure.then(() => this.#exit(1))
+    }
+
+    this.#hasServer = true
+    this.#container.serverStart = start()
+      .catch((error: unknown) => this.#fail(messageOf(error)))
+      .finally(() => (this.#container.serverStart = null))
+  }
+
+  #fail(reason: string): void {
+    if (this.#signal.aborted) return
+
+    const { log, spec } = this.#container
+    log.write('stderr', `kafkette: ${reason}\n`)
+    this.#context.reject(spec.image ?? spec.name, reason.replace(`${spec.name}: `, ''))
+    this.#exit(CANNOT_RUN)
+  }
+
+  #exit(exitCode: number): void {
+    if (!this.#signal.aborted) void this.#container.stop(0, exitCode)
+  }
+}

@@ -1,0 +1,134 @@
+// The servers that the programs of a running container reach: its own, and those of its neighbours.
+import { within } from '../../src/real/until.ts'
+import type { InitialUsers, Lookup, ServerAccess } from '../init/program-calls.ts'
+import { findTarget, listenerDestination, type Target } from '../init/targets.ts'
+import {
+  UnsupportedCall,
+  type Address,
+  type Destination,
+  type SuperUser,
+} from '../model/program.ts'
+import { isLocalHost } from '../network/local-hosts.ts'
+import type { RunningProject } from '../servers/running-project.ts'
+import type { ContainerNetwork } from './container-network.ts'
+import type { Container } from './container.ts'
+
+type ServerTarget = Extract<Target, { server: unknown }>
+
+interface Process {
+  readonly signal: AbortSignal
+  readonly onLookup: (() => void) | undefined
+}
+
+export class RunningServers implements ServerAccess {
+  readonly mayStartLater = true
+  readonly #own: Container
+  readonly #network: ContainerNetwork
+  readonly #process: Process
+
+  constructor(own: Container, network: ContainerNetwork, process: Process) {
+    this.#process = process
+    this.#own = own
+    this.#network = network
+  }
+
+  /** As in an init script, a program waits for a server that is starting. */
+  resolve(address: Address, { warn, repeatAfter }: Lookup): Destination {
+    const { signal, onLookup } = this.#process
+    const destination = this.destinationOf(address, warn)
+    const start = this.#network.find(this.#own, address.host)?.serverStart ?? null
+    onLookup?.()
+
+    if (destination.kind === 'closed' && start !== null)
+      repeatAfter(() => within({ timeoutMs: Infinity, signal }, start))
+    return destination
+  }
+
+  destinationOf(address: Address, warn: Lookup['warn']): Destination {
+    const found = this.#findServer(address)
+    if (found !== null) return serverDestination(found.project, found.target, warn)
+
+    const named = this.#network.find(this.#own, address.host)
+    if (named?.isRunning === true && named.zookeeper?.port === address.port) return EMPTY_ZOOKEEPER
+    if (named !== undefined) return { kind: 'closed' }
+
+    const plan = this.#own.project?.plan
+    const other = plan && findTarget(plan, this.#own.spec, address)
+    return other?.kind === 'skipped' ? other : { kind: 'external' }
+  }
+
+  isWrongLocalhost(address: Address): boolean {
+    const { target } = (isLocalHost(address.host) && this.#findServer(address)) || {}
+    return (
+      target?.kind === 'listener' &&
+      !this.#own.spec.usesHostNetwork &&
+      !this.#own.servers.includes(target.server)
+    )
+  }
+
+  initialUsers(zookeeper: Address | null): InitialUsers | null {
+    const owner = zookeeper === null ? this.#own : this.#network.find(this.#own, zookeeper.host)
+    if (owner === undefined || (zookeeper !== null && owner.zookeeper?.port !== zookeeper.port))
+      return null
+
+    const hasStarted = owner.project !== null || owner.zookeeper?.hasBrokers === true
+    return { users: owner.users, hasStarted }
+  }
+
+  awaitMetadata(): Promise<unknown> {
+    return Promise.all(this.#projects().map((project) => project.awaitMetadata()))
+  }
+
+  #projects(): RunningProject[] {
+    const neighbours = this.#network.neighboursOf(this.#own)
+    return [...new Set(neighbours.flatMap(({ project }) => project ?? []))]
+  }
+
+  /** Prefers a running server, because every broker of a cluster stands for its ZooKeeper. */
+  #findServer(address: Address): { project: RunningProject; target: ServerTarget } | null {
+    const isReachable = this.#network.find(this.#own, address.host) !== undefined
+    const found = this.#projects().flatMap((project) => {
+      if (!isReachable && project !== this.#own.project) return []
+
+      const target = findTarget(project.plan, this.#own.spec, address)
+      return 'server' in target ? [{ project, target }] : []
+    })
+
+    const [first] = found
+    if (first?.target.kind !== 'zookeeper') return first ?? null
+    return found.find(({ project, target }) => project.isRunning(target.server)) ?? first
+  }
+}
+
+const EMPTY_ZOOKEEPER: Destination = {
+  kind: 'zookeeper',
+  setSuperUsers: () => Promise.reject(noBroker()),
+  get superUser(): SuperUser {
+    throw noBroker()
+  },
+}
+
+function serverDestination(
+  project: RunningProject,
+  target: ServerTarget,
+  warn: Lookup['warn'],
+): Destination {
+  const { server } = target
+  if (!project.isRunning(server))
+    return target.kind === 'zookeeper' ? EMPTY_ZOOKEEPER : { kind: 'closed' }
+  if (target.kind === 'listener') return listenerDestination(project.plan, target, warn)
+
+  const superUser = project.superUserOf(server)
+  if (superUser === null) return target.kind === 'zookeeper' ? EMPTY_ZOOKEEPER : { kind: 'closed' }
+  return {
+    kind: target.kind,
+    superUser,
+    setSuperUsers: (names) => project.setSuperUsers(server, names),
+  }
+}
+
+function noBroker(): UnsupportedCall {
+  return new UnsupportedCall(
+    'ZooKeeper can only add SCRAM users until one of its brokers is running',
+  )
+}

@@ -1,0 +1,143 @@
+// Plans and starts the server that a container's command has launched.
+import { join } from 'node:path'
+import { ConfigError, ConnectionError } from '../../src/base/errors.ts'
+import { ensureDirectory } from '../../src/real/data-directory.ts'
+import { poll } from '../../src/real/until.ts'
+import { formClusters, isMember } from '../images/clusters.ts'
+import { namedBrokerImage } from '../images/identify.ts'
+import type { Service as Translation } from '../images/index.ts'
+import { CONNECT_READY_LINE, nodeReadyLines, REGISTRY_READY_LINE } from '../images/ready-lines.ts'
+import type { ContainerSpec } from '../model/container-spec.ts'
+import { hasRole, idOf } from '../servers/kafka-clusters.ts'
+import { planContainers, type Plan } from '../servers/plan.ts'
+import { RunningProject } from '../servers/running-project.ts'
+import type { FormClusters, Server } from '../servers/servers.ts'
+import type { Container } from './container.ts'
+import type { EngineContext } from './engine-context.ts'
+
+/** Kafka's default for zookeeper.connection.timeout.ms. */
+const ZOOKEEPER_TIMEOUT_MS = 18_000
+/** A node may wait for controllers that a test starts much later, and libraries have their own limits. */
+const START_TIMEOUT_MS = 3_600_000
+
+/** The data of a container's servers, and the files that they read. */
+export function directoryOf({ id }: Container, { options }: EngineContext): string {
+  return join(options.scratch, id)
+}
+
+/**
+ * Sets `container.project`, and resolves when its servers are ready. `spec` has the variables and
+ * files that the launcher saw. Throws `KafketteError`.
+ */
+export async function launchServers(
+  container: Container,
+  context: EngineContext,
+  spec: ContainerSpec,
+  form: FormClusters = (translations) => joinCluster(container, context, translations),
+): Promise<RunningProject> {
+  const { signal, log } = container
+  const plan = await planLaunch(container, context, spec, form)
+  signal.throwIfAborted()
+
+  for (const { level, text } of plan.servers.flatMap(({ notes }) => notes)) {
+    log.write('stdout', level === 'warning' ? `warning: ${text}\n` : `${text}\n`)
+    if (level === 'warning') context.tell(container, `warning: ${text}`)
+  }
+  for (const { release } of plan.servers.flatMap(({ broker }) => broker ?? [])) {
+    if (container.zookeeper?.hasBrokers !== true)
+      context.tell(container, `running as Kafka ${release.name}, because ${release.reason}`)
+  }
+  for (const cluster of plan.clusters) cluster.users.push(...container.users)
+
+  const project = new RunningProject(plan, {
+    ...context.options,
+    timeoutMs: START_TIMEOUT_MS,
+    recording: 'diagnosis',
+    password: context.password,
+    // The container has opened the published ports itself.
+    isPrivate: !spec.usesHostNetwork,
+    signal,
+    log: (_, line) => log.write('stdout', `${line}\n`),
+  })
+  container.project = project
+  context.network.publishRoutes()
+
+  await project.start()
+  context.addClusters(project.brokerClusters)
+  return project
+}
+
+export function logReadyLines({ log, servers }: Container): void {
+  for (const line of servers.flatMap(readyLinesOf)) log.write('stdout', `${line}\n`)
+}
+
+function readyLinesOf(server: Server): string[] {
+  if (server.kind === 'connect') return [CONNECT_READY_LINE]
+  if (server.kind === 'registry') return [REGISTRY_READY_LINE]
+
+  const isRedpanda = namedBrokerImage(server.service.image) === 'redpanda'
+  const origin = server.zookeeper.length > 0 ? 'zookeeper' : null
+  return nodeReadyLines(idOf(server), hasRole(server, 'broker'), isRedpanda ? 'redpanda' : origin)
+}
+
+/** A broker waits for its ZooKeeper, as Kafka does. */
+async function planLaunch(
+  container: Container,
+  context: EngineContext,
+  spec: ContainerSpec,
+  form: FormClusters,
+): Promise<Plan> {
+  const scratch = directoryOf(container, context)
+  const joining = { routesFile: context.network.routesFileOf(container), formClusters: form }
+  const project = { name: spec.name, files: ['The container'], services: [spec] }
+  const plan = (): Promise<Plan> =>
+    planContainers(project, { ...context.options, scratch, joining })
+  ensureDirectory(scratch)
+
+  const planned = await poll(
+    { timeoutMs: ZOOKEEPER_TIMEOUT_MS, everyMs: 100, signal: container.signal },
+    () =>
+      plan().catch((error: unknown) => {
+        if (error instanceof ConnectionError) return null
+        throw error
+      }),
+  )
+  return planned ?? plan()
+}
+
+/** Throws `ConnectionError` if a broker's ZooKeeper is not running. */
+function joinCluster(
+  container: Container,
+  context: EngineContext,
+  translations: readonly Translation[],
+): readonly Translation[] {
+  const [member] = translations.filter(isMember)
+  const { style, addresses = [] } = member?.membership ?? {}
+  const owners = addresses.toSorted().map((address) => ({
+    address,
+    owner: context.network.find(container, address.replace(/[:/].*/, '')),
+  }))
+  const other = owners.find(({ owner }) => owner !== container)
+  if (member === undefined || other === undefined) return formClusters(translations)
+
+  if (style === 'redpanda') {
+    throw new ConfigError(
+      `Redpanda nodes in separate containers cannot form a cluster, and ${other.address} is another node`,
+    )
+  }
+  const { owner, address } = other
+  if (owner?.isRunning !== true || owner.zookeeper === null) {
+    throw new ConnectionError(
+      `No ZooKeeper container on the broker's networks is running at ${address}`,
+    )
+  }
+  if (owner.servers.some((server) => hasRole(server, 'broker'))) {
+    throw new ConfigError(
+      `The ZooKeeper at ${address} runs beside a broker; several brokers need a ZooKeeper container`,
+    )
+  }
+
+  if (owners.length > 1)
+    context.tell(container, `warning: the cluster depends only on the ZooKeeper at ${address}`)
+  return [owner.zookeeper.join(container.id, member, address.replace(/^[^/]*/, ''))]
+}
