@@ -1,3 +1,4 @@
+import { cacheByIdentity } from '../../src/base/cache-by-identity.ts'
 import { exceedsFloat, reportLoss } from '../../src/base/data-loss.ts'
 import { ConfigDef, setting, type Config } from '../../src/base/config-def.ts'
 import type { ConfigValue } from '../../src/base/config-value.ts'
@@ -23,7 +24,7 @@ import { Struct } from '../api/data/struct.ts'
 import type { Value } from '../api/data/value.ts'
 import { DataError } from '../api/errors.ts'
 import { fieldReader, requireMap, requireStruct } from './requirements.ts'
-import { cacheBySchema, structLike } from './schema-changes.ts'
+import { structLike } from './schema-changes.ts'
 import { keyValuePlugins, type Side } from './side.ts'
 import { REPLACE_NULL } from './transform-settings.ts'
 
@@ -71,7 +72,7 @@ class Cast implements Transform {
   readonly #read: ReturnType<typeof fieldReader>
   readonly #valueTarget: Target | null
   readonly #fields: ReadonlyMap<string, Target>
-  readonly #schemaOf = cacheBySchema((schema) => this.#updateSchema(schema))
+  readonly #schemaOf = cacheByIdentity((schema: Schema) => this.#updateSchema(schema))
 
   constructor(config: Config, side: Side) {
     this.#side = side

@@ -1,3 +1,4 @@
+import { cacheByIdentity } from '../../src/base/cache-by-identity.ts'
 import { reportLoss } from '../../src/base/data-loss.ts'
 import { ConfigDef, setting, type Config } from '../../src/base/config-def.ts'
 import type { ConnectRecord, Transform } from '../api/plugin-types.ts'
@@ -9,7 +10,7 @@ import { Struct } from '../api/data/struct.ts'
 import { isMap, type Value } from '../api/data/value.ts'
 import { DataError } from '../api/errors.ts'
 import { requireMap, requireStruct } from './requirements.ts'
-import { cacheBySchema, structLike } from './schema-changes.ts'
+import { structLike } from './schema-changes.ts'
 import { keyValuePlugins, type Side } from './side.ts'
 
 const PURPOSE = 'flattening'
@@ -35,7 +36,7 @@ interface Inherited {
 class Flatten implements Transform {
   readonly #side: Side
   readonly #delimiter: string
-  readonly #schemaOf = cacheBySchema((schema) => this.#updateSchema(schema))
+  readonly #schemaOf = cacheByIdentity((schema: Schema) => this.#updateSchema(schema))
 
   constructor(config: Config, side: Side) {
     this.#side = side

@@ -1,4 +1,6 @@
+import { cacheByIdentity } from '../../src/base/cache-by-identity.ts'
 import { ConfigDef, setting, type Config, type ConfigKey } from '../../src/base/config-def.ts'
+import type { Schema } from '../api/data/schema.ts'
 import type { ConnectRecord, Header, Transform } from '../api/plugin-types.ts'
 import { keyValuePlugins, transformPlugin, type Side } from './side.ts'
 import { nonEmpty, nonNull, REPLACE_NULL } from './transform-settings.ts'
@@ -9,7 +11,7 @@ import { schemaText } from '../api/data/java-class.ts'
 import { Struct } from '../api/data/struct.ts'
 import { DataError } from '../api/errors.ts'
 import { fieldReader, requireMap, requireStruct } from './requirements.ts'
-import { cacheBySchema, structLike } from './schema-changes.ts'
+import { structLike } from './schema-changes.ts'
 
 /** `DropHeaders`: removes all headers of the given names. */
 export const dropHeadersPlugin = transformPlugin(
@@ -107,7 +109,7 @@ class HeaderFrom implements Transform {
   readonly #headers: readonly string[]
   readonly #moves: boolean
   readonly #read: ReturnType<typeof fieldReader>
-  readonly #schemaWithout = cacheBySchema((schema) =>
+  readonly #schemaWithout = cacheByIdentity((schema: Schema) =>
     structLike(
       schema,
       schema.fields.filter(({ name }) => !this.#fields.includes(name)),

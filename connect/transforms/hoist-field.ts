@@ -1,8 +1,10 @@
+import { cacheByIdentity } from '../../src/base/cache-by-identity.ts'
 import { ConfigDef, setting, type Config } from '../../src/base/config-def.ts'
+import type { Schema } from '../api/data/schema.ts'
 import type { ConnectRecord, Transform } from '../api/plugin-types.ts'
 import { copyFloatHint } from '../api/data/float-hints.ts'
 import { Struct } from '../api/data/struct.ts'
-import { cacheBySchema, structOf } from './schema-changes.ts'
+import { structOf } from './schema-changes.ts'
 import { keyValuePlugins, type Side } from './side.ts'
 
 /** `HoistField`: wraps the key or value in a struct or map with a single field. */
@@ -19,7 +21,9 @@ export const hoistFieldPlugins = keyValuePlugins(
 class HoistField implements Transform {
   readonly #side: Side
   readonly #field: string
-  readonly #schemaOf = cacheBySchema((schema) => structOf([{ name: this.#field, schema }]))
+  readonly #schemaOf = cacheByIdentity((schema: Schema) =>
+    structOf([{ name: this.#field, schema }]),
+  )
 
   constructor(config: Config, side: Side) {
     this.#side = side

@@ -1,3 +1,4 @@
+import { cacheByIdentity } from '../../src/base/cache-by-identity.ts'
 import { ConfigDef, setting, type Config } from '../../src/base/config-def.ts'
 import { ConfigError } from '../../src/base/errors.ts'
 import type { ConnectRecord, SinkRecord, Transform } from '../api/plugin-types.ts'
@@ -9,7 +10,7 @@ import { Struct } from '../api/data/struct.ts'
 import type { Value } from '../api/data/value.ts'
 import { DataError } from '../api/errors.ts'
 import { fieldReader, requireMap, requireStruct } from './requirements.ts'
-import { cacheBySchema, structLike } from './schema-changes.ts'
+import { structLike } from './schema-changes.ts'
 import { keyValuePlugins, type Side } from './side.ts'
 import { REPLACE_NULL } from './transform-settings.ts'
 
@@ -53,7 +54,7 @@ class InsertField implements Transform {
   readonly #insertions: readonly Insertion[]
   readonly #staticValue: string | null
   readonly #read: ReturnType<typeof fieldReader>
-  readonly #schemaOf = cacheBySchema((schema) =>
+  readonly #schemaOf = cacheByIdentity((schema: Schema) =>
     structLike(schema, [...schema.fields, ...this.#insertions]),
   )
 

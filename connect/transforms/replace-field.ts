@@ -1,13 +1,15 @@
+import { cacheByIdentity } from '../../src/base/cache-by-identity.ts'
 import { reportLoss } from '../../src/base/data-loss.ts'
 import { ConfigDef, setting, type Config, type ConfigKey } from '../../src/base/config-def.ts'
 import { invalidValue, type ConfigValue } from '../../src/base/config-value.ts'
+import type { Schema } from '../api/data/schema.ts'
 import type { ConnectRecord, Transform } from '../api/plugin-types.ts'
 import { copyFloatHint } from '../api/data/float-hints.ts'
 import { javaText } from '../api/data/java-text.ts'
 import { Struct } from '../api/data/struct.ts'
 import type { Value } from '../api/data/value.ts'
 import { fieldReader, requireMap, requireStruct } from './requirements.ts'
-import { cacheBySchema, structLike } from './schema-changes.ts'
+import { structLike } from './schema-changes.ts'
 import { keyValuePlugins, type Side } from './side.ts'
 import { REPLACE_NULL } from './transform-settings.ts'
 
@@ -42,7 +44,7 @@ class ReplaceField implements Transform {
   readonly #include: ReadonlySet<string>
   readonly #renames: ReadonlyMap<string, string>
   readonly #read: ReturnType<typeof fieldReader>
-  readonly #schemaOf = cacheBySchema((schema) =>
+  readonly #schemaOf = cacheByIdentity((schema: Schema) =>
     structLike(
       schema,
       schema.fields

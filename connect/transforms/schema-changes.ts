@@ -1,4 +1,3 @@
-import { cacheByIdentity } from '../../src/base/cache-by-identity.ts'
 import { Schema, type Field } from '../api/data/schema.ts'
 import { DataError } from '../api/errors.ts'
 
@@ -26,9 +25,4 @@ export function structOf(
     names.add(name)
   }
   return new Schema('STRUCT', { ...options, fields })
-}
-
-/** Caches by identity, because records of the same shape share one schema object. */
-export function cacheBySchema(change: (schema: Schema) => Schema): (schema: Schema) => Schema {
-  return cacheByIdentity(change)
 }

@@ -1,10 +1,11 @@
+import { cacheByIdentity } from '../../src/base/cache-by-identity.ts'
 import { ConfigDef, setting, type Config } from '../../src/base/config-def.ts'
 import { ConfigError } from '../../src/base/errors.ts'
+import type { Schema } from '../api/data/schema.ts'
 import type { ConnectRecord, Transform } from '../api/plugin-types.ts'
 import { Struct } from '../api/data/struct.ts'
 import { DataError } from '../api/errors.ts'
 import { fieldReader } from './requirements.ts'
-import { cacheBySchema } from './schema-changes.ts'
 import { keyValuePlugins, type Side } from './side.ts'
 import { REPLACE_NULL } from './transform-settings.ts'
 
@@ -27,7 +28,7 @@ class SetSchemaMetadata implements Transform {
   readonly #read: ReturnType<typeof fieldReader>
   readonly #name: string | null
   readonly #version: number | null
-  readonly #schemaOf = cacheBySchema((schema) => {
+  readonly #schemaOf = cacheByIdentity((schema: Schema) => {
     // Kafka's transform always calls fields(), so it works only for structs.
     if (schema.type !== 'STRUCT') throw new DataError('Cannot list fields on non-struct type')
     return schema.with({

@@ -1,3 +1,4 @@
+import { cacheByIdentity } from '../../src/base/cache-by-identity.ts'
 import { reportLoss } from '../../src/base/data-loss.ts'
 import { ConfigDef, setting, type Config } from '../../src/base/config-def.ts'
 import { ConfigError, messageOf } from '../../src/base/errors.ts'
@@ -23,7 +24,7 @@ import { Struct } from '../api/data/struct.ts'
 import type { Value } from '../api/data/value.ts'
 import { ConnectError, DataError } from '../api/errors.ts'
 import { fieldReader, requireMap, requireStruct } from './requirements.ts'
-import { cacheBySchema, structLike } from './schema-changes.ts'
+import { structLike } from './schema-changes.ts'
 import { keyValuePlugins, type Side } from './side.ts'
 import { REPLACE_NULL } from './transform-settings.ts'
 
@@ -73,7 +74,7 @@ class TimestampConverter implements Transform {
   readonly #pattern: DatePattern | null
   readonly #nanosPerUnit: bigint
   readonly #read: ReturnType<typeof fieldReader>
-  readonly #schemaOf = cacheBySchema((schema) => this.#updateSchema(schema))
+  readonly #schemaOf = cacheByIdentity((schema: Schema) => this.#updateSchema(schema))
 
   constructor(config: Config, side: Side) {
     this.#side = side

@@ -1,10 +1,12 @@
+import { cacheByIdentity } from '../../src/base/cache-by-identity.ts'
 import { ConfigDef, setting, type Config } from '../../src/base/config-def.ts'
+import type { Schema } from '../api/data/schema.ts'
 import type { ConnectRecord, Transform } from '../api/plugin-types.ts'
 import { copyFloatHint } from '../api/data/float-hints.ts'
 import { Struct } from '../api/data/struct.ts'
 import { DataError } from '../api/errors.ts'
 import { fieldReader, requireMap, requireStruct } from './requirements.ts'
-import { cacheBySchema, structOf } from './schema-changes.ts'
+import { structOf } from './schema-changes.ts'
 import { transformPlugin } from './side.ts'
 import { nonEmpty, REPLACE_NULL } from './transform-settings.ts'
 
@@ -28,7 +30,7 @@ export const valueToKeyPlugin = transformPlugin(
 class ValueToKey implements Transform {
   readonly #fields: readonly string[]
   readonly #read: ReturnType<typeof fieldReader>
-  readonly #schemaOf = cacheBySchema((schema) =>
+  readonly #schemaOf = cacheByIdentity((schema: Schema) =>
     structOf(
       this.#fields.map((name) => {
         const field = schema.field(name)
