@@ -1,5 +1,5 @@
 import type { TopicPartition } from '../../src/base/topic-partition.ts'
-import { columns, widthOf } from '../columns.ts'
+import { table, widthOf } from '../columns.ts'
 import { partitionsInHashOrder } from '../../src/base/java-hash-map.ts'
 import type { ToolIo } from '../kafka-tool.ts'
 
@@ -18,15 +18,17 @@ export function groupReset(groupId: string, offsets: readonly NewOffset[]): Grou
 }
 
 export function printNewOffsets(resets: readonly GroupReset[], io: ToolIo): void {
-  const topics = resets.flatMap(({ offsets }) => offsets.map(({ topic }) => topic))
-  const groups = resets.map(({ groupId }) => groupId)
-  const widths = [widthOf(15, groups), widthOf(15, topics), 10]
   io.out('')
   if (resets.length === 0) return
-  io.out(columns(widths, ['GROUP', 'TOPIC', 'PARTITION', 'NEW-OFFSET']))
-  for (const { groupId, offsets } of resets) {
-    for (const { topic, partition, offset } of offsets) {
-      io.out(columns(widths, [groupId, topic, partition, offset]))
-    }
-  }
+
+  // A group without new offsets has no row, but its ID still widens the column.
+  const groupIds = resets.map(({ groupId }) => groupId)
+  const rows = resets.flatMap(({ groupId, offsets }) => offsets.map((row) => ({ ...row, groupId })))
+  const lines = table(rows, [
+    { title: 'GROUP', width: widthOf(15, groupIds), cell: ({ groupId }) => groupId },
+    { title: 'TOPIC', minWidth: 15, cell: ({ topic }) => topic },
+    { title: 'PARTITION', width: 10, cell: ({ partition }) => partition },
+    { title: 'NEW-OFFSET', cell: ({ offset }) => offset },
+  ])
+  for (const line of lines) io.out(line)
 }
