@@ -18,7 +18,7 @@ import { HeldRecords } from './held-records.ts'
 import type { Outputs } from './outputs.ts'
 import type { Progress } from './progress.ts'
 import type { RunClock } from '../run-clock.ts'
-import { schemaIdsOf } from './record-decoding.ts'
+import { schemaIdsOf } from '../../../platform/history/records/record-decoder.ts'
 
 export interface ReaderOptions {
   readonly environment: Pick<RunEnvironment, 'readGroups' | 'readOutput' | 'loadSchemas'>

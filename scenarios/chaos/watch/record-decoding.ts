@@ -6,11 +6,6 @@ import { decodeItem, type Decode } from '../record-id.ts'
 
 const UNSTORED = { partition: -1, offset: -1, leaderEpoch: -1, timestampMs: 0, headers: [] }
 
-/** A serializer writes a zero byte and the four bytes of the schema's ID first. */
-export function schemaIdsOf({ keyBytes, bytes }: RecordContent): string {
-  return [keyBytes, bytes].map((part) => (part?.[0] === 0 ? part.toString('hex', 1, 5) : '')).join()
-}
-
 /** Loads the schemas of these records. The result decodes one as if it had been read from the topic. */
 export async function loadSchemas(
   registry: SchemaRegistry,
