@@ -9,7 +9,7 @@ import { once } from 'node:events'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
-import { removeDirectory, temporaryDirectory } from '../src/real/data-directory.ts'
+import { temporaryDirectory } from '../src/real/data-directory.ts'
 import { buildPackage, BUILT_MAIN } from './support/contenders.ts'
 import { median, rounded, type Figures } from './support/figures.ts'
 import { positiveInteger } from './support/options.ts'
@@ -37,23 +37,18 @@ const { pairs } = new Command('npm run bench recording --')
   .opts<{ pairs: number }>()
 
 buildPackage()
-const directory = temporaryDirectory()
-try {
-  const file = join(directory, 'compose.yaml')
-  writeFileSync(file, `services: { kafka: { image: apache/kafka, ports: ['${PORT}:9092'] } }`)
+const file = join(temporaryDirectory(), 'compose.yaml')
+writeFileSync(file, `services: { kafka: { image: apache/kafka, ports: ['${PORT}:9092'] } }`)
 
-  for (const server of [
-    ['start', '--port', String(PORT)],
-    ['compose', '-f', file],
-  ]) {
-    const rows: Record<string, Figures> = {}
-    for (const [name, load] of Object.entries(LOADS)) {
-      rows[`${server[0]}, ${name}`] = await compare(server, ['-e', PRODUCER, ...load.map(String)])
-    }
-    console.table(rows)
+for (const server of [
+  ['start', '--port', String(PORT)],
+  ['compose', '-f', file],
+]) {
+  const rows: Record<string, Figures> = {}
+  for (const [name, load] of Object.entries(LOADS)) {
+    rows[`${server[0]}, ${name}`] = await compare(server, ['-e', PRODUCER, ...load.map(String)])
   }
-} finally {
-  removeDirectory(directory)
+  console.table(rows)
 }
 
 async function compare(server: readonly string[], producer: readonly string[]): Promise<Figures> {
