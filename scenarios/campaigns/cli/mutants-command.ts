@@ -7,7 +7,7 @@ import { readMutationRecord, withResult, writeMutationRecord } from '../mutants/
 import { areAllKilled, resultLine, summaryLines } from '../mutants/mutation-report.ts'
 import { runMutants, mutantWorker, type MutationResult } from '../mutants/mutation-run.ts'
 import { MAX_SEEDS, type Mutant } from '../mutants/mutant.ts'
-import { MUTANTS } from '../mutants/mutants.ts'
+import { findMutant, MUTANTS } from '../mutants/mutants.ts'
 import type { SimOptions } from './options.ts'
 
 /** Runs each mutant in turn. Returns whether all were killed. */
@@ -56,13 +56,15 @@ export function listMutantsCommand({ json }: SimOptions): void {
 function chosen(names: readonly string[] | undefined): readonly Mutant[] {
   const known = MUTANTS.map(({ name }) => name)
   for (const name of names ?? []) {
-    if (!known.includes(name)) {
+    if (findMutant(name) === undefined) {
       throw new ConfigError(
         `unknown mutant "${name}"${didYouMean(name, known)}; see --list-mutants`,
       )
     }
   }
-  return names === undefined ? MUTANTS : MUTANTS.filter(({ name }) => names.includes(name))
+
+  const named = names?.map(findMutant) ?? MUTANTS
+  return MUTANTS.filter((mutant) => named.includes(mutant))
 }
 
 function asData({ mutant, ...result }: MutationResult): Readonly<Record<string, unknown>> {

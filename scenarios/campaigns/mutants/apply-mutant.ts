@@ -2,7 +2,7 @@ import { registerHooks } from 'node:module'
 import { fileURLToPath } from 'node:url'
 import { present } from '../../../src/base/assert.ts'
 import { mutateSource } from './mutant.ts'
-import { MUTANTS } from './mutants.ts'
+import { findMutant } from './mutants.ts'
 import { MUTANT_VARIABLE } from './mutant-process.ts'
 
 // Loaded with `node --import` to patch the mutant's source file as it is imported. The process
@@ -10,11 +10,8 @@ import { MUTANT_VARIABLE } from './mutant-process.ts'
 
 const ROOT = fileURLToPath(new URL('../../..', import.meta.url))
 
-const name = process.env[MUTANT_VARIABLE]
-const mutant = present(
-  MUTANTS.find((each) => each.name === name),
-  `${MUTANT_VARIABLE}=${name}: a mutant`,
-)
+const name = process.env[MUTANT_VARIABLE] ?? ''
+const mutant = present(findMutant(name), `${MUTANT_VARIABLE}=${name}: a mutant`)
 const target = `${ROOT}${mutant.file}`
 
 registerHooks({

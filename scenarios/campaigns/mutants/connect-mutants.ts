@@ -11,7 +11,7 @@ export const CONNECT_MUTANTS: readonly Mutant[] = mutantsOf('connect', [
     replace: 'findIndex(() => false)',
   },
   {
-    name: 'source-begins-anew',
+    name: 'source-ignores-stored-offset',
     says: 'a source task does not get its stored offset, so it starts over and its offset goes back',
     invariants: ['source-offsets-monotonic', 'exactly-once-source'],
     file: 'connect/runtime/source/source-task.ts',

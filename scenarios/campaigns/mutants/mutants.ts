@@ -27,3 +27,15 @@ export const MUTANTS: readonly Mutant[] = [
   ...TRANSACTION_MUTANTS,
   ...SHARE_MUTANTS,
 ]
+
+/** Deprecated names, each with the current name of its mutant. */
+const ALIASES: ReadonlyMap<string, string> = new Map([
+  ['source-begins-anew', 'source-ignores-stored-offset'],
+  ['time-out-without-a-new-epoch', 'timeout-abort-without-epoch-bump'],
+])
+
+/** Finds a mutant by its name or by a deprecated alias. */
+export function findMutant(name: string): Mutant | undefined {
+  const current = ALIASES.get(name) ?? name
+  return MUTANTS.find((mutant) => mutant.name === current)
+}

@@ -81,7 +81,7 @@ export const TRANSACTION_MUTANTS: readonly Mutant[] = mutantsOf('transactions', 
     replace: 'const bumped = Math.max(0, producerEpoch)\n',
   },
   {
-    name: 'time-out-without-a-new-epoch',
+    name: 'timeout-abort-without-epoch-bump',
     says: 'a timed-out transaction is aborted without an epoch bump, so its producer unknowingly continues in a new one',
     invariants: [
       'transactions-isolated',

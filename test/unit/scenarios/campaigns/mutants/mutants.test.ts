@@ -5,12 +5,19 @@ import { fileURLToPath } from 'node:url'
 import { describe, expect, it } from 'vitest'
 import { INVARIANTS } from '../../../../../scenarios/simulator/invariants.ts'
 import { mutateSource } from '../../../../../scenarios/campaigns/mutants/mutant.ts'
-import { MUTANTS } from '../../../../../scenarios/campaigns/mutants/mutants.ts'
+import { findMutant, MUTANTS } from '../../../../../scenarios/campaigns/mutants/mutants.ts'
 
 const ROOT = fileURLToPath(new URL('../../../../..', import.meta.url))
 const sourceOf = (file: string): string => readFileSync(`${ROOT}/${file}`, 'utf8')
 
 describe('the catalogue of mutants', () => {
+  it.each([
+    ['source-begins-anew', 'source-ignores-stored-offset'],
+    ['time-out-without-a-new-epoch', 'timeout-abort-without-epoch-bump'],
+  ])('accepts the deprecated name %s', (alias, name) => {
+    expect(findMutant(alias)?.name).toBe(name)
+  })
+
   it.each(MUTANTS)('$name patches its file, and the result compiles', (mutant) => {
     const mutated = mutateSource(mutant, sourceOf(mutant.file))
     expect(mutated).not.toBe(sourceOf(mutant.file))
