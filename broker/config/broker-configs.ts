@@ -6,6 +6,14 @@ import {
   type BrokerConfigSources,
   type ConfigDefs,
 } from './config.ts'
+import {
+  CLEANER_THREADS,
+  findViolations,
+  THREAD_POOLS,
+  validateConnectionLimit,
+  validateThreadCount,
+} from './dynamic-constraints.ts'
+import { listenerProtocols, splitSettingName } from './setting-checks.ts'
 import { isClusterWide, isDynamic, isReadAtStartup, lacksListener } from './dynamic-config-rules.ts'
 import { ResourceType } from '../metadata/configs-image.ts'
 import type { MetadataDelta } from '../metadata/delta.ts'
@@ -13,15 +21,12 @@ import type { MetadataImage } from '../metadata/image.ts'
 import { validateCordonedDirs } from '../storage/node-directories.ts'
 import { releaseOf, type Release } from '../release/release.ts'
 
-/** Pool sizes that one change may at most double or halve. Kafkette has no actual threads. */
-const THREAD_POOLS: ReadonlySet<string> = new Set([
-  'background.threads',
-  'num.io.threads',
-  'num.network.threads',
-  'num.recovery.threads.per.data.dir',
-  'num.replica.fetchers',
+type Values = ReadonlyMap<string, string>
+
+const CONNECTION_LIMITS: ReadonlySet<string> = new Set([
+  'max.connections',
+  'max.connection.creation.rate',
 ])
-const CLEANER_THREADS = 'log.cleaner.threads'
 const MIN_DEDUPE_BYTES_PER_THREAD = 1_048_576
 
 /**
@@ -37,6 +42,7 @@ export class BrokerConfigs implements BrokerConfigSources {
   readonly #nodeId: string
   #perBroker: ReadonlyMap<string, string> = new Map()
   #clusterWide: ReadonlyMap<string, string> = new Map()
+  #violations: Values = new Map()
 
   constructor(properties: Readonly<Record<string, string>>) {
     this.staticProperties = properties
@@ -54,6 +60,11 @@ export class BrokerConfigs implements BrokerConfigSources {
     return this.#clusterWide
   }
 
+  /** Kafka's error message for each stored config that is ignored because of a constraint. */
+  get violations(): Values {
+    return this.#violations
+  }
+
   /** Applies the dynamic config changes for this broker. Returns true if there were any. */
   apply(delta: MetadataDelta, image: MetadataImage): boolean {
     const isAffected = delta.changedConfigs.some(
@@ -64,7 +75,10 @@ export class BrokerConfigs implements BrokerConfigSources {
     if (!isAffected) return false
     this.#perBroker = image.configs.of(ResourceType.BROKER, this.#nodeId)
     this.#clusterWide = image.configs.of(ResourceType.BROKER, '')
-    this.live.become(parseBrokerConfig(this.#merged()))
+
+    const stored = this.#merged(this.#perBroker, this.#clusterWide)
+    this.#violations = findViolations(this.#parse(stored))
+    this.live.become(this.#parse(stored.filter(([name]) => !this.#violations.has(name))))
     return true
   }
 
@@ -103,7 +117,27 @@ export class BrokerConfigs implements BrokerConfigSources {
         listed(perBrokerOnly)
       )
     }
-    return this.#validateCombination(values)
+
+    // A value that an earlier version stored must not block a change to other configs.
+    const stored = isPerBroker ? this.#perBroker : this.#clusterWide
+    const changed = [...values].filter(
+      ([name, value]) =>
+        stored.get(name) !== value && this.#defs.broker.keys.has(splitSettingName(name).base),
+    )
+    return (
+      this.#validateConstraints(values, isPerBroker) ?? this.#validateCombination(new Map(changed))
+    )
+  }
+
+  /** Returns the first violation that the change would add. */
+  #validateConstraints(values: Values, isPerBroker: boolean): string | null {
+    const before = findViolations(this.#parse(this.#merged(this.#perBroker, this.#clusterWide)))
+    const proposed = isPerBroker
+      ? this.#merged(values, this.#clusterWide)
+      : this.#merged(this.#perBroker, values)
+
+    const after = [...findViolations(this.#parse(proposed))]
+    return after.find(([name, message]) => before.get(name) !== message)?.[1] ?? null
   }
 
   /** The checks that depend on other configs or on the current value. */
@@ -131,38 +165,40 @@ export class BrokerConfigs implements BrokerConfigSources {
       cordoned.filter((path) => path !== ''),
     )
     if (problem !== null) return problem
-    for (const name of [...THREAD_POOLS, CLEANER_THREADS]) {
-      const requested = number(name)
-      const problem =
-        requested === null ? null : validateThreadCount(name, requested, this.live.int(name))
+
+    for (const [name, text] of values) {
+      const problem = this.#validateLimit(name, Number(text))
       if (problem !== null) return problem
     }
     return null
   }
 
-  #merged(): Readonly<Record<string, string>> {
-    const merged: Record<string, string> = { ...this.staticProperties }
-    const put = ([name, value]: readonly [string, string]): void => {
-      const isApplied = this.#defs.broker.keys.has(name) && !isReadAtStartup(name)
-      if (isApplied && this.#defs.settings.problemWith(name, value) === null) merged[name] = value
-    }
-    for (const entry of this.#clusterWide) if (isClusterWide(entry[0], this.release)) put(entry)
-    for (const entry of this.#perBroker) if (isDynamic(entry[0], this.release)) put(entry)
-    return merged
-  }
-}
+  /** Kafka checks a prefixed config only if the node has that listener. */
+  #validateLimit(name: string, requested: number): string | null {
+    const { listener, base } = splitSettingName(name)
+    const isOfListener = listener !== null && listenerProtocols(this.live.originals).has(listener)
+    if (isOfListener && CONNECTION_LIMITS.has(base)) return validateConnectionLimit(base, requested)
 
-function validateThreadCount(name: string, requested: number, current: number): string | null {
-  const isCleaner = name === CLEANER_THREADS
-  const invalid = (poolRule: string, cleanerRule: string): string => {
-    const problem = isCleaner
-      ? `Log cleaner threads cannot be ${cleanerRule} the current value ${current}`
-      : `Dynamic thread count update validation failed for ${name}=${requested}, value should ${poolRule} the current value ${current}`
-    return `Invalid value org.apache.kafka.common.config.ConfigException: ${problem} for configuration Invalid dynamic configuration`
+    const isPool = isOfListener
+      ? base === 'num.network.threads'
+      : THREAD_POOLS.has(name) || name === CLEANER_THREADS
+    return isPool ? validateThreadCount(base, requested, this.live.int(base)) : null
   }
-  if (requested < Math.floor(current / 2)) return invalid('be at least half', 'reduced below half')
-  if (requested > current * 2) {
-    return invalid('not be greater than double', 'increased to more than double')
+
+  /** The dynamic configs that apply to this broker, lowest precedence first. */
+  #merged(perBroker: Values, clusterWide: Values): readonly (readonly [string, string])[] {
+    return [
+      ...[...clusterWide].filter(([name]) => isClusterWide(name, this.release)),
+      ...[...perBroker].filter(([name]) => isDynamic(name, this.release)),
+    ].filter(
+      ([name, value]) =>
+        this.#defs.broker.keys.has(name) &&
+        !isReadAtStartup(name) &&
+        this.#defs.settings.problemWith(name, value) === null,
+    )
   }
-  return null
+
+  #parse(dynamic: readonly (readonly [string, string])[]): Config {
+    return parseBrokerConfig({ ...this.staticProperties, ...Object.fromEntries(dynamic) })
+  }
 }

@@ -3,7 +3,8 @@ import type { NodePorts } from '../../src/ports/ports.ts'
 import { ResourceType, type ConfigResource } from '../metadata/configs-image.ts'
 import type { MetadataDelta } from '../metadata/delta.ts'
 import type { MetadataImage } from '../metadata/image.ts'
-import { selectedRelease, type Release } from '../release/release.ts'
+import type { Release } from '../release/release.ts'
+import type { BrokerConfigs } from './broker-configs.ts'
 import { configDefsOf, throttleConfigDef } from './config.ts'
 import { isReadAtStartup } from './dynamic-config-rules.ts'
 import { explainUnknownSetting } from './release-warnings.ts'
@@ -20,14 +21,16 @@ const SCOPES: ReadonlyMap<number, 'topic' | 'group' | 'broker'> = new Map([
  */
 export class IgnoredConfigs {
   readonly #events: NodePorts['events']
+  readonly #configs: BrokerConfigs
   readonly #properties: Readonly<Record<string, string>>
   readonly #release: Release
   readonly #reported = new Set<string>()
 
-  constructor(events: NodePorts['events'], properties: Readonly<Record<string, string>>) {
+  constructor(events: NodePorts['events'], configs: BrokerConfigs) {
     this.#events = events
-    this.#properties = properties
-    this.#release = selectedRelease(properties)
+    this.#configs = configs
+    this.#properties = configs.staticProperties
+    this.#release = configs.release
   }
 
   report(delta: MetadataDelta, image: MetadataImage): void {
@@ -74,7 +77,8 @@ export class IgnoredConfigs {
       return `unknown setting "${name}"${explainUnknownSetting(this.#release, name)}`
     }
     if (node.keys.has(name) && !broker.keys.has(name)) return absenceReason(this.#release, name)
-    if (broker.keys.has(name) && broker.problemWith(name, text) !== null) {
+    const isOutOfRange = broker.keys.has(name) && broker.problemWith(name, text) !== null
+    if (isOutOfRange || this.#configs.violations.has(name)) {
       return `${name} has no effect, because its stored value is invalid in Kafka ${this.#release.name}.`
     }
     if (throttleConfigDef.keys.has(name) && !(Number(text) > 0)) {

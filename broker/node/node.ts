@@ -102,10 +102,11 @@ export class BrokerNode {
       isCleanStart: previousBrokerEpoch !== null,
       listener: this.#quorumListener(),
     })
-    this.#ignoredConfigs = new IgnoredConfigs(ports.events, options.properties)
+    this.#ignoredConfigs = new IgnoredConfigs(ports.events, this.#configs)
     this.#quorum.publisher.subscribe((delta, image) => {
+      const isChanged = this.#configs.apply(delta, image)
       this.#ignoredConfigs.report(delta, image)
-      if (this.#configs.apply(delta, image)) this.#broker?.onConfigsChanged()
+      if (isChanged) this.#broker?.onConfigsChanged()
     })
     const { isBroker, isController } = this.#plan.roles
     this.#controller = isController

@@ -67,6 +67,32 @@ describe('the configs of a running broker', () => {
     expect(live.isSet('listeners')).toBe(false)
   })
 
+  it.each([
+    ['max.connections', '0'],
+    ['max.connection.creation.rate', '0'],
+    ['max.connections.per.ip', '0'],
+    ['max.connections.per.ip.overrides', 'nowhere'],
+    ['log.roll.jitter.ms', '-1'],
+    ['log.cleaner.threads', '0'],
+    ['log.local.retention.ms', '-1'],
+    ['group.share.assignment.interval.ms', '15001'],
+  ])('ignore %s=%s from an earlier version, and let other configs change', (name, value) => {
+    const bench = new Bench()
+    const { configs } = bench
+    const initial = configs.live.value(name)
+
+    bench.set('', name, value)
+    bench.set('', 'log.retention.bytes', '5')
+
+    expect(configs.live.value(name)).toBe(initial)
+    expect(configs.live.long('log.retention.bytes')).toBe(5)
+    expect([...configs.violations.keys()]).toEqual([name])
+    expect(
+      configs.validate(new Map([...configs.clusterWide, ['num.io.threads', '7']]), false),
+    ).toBeNull()
+    expect(configs.validate(new Map(), false)).toBeNull()
+  })
+
   it('are described with all their sources', () => {
     const bench = new Bench()
     bench.set('', 'num.io.threads', '7')
@@ -197,6 +223,71 @@ describe('a change of broker configs', () => {
       { 'log.cleaner.dedupe.buffer.size': '1000' },
       'requirement failed: log.cleaner.dedupe.buffer.size must be at least 1MB per cleaner thread.',
     ],
+    ['', { 'max.connections': '0' }, dynamic('Invalid max.connections 0')],
+    [
+      '1',
+      { 'max.connection.creation.rate': '0' },
+      dynamic('Invalid max.connection.creation.rate 0'),
+    ],
+    ['1', { 'listener.name.plaintext.max.connections': '0' }, dynamic('Invalid max.connections 0')],
+    [
+      '1',
+      { 'max.connections.per.ip': '0' },
+      'requirement failed: max.connections.per.ip can be set to zero only if max.connections.per.ip.overrides property is set.',
+    ],
+    [
+      '1',
+      { 'max.connections.per.ip.overrides': 'a b:1' },
+      'max.connections.per.ip.overrides contains invalid addresses : a b',
+    ],
+    [
+      '1',
+      { 'max.connections.per.ip.overrides': '127.0.0.1:1.5' },
+      `Error parsing configuration property 'max.connections.per.ip.overrides': expected ADDRESS:COUNT, not "127.0.0.1:1.5"`,
+    ],
+    [
+      '',
+      { 'log.roll.jitter.ms': '-1' },
+      'requirement failed: log.roll.jitter.ms must be greater than or equal to 0',
+    ],
+    [
+      '',
+      { 'log.cleaner.threads': '0' },
+      'requirement failed: log.cleaner.threads must be greater than or equal to 1',
+    ],
+    [
+      '',
+      { 'log.local.retention.ms': '-1' },
+      dynamic(
+        'Invalid value -1 for configuration log.local.retention.ms: Value must not be -1 as log.retention.ms value is set as 604800000.',
+      ),
+    ],
+    [
+      '1',
+      { 'log.retention.bytes': '100', 'log.local.retention.bytes': '200' },
+      dynamic(
+        'Invalid value 200 for configuration log.local.retention.bytes: Value must not be more than log.retention.bytes property value: 100',
+      ),
+    ],
+    [
+      '',
+      { 'group.consumer.assignment.interval.ms': '15001' },
+      'group.consumer.assignment.interval.ms must be less than or equal to group.consumer.max.assignment.interval.ms',
+    ],
+    [
+      '1',
+      { 'remote.log.reader.threads': '21' },
+      dynamic(
+        'Dynamic thread count update validation failed for remote.log.reader.threads=21, value should not be greater than double the current value 10',
+      ),
+    ],
+    [
+      '1',
+      { 'listener.name.plaintext.num.network.threads': '100' },
+      dynamic(
+        'Dynamic thread count update validation failed for num.network.threads=100, value should not be greater than double the current value 3',
+      ),
+    ],
   ])('of "%s" is rejected: %j', (name, values, problem) => {
     const { configs } = new Bench()
     expect(configs.validate(new Map(Object.entries(values)), name !== '')).toBe(problem)
@@ -206,9 +297,29 @@ describe('a change of broker configs', () => {
     ['1', { 'num.io.threads': '12', 'log.retention.ms': '-1' }],
     ['1', { 'listener.name.x.ssl.keystore.password': 'x', listeners: 'PLAINTEXT://:1' }],
     ['', { 'foo.bar': 'x', 'log.cleanup.policy': 'compact' }],
+    ['1', { 'max.connections.per.ip': '0', 'max.connections.per.ip.overrides': '::1:2,' }],
+    ['1', { 'listener.name.other.max.connections': '0' }],
+    ['', { 'log.retention.ms': '-1', 'log.local.retention.ms': '-1' }],
   ])('of "%s" is accepted: %j', (name, values) => {
     const { configs } = new Bench()
     expect(configs.validate(new Map(Object.entries(values)), name !== '')).toBeNull()
+  })
+
+  it('is rejected if it removes the overrides that a limit of zero needs', () => {
+    const bench = new Bench()
+    bench.set('', 'max.connections.per.ip.overrides', '127.0.0.1:5')
+    bench.set('1', 'max.connections.per.ip', '0')
+
+    expect(bench.configs.live.int('max.connections.per.ip')).toBe(0)
+    expect(bench.configs.validate(new Map(), false)).toMatch(/can be set to zero only if/)
+  })
+
+  it.each([
+    ['num.replica.fetchers', '0'],
+    ['compression.type', 'brotli'],
+  ])('to %s=%s is rejected by Kafka 2.8, which declares no range', (name, value) => {
+    const configs = new BrokerConfigs({ ...NODE, 'kafkette.protocol.version': '2.8' })
+    expect(configs.validate(new Map([[name, value]]), true)).toContain(name)
   })
 
   it('is allowed for exactly the dynamic configs', () => {
