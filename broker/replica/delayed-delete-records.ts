@@ -25,16 +25,15 @@ export interface DelayedDeleteRecordsOptions {
 }
 
 /**
- * A DeleteRecords request that waits until the new log start offsets are durable on the leader and
- * adopted by the followers. A partition stops waiting if this broker loses its leadership. At the
- * deadline the remaining partitions get REQUEST_TIMED_OUT; the deletion is not undone.
+ * A DeleteRecords request that waits until the followers have adopted the new log start offsets. A
+ * partition stops waiting if this broker loses its leadership. At the deadline the remaining
+ * partitions get REQUEST_TIMED_OUT; the deletion is not undone.
  */
 export class DelayedDeleteRecords implements DelayedOperation {
   readonly #options: DelayedDeleteRecordsOptions
   readonly #results: DeleteRecordsResult[]
   /** Required log start offsets, by index in `#results`. */
   readonly #pending = new Map<number, Offset>()
-  #isDurable = false
 
   constructor(options: DelayedDeleteRecordsOptions) {
     this.#options = options
@@ -51,15 +50,6 @@ export class DelayedDeleteRecords implements DelayedOperation {
     })
   }
 
-  /** Called when the checkpoint write has finished or failed. */
-  onDurable(hasFailed: boolean): void {
-    this.#isDurable = true
-    if (!hasFailed) return
-    for (const index of this.#pending.keys())
-      this.#setResult(index, ErrorCode.KAFKA_STORAGE_ERROR, -1)
-    this.#pending.clear()
-  }
-
   isReady(): boolean {
     for (const [index, requiredOffset] of this.#pending) {
       const result = this.#results[index]
@@ -69,7 +59,7 @@ export class DelayedDeleteRecords implements DelayedOperation {
       if (lowWatermark === null) {
         this.#setResult(index, ErrorCode.NOT_LEADER_OR_FOLLOWER, -1)
         this.#pending.delete(index)
-      } else if (this.#isDurable && lowWatermark >= requiredOffset) {
+      } else if (lowWatermark >= requiredOffset) {
         this.#setResult(index, ErrorCode.NONE, lowWatermark)
         this.#pending.delete(index)
       }

@@ -43,12 +43,14 @@ export class DeleteRecordsService {
     if (deletions.every(({ requiredOffset }) => requiredOffset === null)) {
       return respond(deletions.map(({ result }) => result))
     }
-    const operation = new DelayedDeleteRecords({ deletions, hosted: this.#options.hosted, respond })
-    const { keys } = operation
-    this.#options.purgatory.watch(operation, keys, timeoutMs)
-    this.#options.logs.syncLogStartOffsets((error) => {
-      operation.onDurable(error !== null)
-      for (const key of keys) this.#options.purgatory.check(key)
+
+    // As in Kafka, the timeout is for the followers, so it starts after the leader's own write.
+    const { hosted, logs, purgatory } = this.#options
+    logs.syncLogStartOffsets((error) => {
+      if (error !== null) return respond(deletions.map(withStorageError))
+
+      const operation = new DelayedDeleteRecords({ deletions, hosted, respond })
+      purgatory.watch(operation, operation.keys, timeoutMs)
     })
   }
 
@@ -69,4 +71,9 @@ export class DeleteRecordsService {
       requiredOffset: upTo,
     }
   }
+}
+
+function withStorageError({ result, requiredOffset }: PendingDeletion): DeleteRecordsResult {
+  if (requiredOffset === null) return result
+  return { ...result, error: ErrorCode.KAFKA_STORAGE_ERROR, lowWatermark: -1 }
 }

@@ -263,6 +263,11 @@ export class Partition {
     return true
   }
 
+  /** Whether a background write holds back the high watermark. */
+  get isWriting(): boolean {
+    return this.#unwritten.length > 0
+  }
+
   /**
    * Appends to the leader's log, except for the write. With acks=all, nothing is appended while the
    * committed ISR is below the effective min.insync.replicas. Throws `StorageFailure`.

@@ -152,6 +152,17 @@ describe('a Produce request whose write runs in the background', () => {
     expect(outcomes(frames)).toEqual([[1, 0, 0]])
   })
 
+  it('does not time out, because the timeout is for replication', () => {
+    const { world, produce, send, frames, writes } = setUpDeferred()
+    send(produce(1))
+    world.runFor(6000)
+
+    writes[0]!(null)
+    send()
+
+    expect(outcomes(frames)).toEqual([[1, 0, 0]])
+  })
+
   it('is not acknowledged if the write fails', () => {
     const { produce, send, frames, writes } = setUpDeferred()
     send(produce(1))

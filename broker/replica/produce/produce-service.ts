@@ -128,9 +128,17 @@ export class ProduceService {
   #complete(input: AppendInput, results: AppendResult[]): void {
     const { hosted, purgatory } = this.#options
     if (input.requiredAcks !== -1 || results.every(this.#isCommitted)) return input.respond(results)
+
+    // Kafka writes before the timeout starts, so a background write must not count against it.
+    const timeoutMs = results.some(this.#awaitsFollowers) ? input.timeoutMs : Infinity
     const operation = new DelayedProduce(hosted, results, input.respond)
-    purgatory.watch(operation, operation.keys, input.timeoutMs)
+    purgatory.watch(operation, operation.keys, timeoutMs)
   }
+
+  readonly #awaitsFollowers = (result: AppendResult): boolean =>
+    result.error === ErrorCode.NONE &&
+    this.#options.hosted.find(result.topic, result.partition).partition?.isWriting !== true &&
+    !this.#isCommitted(result)
 
   readonly #isCommitted = ({ topic, partition, lastOffset }: AppendResult): boolean =>
     this.#options.hosted.find(topic, partition).partition?.commitOutcome(lastOffset + 1) ===

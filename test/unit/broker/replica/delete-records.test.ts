@@ -120,6 +120,20 @@ describe('DeleteRecords', () => {
     expect(starts(made).slice(0, 2)).toEqual([3, 3])
   })
 
+  it("does not count the leader's own write against the timeout", () => {
+    const made = new ReplicaCluster({ seed: 5 })
+    made.start()
+    made.controller.createTopic(T, [[1]], {})
+    made.until(() => made.isQuiet(), 'the topic')
+    made.produce(T, 'a')
+
+    const deletion = deleteBefore(made, 1, { timeoutMs: 0 })
+    made.until(() => deletion.result !== null, 'the response')
+
+    expect(deletion.result).toMatchObject({ error: ErrorCode.NONE, lowWatermark: 1 })
+    expect(fileOf(made, 1)).toBe('0\n1\nt 0 1\n')
+  })
+
   it('does not wait for a broker that is fenced', () => {
     const made = cluster()
     made.crash(3, 10)
