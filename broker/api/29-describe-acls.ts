@@ -29,6 +29,9 @@ export const describeAclsHandler: HandlerOf<typeof describeAclsApi> = {
       matching,
       (acl) => `${acl.resourceType} ${acl.patternType} ${acl.resourceName}`,
     )
-    respond({ resources: [...byPattern.values()].map((acls) => ({ ...acls[0], acls })) })
+    respond({
+      errorMessage: services.release.rules.hasEmptyAclMessages ? '' : null,
+      resources: [...byPattern.values()].map((acls) => ({ ...acls[0], acls })),
+    })
   },
 }

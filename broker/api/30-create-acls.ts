@@ -4,10 +4,10 @@
 // Added: v2 flexible; v3 resource type USER.
 // Not done: nothing.
 import { ErrorCode } from '../../src/wire/error-codes.ts'
-import { createAclsApi } from '../../src/wire/messages/30-create-acls.ts'
+import { createAclsApi, type CreateAclsResponse } from '../../src/wire/messages/30-create-acls.ts'
 import { hasFilterCode } from '../controller/acl-changes.ts'
 import { atController, onCluster } from './authorization/rules.ts'
-import type { HandlerOf } from './request-context.ts'
+import type { HandlerOf, Respond } from './request-context.ts'
 import { hasUnknownCode, NO_AUTHORIZER } from './shared/acl-request.ts'
 import { forwardToController } from './shared/forwarding.ts'
 
@@ -28,10 +28,24 @@ export const createAclsHandler: HandlerOf<typeof createAclsApi> = {
       results: acls.map(() => ({ errorCode, errorMessage: message })),
     })
     if (listener === 'broker') {
-      forwardToController({ api: createAclsApi, context, request, respond, failure })
+      const adapted = services.release.rules.hasEmptyAclMessages
+        ? respond
+        : withNullMessages(respond)
+      forwardToController({ api: createAclsApi, context, request, respond: adapted, failure })
     } else if (services.authorizer === null) respond({ results: acls.map(() => NO_AUTHORIZER) })
     else if (acls.some(hasFilterCode)) {
       respond(failure(ErrorCode.UNKNOWN_SERVER_ERROR, null))
     } else services.controller.createAcls(acls, respond)
   },
+}
+
+function withNullMessages(respond: Respond<CreateAclsResponse>): Respond<CreateAclsResponse> {
+  return (response) => {
+    if (response === null || response === 'close') return respond(response)
+
+    const results = response.results?.map((result) =>
+      result.errorCode === ErrorCode.NONE ? { ...result, errorMessage: null } : result,
+    )
+    respond({ ...response, results })
+  }
 }

@@ -45,6 +45,7 @@ export const describeConfigsHandler: HandlerOf<typeof describeConfigsApi> = {
       services.release.hasConfigResource(resourceType),
     )
     const marksDefaults = apiVersion === 0 && !services.release.rules.omitsIsDefault
+    const noMessage = services.release.rules.hasEmptyConfigMessages ? '' : null
 
     respond({
       results: resources.map((resource) => {
@@ -58,7 +59,7 @@ export const describeConfigsHandler: HandlerOf<typeof describeConfigsApi> = {
           resource,
           request,
         )
-        return { resourceType, resourceName, configs }
+        return { resourceType, resourceName, errorMessage: noMessage, configs }
       }),
     })
   },
@@ -104,7 +105,7 @@ function markDefaults(
 }
 
 function describeTopicOf(
-  { image, brokerConfigs }: NodeServices,
+  { image, brokerConfigs, release }: NodeServices,
   name: string,
 ): readonly DescribedConfig[] | ResourceResult {
   const problem = validateTopicName(name)
@@ -112,7 +113,8 @@ function describeTopicOf(
     return { errorCode: ErrorCode.INVALID_TOPIC_EXCEPTION, errorMessage: problem }
   }
   if (!image().topicsByName.has(name)) {
-    return { errorCode: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, errorMessage: '' }
+    const message = release.rules.hasEmptyConfigMessages ? '' : null
+    return { errorCode: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, errorMessage: message }
   }
   return describeTopic(image().topicConfig(name), brokerConfigs)
 }

@@ -48,7 +48,7 @@ export const describeClientQuotasHandler: HandlerOf<typeof describeClientQuotasA
     )
     respond({
       errorCode: ErrorCode.NONE,
-      errorMessage: '',
+      errorMessage: services.release.rules.hasEmptyQuotaMessages ? '' : null,
       entries: found.map(({ entity, values }) => ({
         entity: [...entity].map(([entityType, entityName]) => ({ entityType, entityName })),
         values: inKafkaOrder(values).map(([key, value]) => ({ key, value })),

@@ -16,7 +16,7 @@ const OLDEST_COMPLETE_RELEASE = '2.8'
 export function findReleaseWarning({ name }: Release): string | null {
   if (compareReleases(name, OLDEST_COMPLETE_RELEASE) >= 0) return null
 
-  return `Kafka ${name} is only partly reproduced: it has its own API versions and requires IDEMPOTENT_WRITE, but its config names, defaults, ranges and other rules are those of Kafka ${OLDEST_COMPLETE_RELEASE}.`
+  return `Kafka ${name} is only partly reproduced: it has its own API versions and requires IDEMPOTENT_WRITE, but its config names, defaults, ranges and most other rules are those of Kafka ${OLDEST_COMPLETE_RELEASE}.`
 }
 
 /** The warning for a known broker setting that does not act as it would in the release, or null. */

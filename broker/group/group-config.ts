@@ -13,6 +13,8 @@ export interface GroupConfig {
   readonly maxSessionTimeoutMs: number
   /** group.initial.rebalance.delay.ms */
   readonly initialRebalanceDelayMs: number
+  /** Whether a member must send SyncGroup within the rebalance timeout. */
+  readonly hasSyncDeadline: boolean
   /** group.max.size: members of one group */
   readonly maxSize: number
   /** group.consumer.max.size: members of one group of the consumer protocol */
@@ -49,6 +51,7 @@ export const DEFAULT_GROUP_CONFIG: GroupConfig = {
   minSessionTimeoutMs: 6_000,
   maxSessionTimeoutMs: 1_800_000,
   initialRebalanceDelayMs: 3_000,
+  hasSyncDeadline: true,
   maxSize: 2_147_483_647,
   consumerMaxSize: 2_147_483_647,
   consumerAssignors: ['uniform', 'range'],
@@ -90,6 +93,7 @@ export function groupConfigFrom(config: Config): GroupConfig {
     minSessionTimeoutMs: config.int('group.min.session.timeout.ms'),
     maxSessionTimeoutMs: config.int('group.max.session.timeout.ms'),
     initialRebalanceDelayMs: config.int('group.initial.rebalance.delay.ms'),
+    hasSyncDeadline: releaseOf(config).rules.hasSyncDeadline,
     maxSize: config.int('group.max.size'),
     consumerMaxSize: config.int('group.consumer.max.size'),
     consumerAssignors,

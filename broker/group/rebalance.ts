@@ -220,6 +220,8 @@ export class Rebalance {
       group.pendingSyncs.add(memberId)
     }
     group.awaitingJoin.clear()
+    if (!this.#options.config.hasSyncDeadline) return
+
     const { groupId, generation, rebalanceTimeoutMs } = group
     this.#options.timers.schedule(syncTimer(groupId), rebalanceTimeoutMs, () =>
       this.#expirePendingSyncs(groupId, generation),

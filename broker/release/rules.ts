@@ -5,8 +5,16 @@ import { compareReleases, type ReleaseName } from './release-names.ts'
  * from the given release on.
  */
 const RULES_SINCE = {
+  /** CreateAcls and DescribeAcls succeed with an empty error message instead of null. */
+  hasEmptyAclMessages: '2.5',
+  /** DescribeConfigs has an empty error message instead of null. */
+  hasEmptyConfigMessages: '2.7',
   /** DescribeConfigs v0 no longer marks default values. */
   omitsIsDefault: '2.7',
+  /** DescribeClientQuotas succeeds with an empty error message instead of null. */
+  hasEmptyQuotaMessages: '2.8',
+  /** A member is removed unless it sends SyncGroup within the rebalance timeout (since 2.8.1). */
+  hasSyncDeadline: '2.8',
   /** WRITE on any topic permits idempotence, which used to require IDEMPOTENT_WRITE (KIP-679). */
   topicWriteAllowsIdempotence: '2.8',
   /** Every topic has message format 2, whatever its message.format.version (KIP-724). */
