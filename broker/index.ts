@@ -51,7 +51,7 @@ export {
   METADATA_VERSION_NAME,
   SUPPORTED_FEATURES,
 } from './metadata/features.ts'
-export { logPathsOf } from './storage/node-directories.ts'
+export { logPathsOf } from './config/log-paths.ts'
 export { META_FILE, readMeta, writeMeta } from './storage/node-identity.ts'
 export {
   API_NAMES,

@@ -4,6 +4,7 @@
 // Added: v2 flexible.
 // Not done: nothing.
 import { alterReplicaLogDirsApi } from '../../src/wire/messages/34-alter-replica-log-dirs.ts'
+import { logDirPathOf } from '../config/log-paths.ts'
 import { onCluster } from './authorization/rules.ts'
 import type { HandlerOf } from './request-context.ts'
 
@@ -15,7 +16,8 @@ export const alterReplicaLogDirsHandler: HandlerOf<typeof alterReplicaLogDirsApi
   authorization: onCluster('ALTER'),
   handle({ services }, request, respond) {
     const errors = new Map<string, Map<number, number>>()
-    for (const { path, topics } of request.dirs) {
+    for (const { path: directory, topics } of request.dirs) {
+      const path = logDirPathOf(services.config, directory)
       for (const { name, partitions } of topics) {
         const ofTopic = errors.get(name) ?? new Map<number, number>()
         errors.set(name, ofTopic)

@@ -12,6 +12,7 @@ import {
 import type { Input } from '../../src/wire/schema.ts'
 import type { FutureLog } from '../replica/log-manager/future-log.ts'
 import type { Partition } from '../replica/partition.ts'
+import { logDirNameOf } from '../config/log-paths.ts'
 import { onCluster } from './authorization/rules.ts'
 import type { HandlerOf } from './request-context.ts'
 
@@ -43,7 +44,7 @@ export const describeLogDirsHandler: HandlerOf<typeof describeLogDirsApi> = {
       }
       return {
         errorCode: isOnline ? ErrorCode.NONE : ErrorCode.KAFKA_STORAGE_ERROR,
-        logDir: path,
+        logDir: logDirNameOf(services.config, path),
         topics: byTopic([
           ...replicas.partitionsIn(directory).filter(isRequested).map(describedLog),
           ...replicas

@@ -18,7 +18,7 @@ import { isClusterWide, isDynamic, isReadAtStartup, lacksListener } from './dyna
 import { ResourceType } from '../metadata/configs-image.ts'
 import type { MetadataDelta } from '../metadata/delta.ts'
 import type { MetadataImage } from '../metadata/image.ts'
-import { validateCordonedDirs } from '../storage/node-directories.ts'
+import { validateCordonedDirs } from './log-paths.ts'
 import { releaseOf, type Release } from '../release/release.ts'
 
 type Values = ReadonlyMap<string, string>

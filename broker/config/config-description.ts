@@ -4,6 +4,7 @@ import { javaDouble } from '../../src/base/java-double.ts'
 import {
   clientMetricsConfigDef,
   configDefsOf,
+  LOG_DIR_NAMES,
   PROVIDED_SETTINGS,
   throttleConfigDef,
   type BrokerConfigSources,
@@ -207,7 +208,7 @@ function explicitValues(name: string, broker: BrokerConfigSources): ConfigSynony
   return [
     ...synonymOf(name, broker.perBroker.get(name), ConfigSource.DYNAMIC_BROKER),
     ...synonymOf(name, broker.clusterWide.get(name), ConfigSource.DYNAMIC_DEFAULT_BROKER),
-    ...synonymOf(name, broker.staticProperties[name], ConfigSource.STATIC_BROKER),
+    ...synonymOf(name, staticValueOf(name, broker), ConfigSource.STATIC_BROKER),
   ]
 }
 
@@ -291,4 +292,11 @@ function textOf(value: ConfigValue | undefined): string | null {
   if (value === Infinity) return LONG_MAX
   if (value === -Infinity) return LONG_MIN
   return typeof value === 'object' ? value.join(',') : String(value)
+}
+
+function staticValueOf(
+  name: string,
+  { staticProperties }: BrokerConfigSources,
+): string | undefined {
+  return (name === 'log.dirs' ? staticProperties[LOG_DIR_NAMES] : null) ?? staticProperties[name]
 }

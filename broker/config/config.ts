@@ -16,6 +16,9 @@ import { SettingChecks } from './setting-checks.ts'
 /** Lists the security settings whose values came from a config provider. They are never described. */
 export const PROVIDED_SETTINGS = 'kafkette.provided.settings'
 
+/** The paths by which clients know the entries of `log.dirs`, such as those of a container. */
+export const LOG_DIR_NAMES = 'kafkette.log.dir.names'
+
 const INTERNAL = { importance: 'low', isInternal: true } as const
 
 /** Kafkette's own configs. They are internal, so DescribeConfigs does not list them. */
@@ -34,6 +37,7 @@ const OWN_KEYS: readonly ConfigKey[] = [
   // The client IDs that are exempt from quotas. Any client can claim one, so this is for tests.
   setting('kafkette.quota.exempt.client.ids', 'list', [], INTERNAL),
   setting(PROVIDED_SETTINGS, 'list', null, INTERNAL),
+  setting(LOG_DIR_NAMES, 'list', null, INTERNAL),
 ]
 
 /** Every broker config of Kafka 4.4, with its type, default and allowed values. */

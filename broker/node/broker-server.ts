@@ -19,7 +19,8 @@ import {
   SHARE_GROUP_STATE_TOPIC,
   TRANSACTION_STATE_TOPIC,
 } from '../metadata/topic-name.ts'
-import { logPathsOf, type NodeDirectories } from '../storage/node-directories.ts'
+import { cordonedPathsOf, logPathsOf } from '../config/log-paths.ts'
+import type { NodeDirectories } from '../storage/node-directories.ts'
 import { takeResumedEpoch } from '../inspect/node-copies.ts'
 import { OnDemand } from './on-demand.ts'
 import type { RaftManager } from './raft-manager.ts'
@@ -86,7 +87,7 @@ export class BrokerServer {
     const { config, ports, quorum } = options
     this.channel = this.#createChannel()
     this.directories = new LogDirectories(options.directories.logs, ports.events)
-    this.directories.cordon(config.list('cordoned.log.dirs'))
+    this.directories.cordon(cordonedPathsOf(config))
     this.lifecycle = this.#createLifecycle()
     this.#assignments = new DirectoryAssignments({
       brokerId: options.nodeId,
@@ -145,7 +146,7 @@ export class BrokerServer {
 
   /** Applies changed broker configs, which also provide the defaults for topic configs. */
   onConfigsChanged(): void {
-    const isCordoned = this.directories.cordon(this.#options.config.list('cordoned.log.dirs'))
+    const isCordoned = this.directories.cordon(cordonedPathsOf(this.#options.config))
     if (isCordoned) this.lifecycle.directoriesCordoned()
     this.replicas.onConfigsChanged()
   }

@@ -9,35 +9,8 @@ import {
   syncClaim,
   takeCleanShutdownFile,
 } from './node-identity.ts'
+import { logPathsOf, validateCordonedDirs } from '../config/log-paths.ts'
 import type { OpenedDirectory } from '../replica/log-manager/log-directories.ts'
-
-export interface LogPaths {
-  /** `log.dirs`, or else `log.dir`, without duplicates. */
-  readonly logs: readonly string[]
-  /** `metadata.log.dir`, which defaults to the first log directory. */
-  readonly metadata: string
-}
-
-export function logPathsOf(config: Config): LogPaths {
-  const configured = config.list('log.dirs')
-  const logs = [...new Set(configured.length > 0 ? configured : config.list('log.dir'))]
-  return { logs, metadata: config.nullableString('metadata.log.dir') ?? logs[0] ?? '' }
-}
-
-/** Returns Kafka's error message for an invalid cordoned.log.dirs (KIP-1066), or null. */
-export function validateCordonedDirs(config: Config, cordoned: readonly string[]): string | null {
-  if (cordoned.includes('*')) {
-    if (cordoned.length === 1) return null
-    return 'requirement failed: When cordoned.log.dirs is set to *, it must not contain other values'
-  }
-  const { logs } = logPathsOf(config)
-  const missing = cordoned.filter((path) => !logs.includes(path))
-  if (missing.length === 0) return null
-  return (
-    'requirement failed: All entries in cordoned.log.dirs must be present in log.dirs or log.dir. ' +
-    `Missing entries : ${missing.join(', ')}`
-  )
-}
 
 /** The opened and validated directories of a node. */
 export interface NodeDirectories {

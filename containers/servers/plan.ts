@@ -1,13 +1,12 @@
 // Everything that is decided about a set of containers before a process starts.
-import { join } from 'node:path'
 import { parseRelease, parseServerProperties } from '../../fixture/internal.ts'
 import { ConfigError } from '../../src/base/errors.ts'
 import { checkBrokerProperties } from '../images/index.ts'
-import { splitList } from '../images/variables.ts'
 import { checkIneffectiveRestrictions } from './ineffective-restrictions.ts'
 import { findScripts, type InitScript } from '../init/find-scripts.ts'
 import { withGeneratedJaas } from '../init/generated-jaas.ts'
 import { findClusters, type KafkaCluster } from './kafka-clusters.ts'
+import { moveData } from './log-directories.ts'
 import { DOCKER_HOSTS } from '../network/local-hosts.ts'
 import { loadProject, type SelectionOptions } from '../compose/project.ts'
 import type { Project } from '../model/container-spec.ts'
@@ -129,20 +128,6 @@ function checkSettings({ broker, properties, notes }: Server): void {
   if (broker === null || 'config.providers' in properties) return
   const warn = (text: string): void => void notes.push({ level: 'warning', text })
   parseServerProperties(checkBrokerProperties({ ...broker, properties }, warn))
-}
-
-/** A mounted log directory is never used, because it may hold the data of a real broker. */
-function moveData({ properties, service }: Server, root: string): void {
-  const directory = join(root, encodeURIComponent(service.name).replace(/^\./, '%2E'))
-  const given = splitList(properties['log.dirs'] ?? properties['log.dir'])
-  const pathOf = (index: number): string =>
-    join(directory, index < 0 ? 'metadata' : `logs-${index + 1}`)
-  delete properties['log.dir']
-  properties['log.dirs'] = Array.from({ length: given.length || 1 }, (_, at) => pathOf(at)).join(
-    ',',
-  )
-  const metadata = properties['metadata.log.dir']?.trim()
-  if (metadata) properties['metadata.log.dir'] = pathOf(given.indexOf(metadata))
 }
 
 /** The addresses of one listener of the cluster: preferably one that the file meant for the host. */

@@ -61,7 +61,7 @@ export const SETTING_TABLE: readonly SettingRow[] = [
       group.streams.min.assignment.interval.ms group.streams.min.heartbeat.interval.ms
       group.streams.min.session.timeout.ms group.streams.num.standby.replicas
       group.streams.session.timeout.ms inter.broker.listener.name internal.metadata.log.segment.bytes
-      kafkette.log.levels kafkette.log.slice.bytes kafkette.protocol.version
+      kafkette.log.dir.names kafkette.log.levels kafkette.log.slice.bytes kafkette.protocol.version
       kafkette.oldest.protocol.version kafkette.policy kafkette.zookeeper.mode
       kafkette.provided.settings kafkette.quota.exempt.client.ids kafkette.quota.exempt.listeners
       leader.imbalance.check.interval.seconds leader.replication.throttled.rate
