@@ -29,6 +29,7 @@ export type { OffsetStore } from './store/offset-store.ts'
 export type { SourceOffset } from './store/offset-records.ts'
 export type { ConnectorStatus } from './main/connector-status.ts'
 export {
+  checkDistributed,
   startDistributed,
   type DistributedPhase,
   type DistributedWorker,

@@ -1,3 +1,4 @@
+import { ConfigError } from '../../src/base/errors.ts'
 import { parseJaasEntry } from '../../src/base/jaas-config.ts'
 import { SCRAM_MECHANISMS, type ScramMechanism } from '../../src/base/scram.ts'
 import type { NodePorts } from '../../src/ports/ports.ts'
@@ -125,10 +126,10 @@ function configureOauth(
   ])
   const ignored = isSigned ? undefined : SIGNED_ONLY.find((key) => settings.optional(key) !== null)
   if (ignored !== undefined) {
-    throw settings.error(
-      ignored,
-      `is set, but listener ${listener} would accept unsigned tokens. ` +
+    throw new ConfigError(
+      `${settings.nameOf(ignored)} is set, but listener ${listener} would accept unsigned tokens. ` +
         `Set ${settings.prefix}${HANDLER}=${SIGNED_HANDLER}`,
+      { ignoredSetting: settings.prefix + ignored },
     )
   }
   const jaas = jaasOptions(settings, OAUTH_MODULE)

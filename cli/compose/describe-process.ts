@@ -1,5 +1,5 @@
 // Starts a Compose project privately, describes it for a scenario, and stops it.
-import { planProject, type Plan } from '../../containers/servers/plan.ts'
+import { planProject, type Plan, type ServerOptions } from '../../containers/servers/plan.ts'
 import { RunningProject } from '../../containers/servers/running-project.ts'
 import type {
   DescribeCalls,
@@ -18,7 +18,9 @@ const aborter = new AbortController()
 
 async function describe(query: ProjectQuery): Promise<ProjectState> {
   // Connectors would read and write the user's databases, so the workers do not start.
-  const whole = await planOf(query, (text) => log('compose', `warning: ${text}`))
+  const whole = await planOf({ ...query, unchecked: true }, (text) =>
+    log('compose', `warning: ${text}`),
+  )
   const workers = whole.servers.flatMap(({ kind, service }) =>
     kind === 'connect' ? service.name : [],
   )
@@ -70,7 +72,10 @@ function isOnlyForConnect(script: string): boolean {
 }
 
 /** A scenario has security of its own, so an ineffective restriction cannot weaken it. */
-function planOf(query: ProjectQuery, warn: (text: string) => void): Promise<Plan> {
+function planOf(
+  query: ProjectQuery & Pick<ServerOptions, 'unchecked'>,
+  warn: (text: string) => void,
+): Promise<Plan> {
   return planProject({ ...query, cwd: process.cwd(), env: process.env, lenient: true, warn })
 }
 

@@ -3,8 +3,6 @@ import { translateRegistry } from '../../containers/images/registry.ts'
 import type { Properties } from '../../containers/images/service.ts'
 import { ConfigError } from '../../src/base/errors.ts'
 import { registryLog, type RegistryLog } from '../../platform/registry/registry-node.ts'
-import { parseRegistryConfig } from '../../platform/registry/registry-config.ts'
-import { BasicAuth } from '../../platform/registry/rest/basic-auth.ts'
 import type { Intercept } from '../../platform/registry/rest/rest-app.ts'
 import { RegistryServer } from '../../platform/registry/rest/registry-server.ts'
 import {
@@ -12,7 +10,6 @@ import {
   SERVER_RESTRICTIONS,
 } from '../../platform/registry/security-checks.ts'
 import { colors } from '../../src/real/colors.ts'
-import { resolveSettings } from '../../src/real/config-providers.ts'
 import { readSettingsFile } from '../../src/real/properties-file.ts'
 import { unreachableBrokerWarnings } from '../connection-warnings.ts'
 import type { LogFlags } from '../log-flags.ts'
@@ -39,12 +36,8 @@ export function createRegistry(
 ): RegistryServer {
   const log = logOf(flags)
   const warn = (message: string): void => log('warn', message)
-  const { properties, warnings } = resolveSettings(given)
-  for (const message of warnings) warn(message)
-  const config = parseRegistryConfig(properties, warn)
-  const auth = config.login === null ? null : BasicAuth.ofLoginConfig(config.login, process.env)
   const ports = { ...toolPorts(warn), events: unreachableBrokerWarnings(warn) }
-  return new RegistryServer({ config, ports, auth, log, intercept })
+  return RegistryServer.of(given, { ports, log, intercept })
 }
 
 /** Runs one registry instance, from a file or else from variables, until shutdown is requested. */

@@ -1,6 +1,6 @@
 import { createIsolation } from '#connect-host'
 import type { Properties } from '../api/plugin-types.ts'
-import { parseDistributedConfig } from '../config/worker-config.ts'
+import { parseDistributedConfig, type WorkerConfig } from '../config/worker-config.ts'
 import { DistributedHerder } from '../herder/distributed/distributed-herder.ts'
 import type { InterWorkerClient } from '../herder/distributed/inter-worker-client.ts'
 import type { RestApi } from '../herder/rest-api.ts'
@@ -62,6 +62,27 @@ export async function startDistributed(
   options: StartDistributedOptions,
 ): Promise<DistributedWorker> {
   return startRedacted(options, startWorker)
+}
+
+/**
+ * Rejects with the `ConfigError` of a start, without listening or connecting. It does not load
+ * `plugin.path`, so it checks the converters only of a worker that has none.
+ */
+export async function checkDistributed(
+  options: StartWorkerOptions,
+  rest: { check(worker: WorkerConfig): void },
+): Promise<void> {
+  return startRedacted(options, async ({ ports, bundled }, redactor) => {
+    const { 'plugin.path': path, ...workerProperties } = options.workerProperties
+    const emit = (): void => undefined
+    const log = createWorkerLogger(emit, null)
+
+    const { plugins, resolved } = await prepareWorker({ workerProperties, bundled }, emit, redactor)
+    const worker = parseDistributedConfig(resolved, log)
+    if (path === undefined) checkConverters(worker, plugins)
+    rest.check(worker)
+    await createGroupStores(worker, ports, log).close()
+  })
 }
 
 async function startWorker(

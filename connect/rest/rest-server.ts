@@ -97,6 +97,16 @@ export class RestServer implements RestApi {
     }
   }
 
+  /** Throws the `ConfigError` with which `listen` would reject. */
+  check(worker: WorkerConfig): void {
+    for (const setting of ['listeners', 'admin.listeners'] as const) {
+      for (const text of worker.config.list(setting)) {
+        this.#appOptions(worker, setting, parseListener(text), [])
+      }
+    }
+    advertisedAddress(worker.config, [])
+  }
+
   /** The address that the first listener is bound to; empty when the server is closed. */
   get bindAddress(): string {
     const address = this.#apps[0]?.server.address()

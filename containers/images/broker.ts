@@ -1,6 +1,7 @@
 // Translates the container of a broker or controller.
 import type { PropertyEntry } from '../../src/base/properties-text.ts'
 import { LISTENERS, TLS_RESTRICTIONS } from '../../src/base/restrictions.ts'
+import type { ProviderSources } from '../../src/real/config-providers.ts'
 import type { TopicsOption } from '../../fixture/index.ts'
 import {
   BROKER_RESTRICTIONS,
@@ -91,8 +92,9 @@ export function translateBroker(
 export function checkBrokerProperties(
   { properties, variables }: Pick<BrokerService, 'properties' | 'variables'>,
   warn: (message: string) => void,
+  sources?: ProviderSources,
 ): Properties {
-  const resolved = resolveBrokerSettings(properties, warn)
+  const resolved = resolveBrokerSettings(properties, warn, sources)
   for (const warning of settingWarnings(resolved, resolved, variables)) warn(warning)
   return resolved
 }

@@ -1,18 +1,18 @@
 // Everything that is decided about a set of containers before a process starts.
-import { parseRelease, parseServerProperties } from '../../fixture/internal.ts'
+import { parseRelease } from '../../fixture/internal.ts'
 import { ConfigError } from '../../src/base/errors.ts'
-import { checkBrokerProperties } from '../images/index.ts'
-import { checkIneffectiveRestrictions } from './ineffective-restrictions.ts'
+import { checkServer } from './check-server.ts'
 import { findScripts, type InitScript } from '../init/find-scripts.ts'
 import { withGeneratedJaas } from '../init/generated-jaas.ts'
-import { findClusters, type KafkaCluster } from './kafka-clusters.ts'
+import { findClusters, hasRole, type KafkaCluster } from './kafka-clusters.ts'
 import { moveData } from './log-directories.ts'
 import { DOCKER_HOSTS } from '../network/local-hosts.ts'
 import { loadProject, type SelectionOptions } from '../compose/project.ts'
-import type { Project } from '../model/container-spec.ts'
+import type { ContainerSpec, Project } from '../model/container-spec.ts'
 import { NetworkPlan, type Endpoint } from '../network/network-plan.ts'
 import { LOOPBACK } from '../network/port-forwarder.ts'
-import { findServers, inService, type FormClusters, type Server, type Skipped } from './servers.ts'
+import { ServiceErrors } from './service-errors.ts'
+import { findServers, type FormClusters, type Server, type Skipped } from './servers.ts'
 
 const DATABASE_HOST =
   /(?:database\.hostname[\\": ]+|(?:jdbc:\w+|mongodb):\/\/(?:[^@\s]{0,200}@)?)([\w.-]+)/g
@@ -30,6 +30,8 @@ export interface ServerOptions {
   readonly protocol?: string | undefined
   /** Warns about a restriction that Kafka would ignore too, instead of rejecting it. */
   readonly lenient?: boolean | undefined
+  /** For a plan that will not start: skips the checks of the servers' settings. */
+  readonly unchecked?: boolean | undefined
   /** Lets the connectors of init scripts name hosts outside the project. */
   readonly trustConnectors?: boolean | undefined
   /** Returns another unused loopback port on each call. Default: probes this machine. */
@@ -64,10 +66,53 @@ export async function planProject(options: PlanOptions): Promise<Plan> {
   return planContainers({ ...loaded, services }, options)
 }
 
-/** Throws `ConfigError`. */
+/** Throws `ConfigError`, with the errors of all services. */
 export async function planContainers(project: Project, options: ServerOptions): Promise<Plan> {
+  const errors = new ServiceErrors()
+  const plan = await arrange(project, options, errors).catch((error: unknown) => {
+    // This error may only be a consequence of the services that are missing.
+    throw error instanceof ConfigError && !errors.isEmpty ? errors.toError(() => false) : error
+  })
+
+  for (const server of options.unchecked === true ? [] : plan.servers) {
+    const messages = await checkServer(server, plan.network, options.lenient === true)
+    for (const message of messages) errors.add(server.service, message)
+  }
+  if (errors.isEmpty) return plan
+
+  throw errors.toError((service) => options.joining === undefined && canSkip(service, plan, errors))
+}
+
+/** Whether a broker, or any server of a project without brokers, would still run without the service. */
+function canSkip(
+  service: ContainerSpec,
+  { servers, clusters }: Plan,
+  errors: ServiceErrors,
+): boolean {
+  const isValid = (server: Server): boolean => !errors.has(server.service)
+  const isNeededController = clusters.some(
+    ({ nodes }) =>
+      nodes.some(isValid) &&
+      nodes.some((node) => node.service === service && hasRole(node, 'controller')),
+  )
+
+  const essential = clusters.length > 0 ? clusters.flatMap(({ brokers }) => brokers) : servers
+  return !isNeededController && essential.some(isValid)
+}
+
+async function arrange(
+  project: Project,
+  options: ServerOptions,
+  errors: ServiceErrors,
+): Promise<Plan> {
   const { scratch, dataDir, protocol, findPort, joining, host = LOOPBACK } = options
-  const { servers, skipped } = findServers(project, scratch, protocol, joining?.formClusters)
+  const { servers, skipped } = findServers(
+    project,
+    scratch,
+    protocol,
+    errors,
+    joining?.formClusters,
+  )
   if (servers.length === 0) {
     const lines = skipped.map(
       ({ service, reason, notes }) => `\n  ${service.name}: ${notes[0]?.text ?? reason}`,
@@ -76,7 +121,7 @@ export async function planContainers(project: Project, options: ServerOptions): 
     throw new ConfigError(`${files} has no Kafka service to run${lines.join('')}`)
   }
 
-  const clusters = findClusters(servers, joining !== undefined)
+  const clusters = findClusters(servers, joining !== undefined || !errors.isEmpty)
   if (protocol !== undefined && joining === undefined && clusters.length === 0) {
     throw new ConfigError('--protocol applies to brokers, but no selected service is a broker')
   }
@@ -91,11 +136,8 @@ export async function planContainers(project: Project, options: ServerOptions): 
     joining?.routesFile,
   )
   await network.add(servers, clusters)
-  for (const node of clusters.flatMap(({ nodes }) => nodes)) {
-    moveData(node, dataDir ?? scratch)
-    inService(node.service, () => checkIneffectiveRestrictions(node, options.lenient))
-    inService(node.service, () => checkSettings(node))
-  }
+  for (const node of clusters.flatMap(({ nodes }) => nodes)) moveData(node, dataDir ?? scratch)
+
   return {
     project,
     servers,
@@ -121,13 +163,6 @@ function checkDatabasePort({ service, notes }: Skipped, scripts: readonly InitSc
       text: 'a connector uses it, but cannot reach it until its port is published',
     })
   }
-}
-
-/** Config providers may read the service's variables, so such a broker checks its own settings. */
-function checkSettings({ broker, properties, notes }: Server): void {
-  if (broker === null || 'config.providers' in properties) return
-  const warn = (text: string): void => void notes.push({ level: 'warning', text })
-  parseServerProperties(checkBrokerProperties({ ...broker, properties }, warn))
 }
 
 /** The addresses of one listener of the cluster: preferably one that the file meant for the host. */

@@ -16,6 +16,7 @@ import {
 import { reachableText } from '../init/reachable-text.ts'
 import { imageHooks, setsUpKafka } from '../init/setup-commands.ts'
 import { commandLineOf, type Project, type ContainerSpec } from '../model/container-spec.ts'
+import type { ServiceErrors } from './service-errors.ts'
 
 /** Variables that would let a Compose file choose the code that a server's threads or children run. */
 const RUNTIME_VARIABLE = /^(NODE_(?!ID$|ROLE$)|LD_|DYLD_|OPENSSL_|KAFKETTE_|(PATH|HOME|TMPDIR)$)/i
@@ -45,16 +46,27 @@ export interface Skipped {
 
 export type FormClusters = (translations: readonly Translation[]) => readonly Translation[]
 
-/** `scratch` receives the files that exist only in the Compose file. Throws `ConfigError`. */
+/**
+ * `scratch` receives the files that exist only in the Compose file. A service with an
+ * error is skipped and added to `errors`. Throws `ConfigError` for an error of the whole project.
+ */
 export function findServers(
   project: Project,
   scratch: string,
   protocol: string | undefined,
+  errors: ServiceErrors,
   form: FormClusters = formClusters,
 ): { readonly servers: Server[]; readonly skipped: Skipped[] } {
   const translations = project.services.map((service): Translation => {
     if (service.exclusion !== null) return { kind: 'other', notes: [] }
-    return inService(service, () => translate(service, scratch, protocol))
+
+    try {
+      return translate(service, scratch, protocol)
+    } catch (error) {
+      if (!(error instanceof KafketteError)) throw error
+      errors.add(service, error.message)
+      return { kind: 'other', notes: [] }
+    }
   })
   if (translations.filter((each) => 'properties' in each).length > MAX_SERVERS) {
     throw new ConfigError(`A project may have at most ${MAX_SERVERS} Kafka services`)

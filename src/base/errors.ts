@@ -87,6 +87,7 @@ interface ConfigErrorDetails {
   readonly kind?: ConfigProblemKind
   readonly setting?: string
   readonly conflictsWith?: readonly string[]
+  readonly ignoredSetting?: string
 }
 
 /** An invalid option or configuration property, which the message names. Code: `CONFIG`. */
@@ -107,6 +108,11 @@ export class ConfigError extends KafketteError {
   /** @internal The name of the rejected setting, if it is known. */
   get setting(): string | undefined {
     return this.#details.setting
+  }
+
+  /** @internal The setting, if Kafka would start with it and ignore it. */
+  get ignoredSetting(): string | undefined {
+    return this.#details.ignoredSetting
   }
 
   /** @internal The other settings of an invalid combination. */

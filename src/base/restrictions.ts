@@ -158,8 +158,10 @@ function findHiddenRestriction(
   return null
 }
 
+/** `setting` names a setting that Kafka would ignore. */
 export function weakenedSecurity(problem: string, setting?: string): ConfigError {
-  return new ConfigError(`${problem}, and ignoring it would weaken security`, { setting })
+  const message = `${problem}, and ignoring it would weaken security`
+  return new ConfigError(message, { setting, ignoredSetting: setting })
 }
 
 /** The warning for a client whose `security.protocol` does not use its login or its stores. */

@@ -4,9 +4,14 @@ import { ConfigError } from '../../../src/base/errors.ts'
 import { reachableHost } from '../../../src/base/http-url.ts'
 import type { ClientPorts, Properties } from '../../../src/client/index.ts'
 import { steadyPorts } from '../../../src/client/client-ports.ts'
+import {
+  LOCAL_SOURCES,
+  resolveSettings,
+  type ProviderSources,
+} from '../../../src/real/config-providers.ts'
 import { clientTls, serverTls } from '../../../src/real/tls-settings.ts'
 import { urlOf } from '../leader-election.ts'
-import type { Listener, RegistryConfig } from '../registry-config.ts'
+import { parseRegistryConfig, type Listener, type RegistryConfig } from '../registry-config.ts'
 import { RegistryNode, type RegistryLog } from '../registry-node.ts'
 import { BasicAuth } from './basic-auth.ts'
 import { openListener, type OpenListener } from './listener.ts'
@@ -40,6 +45,27 @@ export class RegistryServer {
     this.node = new RegistryNode(options.config, steadyPorts(options.ports), options.log)
   }
 
+  /** Resolves and parses the settings. Throws `ConfigError`. */
+  static of(
+    given: Properties,
+    options: Omit<RegistryServerOptions, 'config' | 'auth'>,
+    sources: ProviderSources = LOCAL_SOURCES,
+  ): RegistryServer {
+    const warn = (message: string): void => options.log('warn', message)
+    const { properties, warnings } = resolveSettings(given, sources)
+    for (const message of warnings) warn(message)
+
+    const config = parseRegistryConfig(properties, warn)
+    const auth = config.login === null ? null : BasicAuth.ofLoginConfig(config.login, sources.env)
+    return new RegistryServer({ ...options, config, auth })
+  }
+
+  /** Null without an HTTPS listener. Throws `ConfigError`. */
+  listenerTls(): TlsOptions | null {
+    const { listeners, properties } = this.#options.config
+    return listeners.some(({ scheme }) => scheme === 'https') ? listenerTls(properties) : null
+  }
+
   /** The URLs at which this machine reaches the listeners. */
   get urls(): readonly string[] {
     return this.#bound.map((each) => urlOf({ ...each, host: reachableHost(each.host) }))
@@ -47,9 +73,9 @@ export class RegistryServer {
 
   /** Loads the schemas, listens and joins the election. If it fails, call `stop`. */
   async start(): Promise<void> {
-    const { listeners, hostName, isEligible, properties } = this.#options.config
+    const { listeners, hostName, isEligible } = this.#options.config
     // An invalid key store should be reported before the wait for the brokers.
-    const tls = listeners.some(({ scheme }) => scheme === 'https') ? listenerTls(properties) : null
+    const tls = this.listenerTls()
     await this.node.store.start()
     for (const listener of listeners) {
       const open = await openListener({

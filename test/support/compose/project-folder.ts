@@ -2,6 +2,7 @@ import { mkdirSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { onTestFinished } from 'vitest'
 import { removeDirectory, temporaryDirectory } from '../../../src/real/data-directory.ts'
+import { TEST_CERTIFICATE, TEST_KEY } from '../ports/test-certificate.ts'
 
 /** Text or, for a YAML file, a value. */
 export type ProjectFiles = Readonly<Record<string, string | object>>
@@ -47,6 +48,13 @@ export function kraftService(
     },
     ...attributes,
   }
+}
+
+/** The variables that give a broker's TLS listeners a certificate. */
+export const KEY_STORE = {
+  KAFKA_SSL_KEYSTORE_TYPE: 'PEM',
+  KAFKA_SSL_KEYSTORE_KEY: TEST_KEY,
+  KAFKA_SSL_KEYSTORE_CERTIFICATE_CHAIN: TEST_CERTIFICATE,
 }
 
 /** Services for a `kraftService` that is named kafka. */

@@ -19,6 +19,8 @@ const SECURED = kraftService(9092, {
 function planOf(ui: object, others: object = {}) {
   const cwd = projectFolder({
     'compose.yaml': { services: { kafka: kraftService(9092), ...others, ui: { ...UI, ...ui } } },
+    'secrets/jaas.conf': `KafkaConnect { org.apache.kafka.connect.rest.basic.auth.extension.PropertyFileLoginModule required file="/secrets/users"; };`,
+    'secrets/users': 'ada=lamp',
     'login.yml': 'login:\n  enabled: true',
     'open.yml': '# login:\nkafka:\n  brokers: [kafka:19092]',
   })
@@ -103,8 +105,14 @@ it("rejects the dashboard's connector routes if the worker has a login", async (
     STATUS_STORAGE_TOPIC: 'statuses',
     CONNECT_REST_EXTENSION_CLASSES:
       'org.apache.kafka.connect.rest.basic.auth.extension.BasicAuthSecurityRestExtension',
+    KAFKA_OPTS: '-Djava.security.auth.login.config=/secrets/jaas.conf',
   }
-  const plan = await planOf({}, { connect: { image: 'quay.io/debezium/connect:3.0', environment } })
+  const connect = {
+    image: 'quay.io/debezium/connect:3.0',
+    volumes: ['./secrets:/secrets'],
+    environment,
+  }
+  const plan = await planOf({}, { connect })
   const findRejection = rejectionFinder(plan, plan.clusters[0]!)
 
   for (const { call } of CONNECT_ROUTES) {

@@ -14,6 +14,12 @@ const services = {
     extra_hosts: ['cache:192.0.2.1'],
     environment: {
       CONNECT_BOOTSTRAP_SERVERS: 'kafka:19092',
+      CONNECT_GROUP_ID: 'connect',
+      CONNECT_CONFIG_STORAGE_TOPIC: 'configs',
+      CONNECT_OFFSET_STORAGE_TOPIC: 'offsets',
+      CONNECT_STATUS_STORAGE_TOPIC: 'statuses',
+      CONNECT_KEY_CONVERTER: 'org.apache.kafka.connect.json.JsonConverter',
+      CONNECT_VALUE_CONVERTER: 'org.apache.kafka.connect.json.JsonConverter',
       CONNECT_CONFIG_PROVIDERS: 'file,env',
       CONNECT_CONFIG_PROVIDERS_FILE_CLASS: 'FileConfigProvider',
       CONNECT_CONFIG_PROVIDERS_ENV_CLASS: 'EnvVarConfigProvider',

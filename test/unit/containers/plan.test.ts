@@ -7,7 +7,7 @@ import { findTarget } from '../../../containers/init/targets.ts'
 import { addressesOf, type Plan } from '../../../containers/servers/plan.ts'
 import { findRoute } from '../../../containers/network/routes.ts'
 import { plan } from '../../support/compose/offline-plan.ts'
-import { kraftService, scriptService } from '../../support/compose/project-folder.ts'
+import { KEY_STORE, kraftService, scriptService } from '../../support/compose/project-folder.ts'
 
 const notesOf = ({ servers, skipped }: Plan) =>
   [...servers, ...skipped].flatMap(({ notes }) => notes.map(({ text }) => text)).join('\n')
@@ -23,6 +23,7 @@ const registry = (servers: string, more = {}) => ({
 
 describe('addresses', () => {
   const tls = {
+    ...KEY_STORE,
     KAFKA_LISTENER_SECURITY_PROTOCOL_MAP: 'INSIDE:PLAINTEXT,OUTSIDE:SSL,CONTROLLER:PLAINTEXT',
   }
   it.each<[string, object, RegExp, string?]>([
