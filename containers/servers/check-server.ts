@@ -4,7 +4,7 @@ import { present } from '../../src/base/assert.ts'
 import { declaredProviders } from '../../src/base/config-references.ts'
 import { ConfigError } from '../../src/base/errors.ts'
 import { Redactor } from '../../src/base/redaction.ts'
-import type { ClientPorts } from '../../src/client/index.ts'
+import type { ClientPorts, Properties } from '../../src/client/index.ts'
 import {
   LOCAL_SOURCES,
   resolveSettings,
@@ -13,6 +13,7 @@ import {
 import { LoopbackNetwork } from '../../src/real/loopback-network.ts'
 import { NodeClock } from '../../src/real/node-clock.ts'
 import { NodeRandom } from '../../src/real/node-random.ts'
+import { loadClientTls } from '../../src/real/tls-client.ts'
 import { checkBrokerProperties } from '../images/index.ts'
 import type { NetworkPlan } from '../network/network-plan.ts'
 import { processOptionsOf } from './rest-process.ts'
@@ -90,19 +91,28 @@ async function checkWorker({ properties }: Server, sources: ProviderSources): Pr
   redactor.addResolved(properties, workerProperties)
 
   const rest = new RestServer({ env: sources.env })
-  await checkDistributed(
-    { workerProperties, ports: offlinePorts(), bundled: bundle, redactor },
-    rest,
-  )
+  const options = { workerProperties, ports: offlinePorts(), bundled: bundle, redactor }
+  await checkDistributed(options, rest)
+
+  try {
+    checkClientStores(workerProperties)
+  } catch (error) {
+    throw redactor.redactError(error)
+  }
 }
 
 async function checkRegistry({ properties }: Server, sources: ProviderSources): Promise<void> {
   const { RegistryServer } = await import('../../platform/registry/rest/registry-server.ts')
-  RegistryServer.of(
-    properties,
-    { ports: offlinePorts(), log: () => undefined },
-    sources,
-  ).listenerTls()
+
+  const options = { ports: offlinePorts(), log: () => undefined }
+  const registry = RegistryServer.of(properties, options, sources)
+  registry.listenerTls()
+  checkClientStores(registry.node.config.store.client)
+}
+
+/** A client reads its stores when it first connects. */
+function checkClientStores(client: Properties): void {
+  if (/ssl$/i.test(client['security.protocol']?.trim() ?? '')) loadClientTls(client)
 }
 
 function offlinePorts(): ClientPorts {

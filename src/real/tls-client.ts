@@ -11,19 +11,29 @@ type Properties = NonNullable<ConnectAddress['tls']>
 /** A client passes the same properties for each connection, so its stores are read only once. */
 const cache = new WeakMap<Properties, ConnectionOptions>()
 
+/** Reads a client's key and trust stores. Throws `ConfigError`. */
+export function loadClientTls(
+  properties: Properties,
+  container?: ConnectAddress['container'],
+): ConnectionOptions {
+  const { createSecureContext } = process.getBuiltinModule('node:tls')
+  try {
+    const settings = clientTls(properties, '', container?.readFile)
+    return { ...settings, secureContext: createSecureContext(settings) }
+  } catch (error) {
+    throw new ConfigError(messageOf(error))
+  }
+}
+
 /** Starts a TLS connection. Invalid properties destroy the socket with a `ConfigError`. */
 export function connectTls(
   { host, port, container }: ConnectAddress,
   properties: Properties,
 ): Socket {
-  const { createSecureContext } = process.getBuiltinModule('node:tls')
   try {
-    let options = cache.get(properties)
-    if (options === undefined) {
-      const settings = clientTls(properties, '', container?.readFile)
-      options = { ...settings, secureContext: createSecureContext(settings) }
-      cache.set(properties, options)
-    }
+    const options = cache.get(properties) ?? loadClientTls(properties, container)
+    cache.set(properties, options)
+
     const servername = container?.serverName ?? host
     // SNI does not allow IP addresses (RFC 6066, section 3).
     return openTlsSocket({

@@ -95,6 +95,19 @@ describe('a plan', () => {
       /KAFKA_OPTS/,
     ],
     ['registry', { SCHEMA_REGISTRY_SCHEMA_COMPATIBILITY_LEVEL: 'sideways' }, /sideways/i],
+    [
+      'connect',
+      { CONNECT_SECURITY_PROTOCOL: 'SSL', CONNECT_SSL_TRUSTSTORE_LOCATION: '/absent.jks' },
+      /absent\.jks/,
+    ],
+    [
+      'registry',
+      {
+        SCHEMA_REGISTRY_KAFKASTORE_SECURITY_PROTOCOL: 'SSL',
+        SCHEMA_REGISTRY_KAFKASTORE_SSL_TRUSTSTORE_LOCATION: '/absent.jks',
+      },
+      /absent\.jks/,
+    ],
     ['registry', { SCHEMA_REGISTRY_LISTENERS: 'https://0.0.0.0:8081' }, /requires a private key/],
     [
       'registry',
