@@ -5,6 +5,8 @@ import { join } from 'node:path'
 import { Kafka, logLevel, Partitioners, type KafkaConfig } from 'kafkajs'
 import { expect, it, onTestFinished } from 'vitest'
 import { findFreePort } from '../../src/real/free-port.ts'
+import { describeLogDirsApi } from '../../src/wire/messages/35-describe-log-dirs.ts'
+import { ask } from '../support/client/raw-client.ts'
 import {
   kraftService,
   projectFolder,
@@ -253,4 +255,25 @@ it('names the service whose port is in use, or whose setting is invalid', async 
     code: 2,
     stderr: expect.stringMatching(/kafkette: kafka: .*authorizer/),
   })
+})
+
+it("starts with --lenient, and describes the container's log directory", async () => {
+  const kafka = kraftService(await findFreePort('127.0.0.1'), {
+    KAFKA_LOG_DIRS: '/var/lib/kafka/data',
+    KAFKA_LISTENERS: 'INSIDE://:19092,OUTSIDE://:9092,LOGIN://:9094,CONTROLLER://:9093',
+    KAFKA_LISTENER_SECURITY_PROTOCOL_MAP:
+      'INSIDE:PLAINTEXT,OUTSIDE:PLAINTEXT,LOGIN:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT',
+    KAFKA_SASL_ENABLED_MECHANISMS: 'OAUTHBEARER',
+    KAFKA_SASL_OAUTHBEARER_EXPECTED_AUDIENCE: 'shop',
+    KAFKA_LISTENER_NAME_LOGIN_OAUTHBEARER_SASL_JAAS_CONFIG:
+      'org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule required;',
+  })
+  const { ready } = await start({ 'compose.yaml': { services: { kafka } } }, '--lenient')
+  const [host = '', port] = ready.bootstrapServers.split(':')
+
+  const { results } = await ask({ host, port: Number(port) }, describeLogDirsApi, 2, {
+    topics: null,
+  })
+
+  expect(results.map(({ logDir }) => logDir)).toEqual(['/var/lib/kafka/data'])
 })
