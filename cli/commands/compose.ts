@@ -1,6 +1,7 @@
 import { Command, Option } from 'commander'
 import { ConfigError } from '../../src/base/errors.ts'
 import type { ComposeFlags } from '../compose/run-compose.ts'
+import type { ExecFlags } from '../compose/run-exec.ts'
 import { allowedHostOption, parsePort } from '../http-flags.ts'
 import { logLevelOption } from '../log-flags.ts'
 import { collect, duration } from '../option-values.ts'
@@ -51,8 +52,29 @@ export function composeCommand(): Command {
     )
     .option('--lenient', 'start as Kafka does if a security setting has no effect, with a warning')
     .option('--trust-connectors', "let init scripts' connectors use hosts outside the project")
+    .option('--docker-api', "point the command's DOCKER_HOST at the project, as for docker exec")
     .addOption(logLevelOption('warn'))
+    .enablePositionalOptions()
+    .addCommand(execCommand())
   return addServeOptions(addControlOptions(command)).addHelpText('after', EXAMPLES).action(compose)
+}
+
+function execCommand(): Command {
+  return new Command('exec')
+    .description('Run a command in a service of the running project, as an init script would.')
+    .argument('<service>')
+    .argument('<command...>')
+    .option('-e, --env <name=value>', 'set a variable; may be repeated', collect)
+    .option('-w, --workdir <path>', 'working directory in the container')
+    .option('-T, --no-tty', 'accepted as in Docker; there is never a terminal')
+    .option('--no-input', 'do not wait for the end of standard input')
+    .passThroughOptions()
+    .exitOverride()
+    .action(async (service: string, words: string[], flags: ExecFlags, self: Command) => {
+      const { runExec } = await import('../compose/run-exec.ts')
+      const command = words[0] === '--' ? words.slice(1) : words
+      process.exitCode = await runExec(service, command, flags, self.parent?.opts() ?? {})
+    })
 }
 
 function addControlOptions(command: Command): Command {
@@ -77,6 +99,7 @@ Examples:
   kafkette compose --detach kafka schema-registry
   kafkette compose --protocol 4.0 -- npm test
   kafkette compose --dashboard --control-port 9099
+  kafkette compose exec kafka kafka-topics --bootstrap-server localhost:9092 --list
   kafkette compose --dry-run`
 
 async function compose(words: readonly string[], flags: ComposeFlags): Promise<void> {

@@ -166,11 +166,18 @@ async function start(command: readonly string[], flags: StartFlags): Promise<voi
     if (command.length > 0 && dashboardUrl !== null) {
       process.stderr.write(`dashboard at ${dashboardUrl}\n`)
     }
-    if (flags.upgradeCheck !== true) return serviceOf(started)
+
+    const service =
+      flags.image === undefined || flags.json !== true
+        ? serviceOf(started)
+        : await (
+            await import('../start/image-container.ts')
+          ).asContainer(serviceOf(started), started.cluster, flags.image)
+    if (flags.upgradeCheck !== true) return service
 
     const { reportUpgradeCheck } = await import('../start/upgrade-check.ts')
     return {
-      ...serviceOf(started),
+      ...service,
       afterCommand: (result) => reportUpgradeCheck(started.cluster, result, flags.json === true),
     }
   })

@@ -1,5 +1,6 @@
 import { resolve } from 'node:path'
 import { callerLanguage, setCallerLanguage } from '../../fixture/base/caller-language.ts'
+import { SOCKET_VARIABLE } from '../../containers/compose/project-socket.ts'
 import { diagnoseClusters } from '../../containers/servers/diagnose-clusters.ts'
 import { addressesOf, planProject, type Plan } from '../../containers/servers/plan.ts'
 import { RunningProject, type RunOptions } from '../../containers/servers/running-project.ts'
@@ -12,14 +13,11 @@ import { printWarning } from '../print-problem.ts'
 import type { ServeFlags, Service } from '../start/serve.ts'
 import { announceControl, planControl, type ControlFlags } from './control-output.ts'
 import { describeAddresses, describePlan, printServiceLine, readyInfo } from './plan-output.ts'
+import { ProjectEngine } from './project-engine.ts'
+import { selectionOf, type ProjectFlags } from './project-flags.ts'
 
-export interface ComposeFlags extends ServeFlags, LogFlags, ControlFlags {
-  readonly file?: readonly string[]
-  readonly envFile?: readonly string[]
-  readonly profile?: readonly string[]
-  readonly skip?: readonly string[]
-  readonly projectDirectory?: string
-  readonly projectName?: string
+export interface ComposeFlags extends ServeFlags, LogFlags, ControlFlags, ProjectFlags {
+  readonly dockerApi?: boolean
   readonly dataDir?: string
   readonly protocol?: string
   readonly timeout?: number
@@ -62,6 +60,7 @@ export async function startProject(
     printWarning('Traces need a command or --control-port; without them, no failure is reported')
   }
 
+  const engine = new ProjectEngine(flags)
   const running = new RunningProject(plan, {
     logLevel: flags.logLevel ?? 'warn',
     timeoutMs: flags.timeout ?? TIMEOUT_MS,
@@ -69,16 +68,23 @@ export async function startProject(
     trace: flags.trace,
     programs: async () => (await import('../container-tools/index.ts')).PROGRAMS,
     signal,
-    log: printServiceLine,
+    log: (service, line) => {
+      printServiceLine(service, line)
+      engine.logOf(service).write('stdout', `${line}\n`)
+    },
   })
   const stop = async (): Promise<void> => {
     control.close()
+    await engine.stop()
     await running.stop()
     removeDirectory(scratch)
   }
 
   await running.start()
-  const served = await control.serve(running).catch(async (error: unknown) => {
+  const [served, engineEnv] = await Promise.all([
+    control.serve(running),
+    engine.serve(running),
+  ]).catch(async (error: unknown) => {
     await stop()
     throw error
   })
@@ -91,12 +97,13 @@ export async function startProject(
   const { ready, env, banner, secretEnv } = announceControl(plan, served, control.token)
   const startMs = Math.round(performance.now() - startedMs)
   return {
-    ready: { ...readyInfo(plan, running), ...ready },
+    ready: { ...readyInfo(plan, running), ...ready, containerSocket: engineEnv[SOCKET_VARIABLE] },
     env: {
       ...(bootstrapServers !== undefined && bootstrapVariables(bootstrapServers)),
       ...(connectUrl !== undefined && { KAFKA_CONNECT_URL: connectUrl }),
       ...(schemaRegistryUrl !== undefined && { SCHEMA_REGISTRY_URL: schemaRegistryUrl }),
       ...env,
+      ...engineEnv,
     },
     secretEnv,
     banner: `${colors.green('ready')}  in ${startMs} ms\n${describeAddresses(plan, running)}${banner}`,
@@ -104,6 +111,7 @@ export async function startProject(
     ...(served.length > 0 && {
       diagnose: (options) => diagnoseClusters(running.brokerClusters, options),
     }),
+    afterCommand: (result) => engine.exitCodeAfter(result),
     stop,
   }
 }
@@ -121,14 +129,9 @@ function recordingOf(
 function planOf(services: readonly string[], flags: ComposeFlags, scratch: string): Promise<Plan> {
   return planProject({
     ...flags,
-    cwd: process.cwd(),
-    env: process.env,
-    files: flags.file,
-    envFiles: flags.envFile,
-    profiles: flags.profile,
+    ...selectionOf(flags),
     dataDir: flags.dataDir && resolve(flags.dataDir),
     services,
     scratch,
-    warn: printWarning,
   })
 }

@@ -2,11 +2,9 @@
 import type { Duplex, Writable } from 'node:stream'
 import type { FastifyReply } from 'fastify'
 import type { LogEntry } from '../engine/container-log.ts'
+import { frameOf } from './frames.ts'
 import { upgrades } from './requests.ts'
 
-export const FRAME_HEADER_BYTES = 8
-export const STDERR_FRAME = 2
-const STDOUT_FRAME = 1
 /** A stream is closed when its client has this many bytes unread. */
 const MAX_UNREAD_BYTES = 64 * 2 ** 20
 const PROBE_INTERVAL_MS = 500
@@ -18,7 +16,6 @@ export class OutputStream {
   readonly #hasTerminal: boolean
   readonly #closed = new AbortController()
 
-  /** Without a terminal, each piece of output is a frame that names its stream. */
   constructor(reply: FastifyReply, hasTerminal: boolean) {
     const type = `application/vnd.docker.${hasTerminal ? 'raw' : 'multiplexed'}-stream`
     this.input = upgrades.get(reply.request.raw)?.socket ?? null
@@ -51,10 +48,7 @@ export class OutputStream {
     if (this.#hasTerminal)
       return this.#send(Buffer.from(data.toString('latin1').replaceAll('\n', '\r\n'), 'latin1'))
 
-    const header = Buffer.alloc(FRAME_HEADER_BYTES)
-    header.writeUInt8(stream === 'stdout' ? STDOUT_FRAME : STDERR_FRAME)
-    header.writeUInt32BE(data.length, 4)
-    this.#send(Buffer.concat([header, data]))
+    this.#send(frameOf(stream, data))
   }
 
   end(): void {

@@ -4,6 +4,7 @@ import { KafketteError } from '../../src/base/errors.ts'
 import { within } from '../../src/real/until.ts'
 import type { ScramUser } from '../images/index.ts'
 import type { ContainerSpec } from '../model/container-spec.ts'
+import type { Destination } from '../model/program.ts'
 import type { RunningProject, ServerHandle } from '../servers/running-project.ts'
 import type { Server } from '../servers/servers.ts'
 import type { ScriptFiles } from '../shell/script-files.ts'
@@ -12,6 +13,9 @@ import type { ZooKeeper } from './zookeeper.ts'
 
 /** Docker's default network, in which containers have addresses but no names. */
 export const BRIDGE = 'bridge'
+export const SERVICE_LABEL = 'com.docker.compose.service'
+/** Docker's exit code for a failure of the engine, as opposed to one of the command. */
+export const CANNOT_RUN = 125
 export const KILLED = 137
 const TERMINATED = 143
 
@@ -32,6 +36,10 @@ export interface ContainerOptions {
   readonly spec: ContainerSpec
   readonly networks: readonly string[]
   readonly labels: Readonly<Record<string, string>>
+  /** Its name in the plan of a Compose project. */
+  readonly serviceName?: string
+  /** The servers of a container that has no plan, by port. */
+  readonly destinations?: ReadonlyMap<number, Destination>
   /** Default: an empty log. */
   readonly log?: ContainerLog
   readonly hasTerminal?: boolean
@@ -105,7 +113,9 @@ export class Container {
 
   get servers(): readonly Server[] {
     const all = this.project?.plan.servers ?? []
-    return all.filter(({ service }) => this.spec.names.includes(service.name.toLowerCase()))
+    return all.filter(
+      ({ service }) => service.name === (this.options.serviceName ?? this.spec.name),
+    )
   }
 
   /** The files outlast a restart. Loads the shell. */
@@ -197,7 +207,8 @@ export class Container {
 
   /** A Compose project has no process for ZooKeeper, so a test must not believe that it stopped one. */
   #handles(): ServerHandle[] {
-    if (this.project !== null && this.servers.length === 0) {
+    const isAdopted = this.options.serviceName !== undefined
+    if (isAdopted && this.servers.length === 0) {
       const text = `${this.spec.name} has no server of its own in this project, so it cannot stop or pause`
       throw new KafketteError('UNSUPPORTED', text)
     }

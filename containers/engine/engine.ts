@@ -1,16 +1,27 @@
 // The containers of one command: those that a test creates, and those of a Compose project.
+import type { Cluster } from '../../fixture/index.ts'
 import { KafketteError } from '../../src/base/errors.ts'
 import { removeDirectory } from '../../src/real/data-directory.ts'
 import { identifyService, isKnownImage } from '../images/identify.ts'
 import { describeUnsupportedServer } from '../images/unsupported-servers.ts'
-import { commandLineOf, type ContainerSpec } from '../model/container-spec.ts'
-import type { RunningProject } from '../servers/running-project.ts'
+import { ZOOKEEPER_PORT } from '../images/zookeeper-mode.ts'
+import { commandLineOf, plainSpec, type ContainerSpec } from '../model/container-spec.ts'
+import { UnsupportedCall, type Destination } from '../model/program.ts'
+import { LOOPBACK } from '../network/port-forwarder.ts'
+import { superUserOf, type RunningProject } from '../servers/running-project.ts'
 import type { ContainerLog } from './container-log.ts'
-import { Container, type ContainerOptions, type Starter } from './container.ts'
+import {
+  BRIDGE,
+  Container,
+  SERVICE_LABEL,
+  type ContainerOptions,
+  type Starter,
+} from './container.ts'
 import { EngineContext } from './engine-context.ts'
 import { MainProcess } from './main-process.ts'
 import { directoryOf, logReadyLines } from './server-launch.ts'
 
+const MODULE_PORTS = [9092, 9093]
 const OTHER_ROUTES =
   'For a suite that also needs other containers, such as a database, keep Docker and replace only Kafka; ' +
   'see "kafkette docs existing-tests"'
@@ -18,8 +29,6 @@ const OTHER_ROUTES =
 export class Engine extends EngineContext {
   /** The number of containers that tests have created. */
   createdCount = 0
-  /** The containers of a Compose project, which stops them itself. */
-  readonly #adopted = new Set<Container>()
   #isStopped = false
 
   get containers(): Container[] {
@@ -87,19 +96,45 @@ export class Engine extends EngineContext {
       const container = this.#add(
         {
           spec: { ...spec, name: spec.containerName ?? `${projectName}-${spec.name}-1` },
+          serviceName: spec.name,
           log: logOf(spec.name),
           networks: [`${projectName}_default`],
           labels: {
             'com.docker.compose.project': projectName,
-            'com.docker.compose.service': spec.name,
+            [SERVICE_LABEL]: spec.name,
           },
         },
         starter,
       )
       container.project = project
-      this.#adopted.add(container)
       await container.start()
     }
+  }
+
+  /** Adds a cluster of the fixture as the service `kafka`, with the ports of Testcontainers' Kafka modules. */
+  async adoptCluster(cluster: Cluster, image: string): Promise<void> {
+    const superUser = superUserOf(cluster)
+    const setSuperUsers = (): Promise<void> =>
+      Promise.reject(new UnsupportedCall('its super users are fixed'))
+    const brokers = cluster.brokers.map(
+      ({ port }) => ({ kind: 'broker', address: { host: LOOPBACK, port } }) as const,
+    )
+    const destinations = new Map<number, Destination>([
+      ...brokers.slice(0, 1).flatMap((first) => MODULE_PORTS.map((port) => [port, first] as const)),
+      ...brokers.map((each) => [each.address.port, each] as const),
+      [ZOOKEEPER_PORT, { kind: 'zookeeper', superUser, setSuperUsers }],
+    ])
+
+    const spec = plainSpec({ name: 'kafka', image })
+    const options = {
+      spec,
+      serviceName: spec.name,
+      networks: [BRIDGE],
+      labels: { [SERVICE_LABEL]: spec.name },
+    }
+    await this.#add({ ...options, destinations }, () =>
+      Promise.resolve(() => Promise.resolve()),
+    ).start()
   }
 
   /** Kills the container, and deletes its data. */
@@ -112,7 +147,7 @@ export class Engine extends EngineContext {
   /** Removes the containers that tests have left. Safe to call twice. */
   async stop(): Promise<void> {
     this.#isStopped = true
-    const own = this.containers.filter((container) => !this.#adopted.has(container))
+    const own = this.containers.filter(({ options }) => options.serviceName === undefined)
     await Promise.all(own.map((container) => this.remove(container)))
   }
 

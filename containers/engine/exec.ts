@@ -2,11 +2,9 @@
 import { once } from 'node:events'
 import { setTimeout as delay } from 'node:timers/promises'
 import type { ProcessRequest } from './container-shell.ts'
-import { KILLED, type Container, type HealthCheck } from './container.ts'
+import { CANNOT_RUN, KILLED, type Container, type HealthCheck } from './container.ts'
 import type { EngineContext } from './engine-context.ts'
 
-/** Docker's exit code for a failure of the engine, as opposed to one of the command. */
-export const CANNOT_RUN = 125
 /** Docker would wait for a whole interval, which is meant for a server that takes seconds to start. */
 const STARTING_INTERVAL_MS = 100
 

@@ -5,6 +5,7 @@ import { messageOf } from '../../src/base/errors.ts'
 import { findFreePort } from '../../src/real/free-port.ts'
 import { within } from '../../src/real/until.ts'
 import { identifyService } from '../images/identify.ts'
+import { ZOOKEEPER_PORT } from '../images/zookeeper-mode.ts'
 import { defaultEntrypoint } from '../init/find-scripts.ts'
 import type { ContainerSpec } from '../model/container-spec.ts'
 import { UnsupportedCall } from '../model/program.ts'
@@ -12,15 +13,14 @@ import { LOOPBACK, PortForwarder } from '../network/port-forwarder.ts'
 import { findRoute } from '../network/routes.ts'
 import type { FormClusters } from '../servers/servers.ts'
 import type { Call } from '../shell/command.ts'
-import type { Container } from './container.ts'
+import { CANNOT_RUN, type Container } from './container.ts'
 import type { EngineContext } from './engine-context.ts'
-import { CANNOT_RUN, watchHealth } from './exec.ts'
+import { watchHealth } from './exec.ts'
 import { launchServers, logReadyLines } from './server-launch.ts'
 import { ZooKeeper } from './zookeeper.ts'
 
 /** Stands for the command that an image has by default. */
 const DEFAULT_COMMAND = ['/entrypoint.sh']
-const ZOOKEEPER_PORT = '2181'
 /** The image generates or ships these files, so a script's additions to them are not the whole configuration. */
 const SERVER_PROPERTIES =
   /^\/(etc|opt)\/.*\/(kafka|server|kafka-connect|schema-registry)\.properties$/

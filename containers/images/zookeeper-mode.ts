@@ -13,6 +13,7 @@ import { releaseHas } from './select-release.ts'
 import type { Membership, Properties, ScramUser } from './service.ts'
 import { splitList } from './variables.ts'
 
+export const ZOOKEEPER_PORT = 2181
 export const STANDARD_AUTHORIZER = 'org.apache.kafka.metadata.authorizer.StandardAuthorizer'
 const ZOOKEEPER_AUTHORIZER = /^kafka\.security\.(authorizer\.|auth\.Simple)AclAuthorizer$/
 /** These describe connections that no node opens, under any release. */

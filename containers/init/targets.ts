@@ -1,4 +1,5 @@
 // Finds what an address means inside a service's container.
+import { ZOOKEEPER_PORT } from '../images/zookeeper-mode.ts'
 import { namedBrokerImage } from '../images/identify.ts'
 import { DOCKER_HOSTS, isLocalHost } from '../network/local-hosts.ts'
 import type { ContainerSpec } from '../model/container-spec.ts'
@@ -9,7 +10,6 @@ import type { Server } from '../servers/servers.ts'
 import type { Address, Destination } from '../model/program.ts'
 import { ConnectorRequests } from './connector-request.ts'
 
-const ZOOKEEPER_PORT = 2181
 const REDPANDA_ADMIN_PORT = 9644
 /** The REST proxies of Redpanda and Confluent, and Confluent's metadata service. */
 const UNSERVED_PORTS = new Set([8082, 18_082, 8090])

@@ -309,7 +309,7 @@ export class RunningProject {
   }
 }
 
-function superUserOf({ ownConnection }: Cluster): SuperUser {
+export function superUserOf({ ownConnection }: Cluster): SuperUser {
   return { properties: ownConnection, network: new NodeNetwork() }
 }
 

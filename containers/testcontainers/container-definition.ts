@@ -49,6 +49,7 @@ export interface ContainerDefinition {
 }
 
 export const COMPOSE_FILE = 'compose.json'
+export const SERVICE = 'kafka'
 /** The container ports of `@testcontainers/kafka`. Tests pass the first to `getMappedPort`. */
 export const CLIENT_PORT = 9093
 export const BROKER_PORT = 9092
@@ -80,7 +81,7 @@ export async function writeComposeFile(
     ports: [...mapped].map(([inside, outside]) => `${outside}:${inside}`),
   }
   // Compose would read "$" as the start of a variable.
-  const text = JSON.stringify({ services: { kafka: service } }, (_, value: unknown) =>
+  const text = JSON.stringify({ services: { [SERVICE]: service } }, (_, value: unknown) =>
     typeof value === 'string' ? value.split('$').join('$$') : value,
   )
   writeFileSync(join(directory, COMPOSE_FILE), text, { mode: 0o600 })

@@ -13,10 +13,13 @@ import { ConfigError, KafketteError } from '../../src/base/errors.ts'
 import { removeDirectory, temporaryDirectory } from '../../src/real/data-directory.ts'
 import { programUrl } from '../../src/real/program-url.ts'
 import { assertRuntimeSupports } from '../../src/real/runtime-limits.ts'
+import { SOCKET_VARIABLE } from '../compose/project-socket.ts'
+import { CANNOT_RUN } from '../engine/container.ts'
 import {
   BROKER_PORT,
   COMPOSE_FILE,
   containerPort,
+  SERVICE,
   writeComposeFile,
   type ContainerDefinition,
   type SaslSslListenerOptions,
@@ -27,13 +30,13 @@ const MAIN = fileURLToPath(programUrl('../../cli/main', import.meta.url))
 const TEST_VARIABLE = /^(KAFKA_|KAFKETTE_|COMPOSE_|NODE_OPTIONS$|FORCE_COLOR$)/
 const EXIT_TIMEOUT_MS = 15_000
 const READY_POLL_MS = 10
-const TOOL = /^(?:.*\/)?kafka-([a-z0-9-]+)(?:\.sh)?$/
 
 /** A suite may start the same image for every test, and needs each line only once. */
 const printedReleases = new Set<string>()
 
 /** The part of the output of `kafkette compose --json` that is used here. */
 interface ReadyInfo {
+  readonly containerSocket: string
   readonly services: readonly [{ readonly release: string; readonly releaseReason: string }]
 }
 
@@ -53,6 +56,13 @@ export interface StartOptions extends ContainerDefinition {
   readonly login: SaslSslListenerOptions['sasl'] | undefined
   readonly startupTimeoutMs: number
   readonly logConsumer: ((stream: Readable) => unknown) | undefined
+}
+
+export interface ExecOptions {
+  readonly env?: Readonly<Record<string, string>>
+  readonly workingDir?: string
+  /** Ignored with a warning. */
+  readonly user?: string
 }
 
 export interface ExecResult {
@@ -80,6 +90,7 @@ export class StartedKafkaContainer implements AsyncDisposable {
   #origin: Origin | null = null
   #isWatched = false
   #requests = 0
+  #socketPath = ''
   #process: LaunchedProcess | null = null
   #stopped: Promise<StoppedKafkaContainer> | null = null
 
@@ -161,20 +172,26 @@ export class StartedKafkaContainer implements AsyncDisposable {
   }
 
   /**
-   * Runs one of Kafka's tools, such as `kafka-topics`, in which `localhost:9092` is this broker.
-   * Throws `KafketteError` UNSUPPORTED for any other program.
+   * Runs a command as an init script does, with Kafka's tools and a shell. Throws `KafketteError`
+   * UNSUPPORTED if it needs another program.
    */
-  async exec(command: string | readonly string[], options: object = {}): Promise<ExecResult> {
-    warnOfIgnored(Object.keys(options).map((name) => `the option ${name} of exec`))
-    const [program = '', ...args] = wordsOf(command)
-    const tool = TOOL.exec(program)?.[1]
-    if (tool === undefined) {
-      const text = `exec can run only a single Kafka tool such as kafka-topics, not "${program}"`
-      throw new KafketteError('UNSUPPORTED', text)
-    }
-    const child = this.#spawn([tool, ...args.map((arg) => this.#withHostPorts(arg))])
+  async exec(command: string | readonly string[], options: ExecOptions = {}): Promise<ExecResult> {
+    const { env = {}, workingDir = '/', ...ignored } = options
+    warnOfIgnored(Object.keys(ignored).map((name) => `the option ${name} of exec`))
+
+    const words = typeof command === 'string' ? command.trim().split(/\s+/) : command
+    const flags = [
+      `--workdir=${workingDir}`,
+      ...Object.entries(env).map((entry) => `--env=${entry.join('=')}`),
+    ]
+    const child = this.#spawn(
+      ['compose', 'exec', '--no-input', ...flags, SERVICE, ...words],
+      this.#socketPath,
+    )
     child.child.stdin.end()
+
     const { code, stdout, stderr } = await child.exited
+    if (code === CANNOT_RUN) throw new KafketteError('UNSUPPORTED', stderr.trim())
     return { output: child.output, stdout, stderr, exitCode: code ?? 1 }
   }
 
@@ -254,7 +271,9 @@ export class StartedKafkaContainer implements AsyncDisposable {
     await launched.waitUntil('start its broker', isReady, { intervalMs: READY_POLL_MS, timeoutMs })
     launched.unref()
 
-    printRelease(JSON.parse(launched.stdout) as ReadyInfo)
+    const ready = JSON.parse(launched.stdout) as ReadyInfo
+    this.#socketPath = ready.containerSocket
+    printRelease(ready)
     for (const [, text = ''] of launched.stderr.matchAll(/^.*?\bwarning: (.*)$/gm)) {
       process.emitWarning(text, { type: 'KafketteWarning', code: 'KAFKETTE_IGNORED_SETTING' })
     }
@@ -273,29 +292,20 @@ export class StartedKafkaContainer implements AsyncDisposable {
     await addScramUser(`127.0.0.1:${this.getMappedPort(BROKER_PORT)}`, user)
   }
 
-  #spawn(args: readonly string[]): LaunchedProcess {
+  #spawn(args: readonly string[], socketPath = ''): LaunchedProcess {
     if (this.#stopped !== null) throw new KafketteError('STOPPED', 'The container has stopped')
     const inherited = Object.entries(process.env).filter(([name]) => !TEST_VARIABLE.test(name))
     const traces = traceDirectory(undefined, process.env['KAFKETTE_TRACE'])
     return new LaunchedProcess([process.execPath, MAIN, ...args], {
       name: 'KafkaContainer',
       cwd: this.#directory,
-      env: { ...Object.fromEntries(inherited), NO_COLOR: '1', KAFKETTE_TRACE: traces ?? '' },
+      env: {
+        ...Object.fromEntries(inherited),
+        NO_COLOR: '1',
+        KAFKETTE_TRACE: traces ?? '',
+        [SOCKET_VARIABLE]: socketPath,
+      },
     })
-  }
-
-  /** An unmapped port of localhost would reach another program on this machine. */
-  #withHostPorts(argument: string): string {
-    const { hostname, aliases } = this.#options
-    const own = new Set(['localhost', '127.0.0.1', '0.0.0.0', '', hostname, ...aliases])
-    const published = new Set(this.#ports.values())
-    return argument.replaceAll(
-      /(?<=^|^--[\w-]+=|,)([\w.-]*):(\d{4,5})(?=,|$)/g,
-      (address, host: string, port: string) =>
-        own.has(host) && !published.has(Number(port))
-          ? `localhost:${this.getMappedPort(Number(port))}`
-          : address,
-    )
   }
 }
 
@@ -315,14 +325,6 @@ function printRelease({ services: [{ release, releaseReason }] }: ReadyInfo): vo
   const line = `KafkaContainer is running as Kafka ${release}, because ${releaseReason}\n`
   if (!printedReleases.has(line)) process.stderr.write(line)
   printedReleases.add(line)
-}
-
-/** Also unwraps `sh -c` around a command that needs no shell. */
-function wordsOf(command: string | readonly string[]): readonly string[] {
-  const words = typeof command === 'string' ? command.trim().split(/\s+/) : command
-  const [shell = '', flag, script = '', ...rest] = words
-  const isWrapped = /(^|\/)(ba)?sh$/.test(shell) && flag === '-c' && rest.length === 0
-  return isWrapped && /^[\w ./:=,-]+$/.test(script) ? wordsOf(script) : words
 }
 
 function unsupported(method: string): Unsupported {

@@ -49,7 +49,13 @@ it('applies the variables, runs tools, and keeps its data and port across a rest
   expect(() => container.getMappedPort(1234)).toThrow('No port binding found')
   const create = 'kafka-topics --bootstrap-server localhost:9092 --create --topic orders'
   expect(await container.exec(['sh', '-c', create])).toMatchObject({ exitCode: 0 })
-  await expect(container.exec(['sh', '-c', `${create}; rm a`])).rejects.toThrow('single Kafka tool')
+  const addUser = `kafka-configs --zookeeper localhost:2181 --alter --entity-type users --entity-name $NAME \\
+    --add-config SCRAM-SHA-256=[password=lamp] && echo $KAFKA_NUM_PARTITIONS`
+  expect(await container.exec(['sh', '-c', addUser], { env: { NAME: 'ada' } })).toMatchObject({
+    exitCode: 0,
+    stdout: expect.stringMatching(/ada.*\n3\n$/),
+  })
+  await expect(container.exec('java -version')).rejects.toThrow('cannot run java')
   expect(await produce(container, 9093)).toMatchObject([{ baseOffset: '0' }])
 
   expect(await define().start()).toBe(container)

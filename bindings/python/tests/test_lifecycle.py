@@ -104,6 +104,24 @@ def test_replaces_a_container() -> None:
         assert len(metadata.topics[topic].partitions) == 4
 
 
+def test_binds_a_port_and_runs_commands_in_a_container() -> None:
+    with KafkaContainer() as first:
+        port = first.get_exposed_port(9093)
+    create = "kafka-topics --zookeeper localhost:2181 --create --topic $TOPIC --partitions 2"
+    container = KafkaContainer("confluentinc/cp-kafka:6.2.0").with_env("TOPIC", "orders")
+
+    with container.with_name("shop").with_bind_ports(9093, port):
+        assert container.get_bootstrap_server().endswith(f":{port}")
+        assert b"Kafka Server started" in container.get_logs()[0]
+        assert container.exec(["sh", "-c", f"{create} --replication-factor 1"]).exit_code == 0
+        listing = container.exec("kafka-topics --bootstrap-server localhost:9092 --list")
+        assert listing == (0, b"orders\n")
+        with pytest.raises(KafketteError, match="cannot run java"):
+            container.exec("java -version")
+    with pytest.raises(AttributeError, match="kafkette containers"):
+        container.with_network("shop")
+
+
 @pytest.mark.parametrize(("protocol", "release"), [(None, "3.5"), ("2.8", "2.8")])
 def test_selects_the_release_of_a_container(
     protocol: str | None, release: str, capsys: pytest.CaptureFixture[str]

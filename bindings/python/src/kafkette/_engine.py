@@ -43,6 +43,11 @@ def bundled_command() -> list[str]:
     return [str(node), str(runtime / "package" / "dist" / "cli" / "main.js")]
 
 
+def engine_command() -> list[str]:
+    executable = os.environ.get("KAFKETTE_EXECUTABLE")
+    return [executable] if executable else bundled_command()
+
+
 def without_none(values: Mapping[str, object]) -> dict[str, object]:
     return {name: value for name, value in values.items() if value is not None}
 
@@ -84,8 +89,7 @@ class Engine:
     def _start(
         self, options: Mapping[str, object], variables: Mapping[str, str], flags: Sequence[str]
     ) -> Any:
-        executable = os.environ.get("KAFKETTE_EXECUTABLE")
-        command = [executable] if executable else bundled_command()
+        command = engine_command()
         directory = Path(tempfile.mkdtemp(prefix="kafkette-"))
         self._cleanup.callback(shutil.rmtree, directory, ignore_errors=True)
         config, log = directory / "options.json", directory / "stderr"
@@ -150,6 +154,25 @@ class Engine:
         text = self._stderr.readall().decode(errors="replace")
         self._stderr_tail = (self._stderr_tail + text)[-_TAIL_LENGTH:]
         return text
+
+    @property
+    def recent_output(self) -> str:
+        self.forward_stderr()
+        return self._stderr_tail
+
+    def run_command(
+        self, arguments: Sequence[str], variables: Mapping[str, str]
+    ) -> "subprocess.CompletedProcess[bytes]":
+        """Runs another `kafkette` command, with both of its output streams in `stdout`."""
+        self.ensure_running()
+        return subprocess.run(
+            [*engine_command(), *arguments],
+            stdin=subprocess.DEVNULL,
+            stdout=subprocess.PIPE,
+            stderr=subprocess.STDOUT,
+            env=self._environment(variables),
+            check=False,
+        )
 
     def forward_stderr(self) -> None:
         if not self._stderr.closed and (text := self._read_stderr()):

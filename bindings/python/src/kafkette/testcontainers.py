@@ -1,8 +1,19 @@
 """A replacement for `testcontainers.kafka.KafkaContainer`, so that only the import changes."""
 
+import shlex
+from collections.abc import Sequence
+from typing import NamedTuple, NoReturn
+
 from ._cluster import Cluster
 from ._engine import Engine
 from ._errors import KafketteError
+
+_CANNOT_RUN = 125
+
+
+class ExecResult(NamedTuple):
+    exit_code: int
+    output: bytes
 
 
 class KafkaContainer:
@@ -17,6 +28,9 @@ class KafkaContainer:
         self.port = port
         self.kraft_enabled = True
         self.env: dict[str, str] = {}
+        self.name: str | None = None
+        self._host_port = 0
+        self._engine: Engine | None = None
         self._cluster: Cluster | None = None
 
     def with_kraft(self) -> "KafkaContainer":
@@ -30,6 +44,22 @@ class KafkaContainer:
     def with_cluster_id(self, cluster_id: str) -> "KafkaContainer":
         return self.with_env("CLUSTER_ID", cluster_id)
 
+    def with_name(self, name: str) -> "KafkaContainer":
+        self.name = name
+        return self
+
+    def with_bind_ports(
+        self, container: int | str, host: int | str | None = None
+    ) -> "KafkaContainer":
+        self._check_port(container)
+        self._host_port = int(host or 0)
+        return self
+
+    def with_exposed_ports(self, *ports: int | str) -> "KafkaContainer":
+        for port in ports:
+            self._check_port(port)
+        return self
+
     def with_env(self, key: str, value: object) -> "KafkaContainer":
         """`KAFKA_*` variables become broker settings."""
         self.env[key] = str(value)
@@ -42,8 +72,13 @@ class KafkaContainer:
 
     def start(self, timeout: float = 30) -> "KafkaContainer":
         self.stop()
-        options = {"storage": "memory", "startTimeoutMs": round(timeout * 1000)}
-        self._cluster = Cluster(Engine(options, self.env, [f"--image={self.image}"]))
+        options = {
+            "storage": "memory",
+            "port": self._host_port,
+            "startTimeoutMs": round(timeout * 1000),
+        }
+        self._engine = Engine(options, self.env, [f"--image={self.image}"])
+        self._cluster = Cluster(self._engine)
         return self
 
     def stop(self, force: bool = True, delete_volume: bool = True) -> None:
@@ -64,9 +99,43 @@ class KafkaContainer:
         return self.get_bootstrap_server().rpartition(":")[0]
 
     def get_exposed_port(self, port: int | str) -> int:
-        if int(port) != self.port:
-            raise KafketteError("CONFIG", f"Only port {self.port} is exposed, not {port}")
+        self._check_port(port)
         return int(self.get_bootstrap_server().rpartition(":")[2])
+
+    def get_logs(self) -> tuple[bytes, bytes]:
+        """The lines with which Kafka reports its start, and the engine's latest warnings."""
+        engine = self._started_engine()
+        ready = "".join(f"{line}\n" for line in engine.ready["readyLines"])
+        return ready.encode(), engine.recent_output.encode()
+
+    def exec(self, command: str | Sequence[str]) -> ExecResult:
+        """Runs a command as an init script does. Raises if it needs another program."""
+        engine = self._started_engine()
+        words = shlex.split(command) if isinstance(command, str) else command
+        variables = [f"--env={name}={value}" for name, value in self.env.items()]
+
+        result = engine.run_command(
+            ["compose", "exec", "--no-input", *variables, "kafka", *words],
+            {"KAFKETTE_COMPOSE_SOCKET": engine.ready["containerSocket"]},
+        )
+        if result.returncode == _CANNOT_RUN:
+            raise KafketteError("UNSUPPORTED", result.stdout.decode(errors="replace").strip())
+        return ExecResult(result.returncode, result.stdout)
+
+    def __getattr__(self, name: str) -> NoReturn:
+        raise AttributeError(
+            f"This KafkaContainer has no {name}. To use the real class, restore its import, "
+            'and run the tests with "kafkette containers -- pytest"'
+        )
+
+    def _started_engine(self) -> Engine:
+        if self._engine is None:
+            raise KafketteError("STOPPED", "The container has not been started")
+        return self._engine
+
+    def _check_port(self, port: int | str) -> None:
+        if str(port).removesuffix("/tcp") != str(self.port):
+            raise KafketteError("CONFIG", f"Only port {self.port} is exposed, not {port}")
 
     def __enter__(self) -> "KafkaContainer":
         return self.start()
