@@ -1,0 +1,114 @@
+// What the Docker API rejects, and what a container cannot do to this machine.
+import { existsSync, readFileSync, statSync } from 'node:fs'
+import { dirname, join } from 'node:path'
+import { gzipSync } from 'node:zlib'
+import { packTar } from 'modern-tar'
+import { expect, it } from 'vitest'
+import { hostConfig, startDocker } from '../../support/compose/docker-client.ts'
+import { projectFolder } from '../../support/compose/project-folder.ts'
+
+const IMAGE = 'confluentinc/cp-kafka:7.5.0'
+const IDLE = { Cmd: ['sleep', 'infinity'] }
+
+it('rejects other images and routes by name, and remembers the images', async () => {
+  const { engine, socket, call } = await startDocker()
+
+  const created = await call('POST /containers/create', { Image: 'postgres:16' })
+  const console = await call('POST /containers/create', { Image: 'provectuslabs/kafka-ui' })
+  await call('POST /images/create?fromImage=redis&tag=7')
+  await call('POST /build?t=shop')
+  const route = await call('GET /events')
+
+  expect(created).toMatchObject({
+    status: 404,
+    json: { message: expect.stringMatching(/postgres:16.*database/) },
+  })
+  expect(console.status).toBe(404)
+  expect(route).toMatchObject({
+    status: 501,
+    json: { message: expect.stringContaining('GET /events') },
+  })
+  expect([...engine.rejections].map((text) => text.split(': ')[0])).toEqual([
+    'postgres:16',
+    'provectuslabs/kafka-ui',
+    'redis:7',
+    'shop',
+  ])
+  if (process.platform !== 'win32') expect(statSync(dirname(socket.path)).mode & 0o777).toBe(0o700)
+})
+
+it.each([
+  [{ Image: 5 }, 'Image must be string'],
+  [{ Image: IMAGE, HostConfig: { PortBindings: { '70000/tcp': [] } } }, '"70000"'],
+  [Buffer.from('{'), 'Invalid request body'],
+])('responds to an invalid definition with one message', async (body, text) => {
+  const { call } = await startDocker()
+
+  const { status, json } = await call('POST /containers/create', body)
+
+  expect({ status, ...json }).toEqual({ status: 400, message: expect.stringContaining(text) })
+})
+
+it.each([
+  ['python3 make-config.py; /etc/confluent/docker/run', 'without python3'],
+  ['export KAFKA_AUTHORIZER_CLASS_NAME=my.Own; /etc/confluent/docker/run', 'my.Own'],
+  [
+    'echo ssl.client.auth=required >> /etc/kafka/kafka.properties; /etc/confluent/docker/launch',
+    "image's",
+  ],
+  ['(sleep 5; kafka-topics --create) & /etc/confluent/docker/run', 'background job'],
+])('ends a container whose command cannot run exactly: %s', async (script, reason) => {
+  const { engine, run, call } = await startDocker()
+
+  await run('kafka', IMAGE, {}, { Cmd: ['sh', '-c', script] })
+
+  expect((await call('POST /containers/kafka/wait')).json).toEqual({ StatusCode: 125 })
+  expect([...engine.rejections]).toEqual([expect.stringContaining(reason)])
+})
+
+it('fails the command for an exec that did not finish only if ACLs may be missing', async () => {
+  const { engine, run, exec } = await startDocker()
+  await run('tools', IMAGE, {}, IDLE)
+
+  expect(await exec('tools', 'java -version')).toMatchObject({ exitCode: 125 })
+  expect(engine.rejections.size).toBe(0)
+
+  await exec('tools', 'kafka-acls --add --deny-principal "User:$(python3 name.py)" --topic pay')
+  expect([...engine.rejections]).toEqual([expect.stringContaining('ACLs or users may be missing')])
+})
+
+it('keeps uploads and writes inside the container, and reports what it ignores', async () => {
+  const { call, run, exec, upload, printed } = await startDocker()
+  const folder = projectFolder({ 'mounted.txt': 'mine', 'secret.txt': 'secret' })
+  const Binds = [`${join(folder, 'mounted.txt')}:/mounted.txt`, 'data:/data']
+  await run('tools', IMAGE, {}, { ...IDLE, ...hostConfig('', [], { Binds, Memory: 1 }) })
+
+  const link = { header: { name: 'host', size: 0, type: 'symlink', linkname: folder } } as const
+  await call('PUT /containers/tools/archive?path=/', await packTar([link]))
+  await upload('tools', {
+    [`../../..${folder}/new.txt`]: 'a',
+    'host/linked.txt': 'b',
+    'mounted.txt': 'c',
+  })
+
+  expect(await exec('tools', 'cat /mounted.txt; echo d > /mounted.txt')).toEqual({
+    exitCode: 0,
+    output: 'c',
+  })
+  expect(await exec('tools', 'cat /host/secret.txt')).toMatchObject({ exitCode: 125 })
+  expect(readFileSync(join(folder, 'mounted.txt'), 'utf8')).toBe('mine')
+  expect(['new.txt', 'linked.txt'].filter((name) => existsSync(join(folder, name)))).toEqual([])
+  expect(printed.slice(0, 2)).toEqual([
+    expect.stringContaining('ignoring Memory'),
+    expect.stringContaining('volume at /data'),
+  ])
+
+  const inflated = await call(
+    'PUT /containers/tools/archive?path=/',
+    gzipSync(Buffer.alloc(65 * 2 ** 20)),
+  )
+  expect(inflated).toMatchObject({
+    status: 400,
+    json: { message: expect.stringContaining('64 MiB') },
+  })
+})
