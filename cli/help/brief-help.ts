@@ -8,6 +8,7 @@ const OWN_COMMANDS = [
   'status',
   'stop',
   'compose',
+  'containers',
   'chaos',
   'init',
   'scenario',
@@ -35,6 +36,7 @@ export function programHelp(program: Command): string {
 
 Test fixtures      kafkette start --brokers 3 -- npm test
                    kafkette compose -f compose.yaml -- pytest
+                   kafkette containers -- mvn test
                    kafkette connect check orders-sink.json
 Failure scenarios  kafkette scenario failover
                    kafkette chaos --input orders -- node app.js

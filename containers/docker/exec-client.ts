@@ -5,7 +5,7 @@ import type { Socket } from 'node:net'
 import type { Readable, Writable } from 'node:stream'
 import { json } from 'node:stream/consumers'
 import { ConfigError, KafketteError } from '../../src/base/errors.ts'
-import { SERVICE_LABEL } from '../engine/container.ts'
+import { SERVICE_LABEL } from '../model/docker-conventions.ts'
 import { FRAME_HEADER_BYTES, STDERR_FRAME } from './frames.ts'
 
 export interface RemoteExec {

@@ -121,7 +121,7 @@ function hostname({ address, spec }: Container, { args }: Call): Output {
 function socketTable({ spec }: Container, servers: RunningServers): string {
   const open = spec.ports
     .map(({ target: port }) => ({ host: 'localhost', port }))
-    .filter((address) => servers.destinationOf(address, () => undefined).kind !== 'closed')
+    .filter((address) => servers.isOpen(address))
   const rows = open.map(({ port }, index) => {
     const hex = port.toString(16).toUpperCase().padStart(4, '0')
     return `   ${index}: 00000000:${hex} 00000000:0000 0A\n`

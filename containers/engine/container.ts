@@ -4,6 +4,7 @@ import { KafketteError } from '../../src/base/errors.ts'
 import { within } from '../../src/real/until.ts'
 import type { ScramUser } from '../images/index.ts'
 import type { ContainerSpec } from '../model/container-spec.ts'
+import { KILLED, TERMINATED } from '../model/docker-conventions.ts'
 import type { Destination } from '../model/program.ts'
 import type { RunningProject, ServerHandle } from '../servers/running-project.ts'
 import type { Server } from '../servers/servers.ts'
@@ -13,11 +14,6 @@ import type { ZooKeeper } from './zookeeper.ts'
 
 /** Docker's default network, in which containers have addresses but no names. */
 export const BRIDGE = 'bridge'
-export const SERVICE_LABEL = 'com.docker.compose.service'
-/** Docker's exit code for a failure of the engine, as opposed to one of the command. */
-export const CANNOT_RUN = 125
-export const KILLED = 137
-const TERMINATED = 143
 
 export type ContainerStatus = 'created' | 'running' | 'paused' | 'exited'
 
@@ -68,6 +64,8 @@ export class Container {
   isRestarting = false
   /** Its servers belong to this project, which may have those of other containers too. */
   project: RunningProject | null = null
+  /** The servers that start when a client first connects. */
+  lazyServers: readonly Server[] = []
   /** Set while its server is starting. It never rejects. */
   serverStart: Promise<void> | null = null
   /** Set once its command has started ZooKeeper. */
@@ -112,7 +110,7 @@ export class Container {
   }
 
   get servers(): readonly Server[] {
-    const all = this.project?.plan.servers ?? []
+    const all = [...(this.project?.plan.servers ?? []), ...this.lazyServers]
     return all.filter(
       ({ service }) => service.name === (this.options.serviceName ?? this.spec.name),
     )
@@ -146,6 +144,7 @@ export class Container {
 
       const handles = this.#handles()
       this.#running.abort()
+      if (this.options.serviceName === undefined) this.project?.endDiagnoses()
       if (graceMs > 0)
         await within({ timeoutMs: graceMs }, Promise.allSettled(handles.map(shutDown)))
       await Promise.all(handles.map((handle) => handle.kill()))

@@ -2,7 +2,7 @@
 import type { Cluster } from '../../fixture/index.ts'
 import { KafketteError } from '../../src/base/errors.ts'
 import { removeDirectory } from '../../src/real/data-directory.ts'
-import { identifyService, isKnownImage } from '../images/identify.ts'
+import { identifyService, isKnownImage, mayBeKafkaImage } from '../images/identify.ts'
 import { describeUnsupportedServer } from '../images/unsupported-servers.ts'
 import { ZOOKEEPER_PORT } from '../images/zookeeper-mode.ts'
 import { commandLineOf, plainSpec, type ContainerSpec } from '../model/container-spec.ts'
@@ -10,13 +10,8 @@ import { UnsupportedCall, type Destination } from '../model/program.ts'
 import { LOOPBACK } from '../network/port-forwarder.ts'
 import { superUserOf, type RunningProject } from '../servers/running-project.ts'
 import type { ContainerLog } from './container-log.ts'
-import {
-  BRIDGE,
-  Container,
-  SERVICE_LABEL,
-  type ContainerOptions,
-  type Starter,
-} from './container.ts'
+import { PROJECT_LABEL, SERVICE_LABEL } from '../model/docker-conventions.ts'
+import { BRIDGE, Container, type ContainerOptions, type Starter } from './container.ts'
 import { EngineContext } from './engine-context.ts'
 import { MainProcess } from './main-process.ts'
 import { directoryOf, logReadyLines } from './server-launch.ts'
@@ -100,7 +95,7 @@ export class Engine extends EngineContext {
           log: logOf(spec.name),
           networks: [`${projectName}_default`],
           labels: {
-            'com.docker.compose.project': projectName,
+            [PROJECT_LABEL]: projectName,
             [SERVICE_LABEL]: spec.name,
           },
         },
@@ -165,9 +160,11 @@ export class Engine extends EngineContext {
   }
 }
 
-/** An image that is derived from a known one needs the variables or the command of a server. */
+/** An image that is derived from a known one needs a server's variables, or a script that can launch one. */
 function isRunnable({ image, hostname, environment: env, startup }: ContainerSpec): boolean {
   const files = { readFile: () => null, readYaml: () => null }
   const definition = { ...files, image, hostname, env, command: commandLineOf(startup) }
-  return isKnownImage(image) || identifyService(definition) !== 'other'
+  const runsScript =
+    mayBeKafkaImage(image ?? '') && /(^|\/)(ba)?sh$/.test(definition.command[0] ?? '')
+  return isKnownImage(image) || runsScript || identifyService(definition) !== 'other'
 }

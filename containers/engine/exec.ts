@@ -2,7 +2,8 @@
 import { once } from 'node:events'
 import { setTimeout as delay } from 'node:timers/promises'
 import type { ProcessRequest } from './container-shell.ts'
-import { CANNOT_RUN, KILLED, type Container, type HealthCheck } from './container.ts'
+import { CANNOT_RUN, KILLED } from '../model/docker-conventions.ts'
+import type { Container, HealthCheck } from './container.ts'
 import type { EngineContext } from './engine-context.ts'
 
 /** Docker would wait for a whole interval, which is meant for a server that takes seconds to start. */

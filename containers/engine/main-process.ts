@@ -13,7 +13,8 @@ import { LOOPBACK, PortForwarder } from '../network/port-forwarder.ts'
 import { findRoute } from '../network/routes.ts'
 import type { FormClusters } from '../servers/servers.ts'
 import type { Call } from '../shell/command.ts'
-import { CANNOT_RUN, type Container } from './container.ts'
+import { CANNOT_RUN } from '../model/docker-conventions.ts'
+import type { Container } from './container.ts'
 import type { EngineContext } from './engine-context.ts'
 import { watchHealth } from './exec.ts'
 import { launchServers, logReadyLines } from './server-launch.ts'
@@ -34,6 +35,7 @@ export class MainProcess {
   readonly #serving = Promise.withResolvers<void>()
   /** Resolves when the command has launched its server, waits for something, or has ended. */
   readonly #blocked = Promise.withResolvers<void>()
+  readonly #httpPorts = new Map<number, Promise<number>>()
   #hasServer = false
 
   constructor(container: Container, context: EngineContext, signal: AbortSignal) {
@@ -68,6 +70,7 @@ export class MainProcess {
     await container.project?.stop()
 
     container.project = null
+    container.lazyServers = []
     this.#context.network.publishRoutes()
   }
 
@@ -94,13 +97,31 @@ export class MainProcess {
   async #serverPortOf(port: number): Promise<number> {
     await this.#serving.promise
 
-    const { project, spec, address } = this.#container
+    const { project, spec, address, lazyServers } = this.#container
     const route = findRoute(project?.plan.network.routesOf({ service: spec }) ?? {}, {
       host: address,
       port,
     })
-    if (route === null) throw new Error(`No server listens on port ${port}`)
+    if (route === null) return this.#httpPortOf(port)
+
+    const server = project?.plan.network.serverAt(route)
+    if (server !== undefined && lazyServers.includes(server)) await project?.restart(server)
     return route.port
+  }
+
+  /** Rejects unless it is a port of Redpanda's own APIs. */
+  async #httpPortOf(port: number): Promise<number> {
+    const { project, spec, address } = this.#container
+    const { findTarget } = await import('../init/targets.ts')
+    const target = project && findTarget(project.plan, spec, { host: address, port })
+    if (target?.kind.startsWith('redpanda') !== true)
+      throw new Error(`No server listens on port ${port}`)
+
+    const { serveRedpandaHttp } = await import('./redpanda-http.ts')
+    const served =
+      this.#httpPorts.get(port) ?? serveRedpandaHttp(this.#container, this.#context, port)
+    this.#httpPorts.set(port, served)
+    return served
   }
 
   async #runCommand(): Promise<void> {

@@ -35,16 +35,24 @@ export class RunningServers implements ServerAccess {
   /** As in an init script, a program waits for a server that is starting. */
   resolve(address: Address, { warn, repeatAfter }: Lookup): Destination {
     const { signal, onLookup } = this.#process
-    const destination = this.destinationOf(address, warn)
-    const start = this.#network.find(this.#own, address.host)?.serverStart ?? null
+    const destination = this.#destinationOf(address, warn)
     onLookup?.()
 
-    if (destination.kind === 'closed' && start !== null)
-      repeatAfter(() => within({ timeoutMs: Infinity, signal }, start))
+    const start = destination.kind === 'closed' ? this.#startOf(address) : null
+    if (start !== null) repeatAfter(() => within({ timeoutMs: Infinity, signal }, start))
     return destination
   }
 
-  destinationOf(address: Address, warn: Lookup['warn']): Destination {
+  /** Whether a connection would succeed. It starts no server. */
+  isOpen(address: Address): boolean {
+    const server = this.#findServer(address)?.target.server
+    const isLazy = server !== undefined && this.#own.lazyServers.includes(server)
+    return isLazy
+      ? this.#own.serverStart === null
+      : this.#destinationOf(address, () => undefined).kind !== 'closed'
+  }
+
+  #destinationOf(address: Address, warn: Lookup['warn']): Destination {
     const found = this.#findServer(address)
     if (found !== null) return serverDestination(found.project, found.target, warn)
 
@@ -78,6 +86,15 @@ export class RunningServers implements ServerAccess {
 
   awaitMetadata(): Promise<unknown> {
     return Promise.all(this.#projects().map((project) => project.awaitMetadata()))
+  }
+
+  #startOf(address: Address): Promise<void> | null {
+    const named = this.#network.find(this.#own, address.host)
+    if (named?.serverStart !== null) return named?.serverStart ?? null
+
+    const found = this.#findServer(address)
+    const isLazy = found !== null && named.lazyServers.includes(found.target.server)
+    return isLazy ? found.project.restart(found.target.server) : null
   }
 
   #projects(): RunningProject[] {

@@ -49,18 +49,31 @@ export async function launchServers(
   }
   for (const cluster of plan.clusters) cluster.users.push(...container.users)
 
-  const project = new RunningProject(plan, {
-    ...context.options,
-    timeoutMs: START_TIMEOUT_MS,
-    recording: 'diagnosis',
-    password: context.password,
-    // The container has opened the published ports itself.
-    isPrivate: !spec.usesHostNetwork,
-    signal,
-    log: (_, line) => log.write('stdout', `${line}\n`),
-  })
+  // Redpanda's registry creates its topic at the first request, and a test may list the topics.
+  const lazyServers =
+    plan.clusters.length > 0 ? plan.servers.filter(({ kind }) => kind === 'registry') : []
+  const servers = plan.servers.filter((server) => !lazyServers.includes(server))
+
+  const project = new RunningProject(
+    { ...plan, servers },
+    {
+      ...context.options,
+      timeoutMs: START_TIMEOUT_MS,
+      recording: 'diagnosis',
+      password: context.password,
+      // The container has opened the published ports itself.
+      isPrivate: !spec.usesHostNetwork,
+      signal,
+      log: (_, line) => log.write('stdout', `${line}\n`),
+    },
+  )
   container.project = project
+  container.lazyServers = lazyServers
   context.network.publishRoutes()
+
+  // A Connect worker may use such a registry, and its connections cannot start one.
+  if (servers.some(({ kind }) => kind === 'connect'))
+    await startLazyServers(context.network.neighboursOf(container))
 
   await project.start()
   context.addClusters(project.brokerClusters)
@@ -69,6 +82,13 @@ export async function launchServers(
 
 export function logReadyLines({ log, servers }: Container): void {
   for (const line of servers.flatMap(readyLinesOf)) log.write('stdout', `${line}\n`)
+}
+
+async function startLazyServers(containers: readonly Container[]): Promise<void> {
+  for (const container of containers.slice(1)) {
+    if (container.lazyServers.length > 0) await container.serverStart
+    for (const server of container.lazyServers) await container.project?.restart(server)
+  }
 }
 
 function readyLinesOf(server: Server): string[] {

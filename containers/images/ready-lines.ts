@@ -16,7 +16,10 @@ export function nodeReadyLines(
       : []),
     `[KafkaRaftServer nodeId=${nodeId}] Kafka Server started`,
     ...(origin === 'zookeeper'
-      ? [`[KafkaServer id=${nodeId}] started (kafka.server.KafkaServer)`]
+      ? [
+          `[Controller id=${nodeId}] Ready to serve as the new controller`,
+          `[KafkaServer id=${nodeId}] started (kafka.server.KafkaServer)`,
+        ]
       : []),
     ...(origin === 'redpanda'
       ? ['Started Kafka API server', 'Successfully started Redpanda!']

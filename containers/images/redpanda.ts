@@ -46,7 +46,7 @@ const DEVELOPER_DEFAULTS = {
 }
 /** Properties of rpk, and of listeners and clients that do not exist here. */
 const UNNEEDED =
-  /^(rpk|pandaproxy|pandaproxy_client|schema_registry_client|audit_log_client)(\.|$)|^redpanda\.(admin|rpc_server_tls|data_directory|empty_seed_starts_cluster|enable_idempotence|enable_transactions)|^(config_file|\w+_uuid|organization|cluster_id)$/
+  /^(rpk|pandaproxy|pandaproxy_client|schema_registry_client|audit_log_client)(\.|$)|^redpanda\.(admin|rpc_server_tls|data_directory|empty_seed_starts_cluster|enable_idempotence|enable_transactions)|^(config_file|\w+_uuid|organization|cluster_id|auto_create_topics_enabled)$/
 /** Connections to object stores do not exist here, so their security does not matter. */
 export const REDPANDA_SECURITY: RegExp =
   /^(?!.*(cloud_storage|iceberg)_).*(sasl|tls|auth|acl|oidc|superuser)/

@@ -105,8 +105,12 @@ export async function createImageTopics(
   }
 }
 
-export function startError({ kind, service }: Server, error: unknown): KafketteError {
-  const hint = kind === 'broker' ? '' : `\n  To run without it, add --skip ${service.name}`
+export function startError(
+  { service }: Server,
+  error: unknown,
+  isSkippable = false,
+): KafketteError {
+  const hint = isSkippable ? `\n  To run without it, add --skip ${service.name}` : ''
   const message = `${service.name}: ${messageOf(error)}${hint}`
   const isConfig = (error as Partial<KafketteError>).code === 'CONFIG'
   return isConfig ? new ConfigError(message) : new KafketteError('PROCESS', message)

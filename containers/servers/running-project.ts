@@ -94,7 +94,7 @@ export class RunningProject {
     return this.#nodes.get(server) ?? this.#processes.get(server)
   }
 
-  /** Starts a server that has been stopped or killed, with its data. */
+  /** Starts a server that is not running, with its data. */
   async restart(server: Server): Promise<void> {
     await (this.#nodes.get(server)?.start() ?? this.#start(server))
   }
@@ -141,6 +141,10 @@ export class RunningProject {
     return this.plan.clusters
       .flatMap((cluster) => this.#clusters.get(cluster) ?? [])
       .filter(({ brokers }) => brokers.length > 0)
+  }
+
+  endDiagnoses(): void {
+    for (const k of this.#clusters.values()) k.endDiagnosis()
   }
 
   stop(): Promise<void> {
@@ -252,7 +256,8 @@ export class RunningProject {
       return running
     } catch (error) {
       await running.kill()
-      throw signal.aborted ? error : startError(server, error)
+      const isSkippable = this.plan.network.routesFile === undefined
+      throw signal.aborted ? error : startError(server, error, isSkippable)
     }
   }
 

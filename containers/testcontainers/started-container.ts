@@ -14,7 +14,7 @@ import { removeDirectory, temporaryDirectory } from '../../src/real/data-directo
 import { programUrl } from '../../src/real/program-url.ts'
 import { assertRuntimeSupports } from '../../src/real/runtime-limits.ts'
 import { SOCKET_VARIABLE } from '../compose/project-socket.ts'
-import { CANNOT_RUN } from '../engine/container.ts'
+import { CANNOT_RUN } from '../model/docker-conventions.ts'
 import {
   BROKER_PORT,
   COMPOSE_FILE,

@@ -200,6 +200,7 @@ it('every command has a test', () => {
     'mirror-maker',
     // Other files in this folder run these commands.
     'compose',
+    'containers',
     'status',
     'stop',
     'demo',

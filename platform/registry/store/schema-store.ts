@@ -192,7 +192,8 @@ export class SchemaStore {
   async #prepare(isWanted: () => boolean): Promise<void> {
     const { topic: name, topicConfigs, initTimeoutMs, skipsValidation } = this.#options
     const { brokers, clusterId } = await this.#admin.describeCluster()
-    const replicationFactor = Math.min(this.#options.replicationFactor, brokers.length)
+    // A broker that is still fenced lists no brokers.
+    const replicationFactor = Math.min(this.#options.replicationFactor, brokers.length || 1)
     const topic = { name, partitions: 1, replicationFactor, configs: topicConfigs }
     const creation = { timeoutMs: initTimeoutMs, isWanted, onRetry: this.#warn }
     const options = { ...creation, Failure: StoreError }

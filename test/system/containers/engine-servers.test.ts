@@ -147,3 +147,58 @@ it('runs ZooKeeper, its brokers and Connect on a network that others cannot reac
   expect(await exec('outsider', 'nc -z two 9092')).toMatchObject({ exitCode: 125 })
   expect(printed.at(-1)).toContain('two:9092 is outside the project')
 }, 180_000)
+
+it("starts Redpanda's registry at its first request, and explains no failure with a removal", async () => {
+  const { engine, call, run, exec, portOf } = await startDocker()
+  await run(
+    'panda',
+    'redpandadata/redpanda:v24.1.1',
+    {},
+    { Cmd: ['redpanda', 'start'], ...hostConfig('', [8081, 9644]) },
+  )
+  const list = () => exec('panda', 'kafka-topics --bootstrap-server localhost:9092 --list')
+  expect((await list()).output.trim()).toBe('')
+
+  const response = await fetch(`http://127.0.0.1:${await portOf('panda', 8081)}/subjects`)
+  expect(await response.json()).toEqual([])
+  expect((await list()).output).toContain('_schemas')
+
+  const users = `http://127.0.0.1:${await portOf('panda', 9644)}/v1/security/users`
+  const body = JSON.stringify({ username: 'ada', password: 'lamp', algorithm: 'SCRAM-SHA-256' })
+  expect(await fetch(users, { method: 'POST', body })).toMatchObject({ status: 200 })
+  expect(await (await fetch(users)).json()).toEqual(['ada'])
+
+  await call('DELETE /containers/panda?force=1')
+  expect((await engine.clusters[0]!.diagnose({ suite: true })).text).not.toContain('killed')
+})
+
+it('lets a registry start before its broker and ZooKeeper', async () => {
+  const { call, run, portOf } = await startDocker()
+  await call('POST /networks/create', { Name: 'shop' })
+  const broker = [
+    'KAFKA_ZOOKEEPER_CONNECT=zk:2181',
+    'KAFKA_ADVERTISED_LISTENERS=PLAINTEXT://kafka:9092',
+    'KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR=1',
+  ]
+  await call('POST /containers/create?name=kafka', {
+    Image: CONFLUENT,
+    Env: broker,
+    ...hostConfig('shop'),
+  })
+  const registry = {
+    SCHEMA_REGISTRY_HOST_NAME: 'registry',
+    SCHEMA_REGISTRY_KAFKASTORE_BOOTSTRAP_SERVERS: 'kafka:9092',
+  }
+
+  await run(
+    'registry',
+    'confluentinc/cp-schema-registry:7.5.0',
+    registry,
+    hostConfig('shop', [8081]),
+  )
+  await call('POST /containers/kafka/start')
+  await run('zk', 'confluentinc/cp-zookeeper:7.5.0', {}, hostConfig('shop'))
+
+  const response = await fetch(`http://127.0.0.1:${await portOf('registry', 8081)}/subjects`)
+  expect(await response.json()).toEqual([])
+}, 180_000)

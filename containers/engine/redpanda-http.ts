@@ -1,0 +1,57 @@
+// Serves Redpanda's admin API or HTTP Proxy on a published port, as far as a script's curl gets them.
+import { findRejectionReason } from '../../src/base/request-guard.ts'
+import { createHttpServer, listenHttp } from '../../src/real/http-server.ts'
+import { LOOPBACK } from '../network/port-forwarder.ts'
+import type { Container } from './container.ts'
+import type { EngineContext } from './engine-context.ts'
+import { exec } from './exec.ts'
+
+const STATUS_LENGTH = 3
+const GUARD = { bindHost: LOOPBACK, allowedHosts: [], allowedOrigins: [] }
+
+/** Returns the loopback port that stands for `port` in the container, until the container stops. */
+export async function serveRedpandaHttp(
+  container: Container,
+  context: EngineContext,
+  port: number,
+): Promise<number> {
+  const { signal } = container
+  const app = await createHttpServer({ forceCloseConnections: true })
+
+  app.all('/*', async ({ method, url, headers, body }, reply) => {
+    const stranger = findRejectionReason(GUARD, headers)
+    if (stranger !== null) return reply.code(403).send({ message: stranger })
+
+    const data = body === undefined ? [] : ['--data-binary', '@-']
+    let output = ''
+    const exitCode = await exec(container, context, {
+      words: [
+        'curl',
+        '-sS',
+        '-X',
+        method,
+        ...data,
+        '-w',
+        '%{http_code}',
+        `http://localhost:${port}${url}`,
+      ],
+      stdin: body as Buffer | undefined,
+      write: ({ stdout = '', stderr = '' }) => (output += `${String(stdout)}${stderr}`),
+    })
+
+    if (exitCode !== 0) return reply.code(501).send({ message: output })
+    return reply
+      .code(Number(output.slice(-STATUS_LENGTH)))
+      .type('application/json')
+      .send(output.slice(0, -STATUS_LENGTH))
+  })
+
+  const listening = await listenHttp(
+    app,
+    { host: LOOPBACK, port: 0 },
+    { name: 'API of Redpanda', code: 'NO_PORT' },
+  )
+  if (signal.aborted) await app.close()
+  signal.addEventListener('abort', () => void app.close())
+  return listening.port
+}
