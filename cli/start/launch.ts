@@ -6,6 +6,7 @@ import { readSettings, readToken, readUsers } from '../secret-input.ts'
 import { loggingFromVariables } from '../server/kafka-variables.ts'
 import { ALL_INTERFACES, httpAccess } from './cluster-options.ts'
 import { readConfigFile, readPolicyFile } from './config-file.ts'
+import { withoutUnusableSettings } from './embedded-settings.ts'
 import { withImageRelease } from './image-flag.ts'
 import { startOptions, type StartFlags } from './start-options.ts'
 import { readStartVariables } from './start-variables.ts'
@@ -122,8 +123,13 @@ function securityFlags(
   }
 }
 
-async function readFiles({ config, policy }: StartFlags): Promise<StartClusterOptions> {
-  const options = config === undefined ? {} : await readConfigFile(config)
+async function readFiles({
+  config,
+  policy,
+  embeddedKafka,
+}: StartFlags): Promise<StartClusterOptions> {
+  const file = config === undefined ? {} : await readConfigFile(config)
+  const options = embeddedKafka === true ? withoutUnusableSettings(file, printWarning) : file
   return policy === undefined ? options : { ...options, policy: await readPolicyFile(policy) }
 }
 

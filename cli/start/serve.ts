@@ -20,6 +20,8 @@ export interface ServeFlags {
   readonly detachedProcess?: boolean
   /** Marks the process of a KafkaContainer that runs in a test. */
   readonly diagnosisRequests?: boolean
+  /** Marks the process of the Java package's `@EmbeddedKafkette`. */
+  readonly embeddedKafka?: boolean
 }
 
 export interface CommandResult {
@@ -57,6 +59,7 @@ export function addServeOptions(command: Command): Command {
     .addOption(nameOption())
     .addOption(new Option('--detached-process').hideHelp())
     .addOption(new Option('--diagnosis-requests').hideHelp())
+    .addOption(new Option('--embedded-kafka').hideHelp())
 }
 
 /** Runs a service until it is told to stop or, if there is a command, until that exits. */

@@ -40,7 +40,7 @@ final class Engine {
   private volatile String testStart;
   volatile boolean isStopped;
 
-  Engine(Map<String, Object> options) {
+  Engine(Map<String, Object> options, List<String> flags) {
     String executable = System.getenv().getOrDefault("KAFKETTE_EXECUTABLE", "");
     List<String> command =
         new ArrayList<>(executable.isEmpty() ? BundledRuntime.command() : List.of(executable));
@@ -52,6 +52,7 @@ final class Engine {
       command.addAll(
           List.of("start", "--json", "--control-port", "0", "--config", config.toString()));
       command.addAll(options.containsKey("port") ? List.of() : List.of("--port", "0"));
+      command.addAll(flags);
       ProcessBuilder builder = new ProcessBuilder(command);
       builder
           .environment()
@@ -131,6 +132,11 @@ final class Engine {
       process.descendants().forEach(ProcessHandle::destroyForcibly);
       process.destroyForcibly();
     }
+  }
+
+  /** Prints a warning in the format of the engine's own. */
+  static void warn(String message) {
+    System.err.println("warning: " + message);
   }
 
   /** Escapes a path segment or a query argument. */

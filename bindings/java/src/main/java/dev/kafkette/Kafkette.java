@@ -17,22 +17,26 @@ public final class Kafkette implements AutoCloseable {
   final Engine engine;
   private final boolean hasDashboardToken;
 
-  private Kafkette(Map<String, Object> options) {
-    engine = new Engine(options);
+  private Kafkette(Map<String, Object> options, List<String> flags) {
+    engine = new Engine(options, flags);
     hasDashboardToken =
         options.get("dashboard") instanceof Map<?, ?> dashboard && dashboard.containsKey("token");
   }
 
   /** Starts a cluster, and returns when it is ready. */
   public static Kafkette start(ClusterOptions options) {
-    Map<String, Object> values = new LinkedHashMap<>(options.values);
+    return start(options, List.of());
+  }
+
+  static Kafkette start(ClusterOptions options, List<String> flags) {
+    Map<String, Object> values = new LinkedHashMap<>(ListenerSettings.translate(options).values);
     if (!values.containsKey("dataDir") && !"process".equals(values.get("isolation"))) {
       values.putIfAbsent("storage", "memory");
     }
     if (values.get("trace") instanceof String directory && !directory.isEmpty()) {
       values.put("trace", new File(directory).getAbsolutePath());
     }
-    return new Kafkette(values);
+    return new Kafkette(values, flags);
   }
 
   public String bootstrapServers() {

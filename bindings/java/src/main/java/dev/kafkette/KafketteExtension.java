@@ -10,6 +10,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.AfterTestExecutionCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
+import org.junit.jupiter.api.extension.BeforeTestExecutionCallback;
 import org.junit.jupiter.api.extension.DynamicTestInvocationContext;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.ExtensionContext;
@@ -32,16 +34,17 @@ import org.junit.jupiter.api.extension.ReflectiveInvocationContext;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /**
- * The extension behind {@link KafketteTest}. Use it with {@code @RegisterExtension} for options
- * that are computed. A cluster belongs to one test, or to the class if a constructor or a
- * {@code @BeforeAll} method asks for it. Concurrent tests then take turns. The exception of a
- * failed test gets the cluster's diagnosis as a suppressed exception.
+ * The extension behind {@link KafketteTest} and {@link EmbeddedKafkette}. Use it with
+ * {@code @RegisterExtension} for options that are computed. A cluster belongs to one test, or to
+ * the class if a constructor or a {@code @BeforeAll} method asks for it. Concurrent tests then take
+ * turns. The exception of a failed test gets the cluster's diagnosis as a suppressed exception.
  */
 public final class KafketteExtension
     implements BeforeAllCallback,
         AfterAllCallback,
         BeforeEachCallback,
         AfterEachCallback,
+        BeforeTestExecutionCallback,
         AfterTestExecutionCallback,
         LifecycleMethodExecutionExceptionHandler,
         ParameterResolver,
@@ -96,6 +99,10 @@ public final class KafketteExtension
       throws Throwable {
     Runnable restore = makeCurrent(context);
     try {
+      // With @TestInstance(PER_CLASS), the constructor runs first, and may read system properties.
+      if (isEmbedded(context) && !isSpring(context)) {
+        clusterOf(context);
+      }
       return invocation.proceed();
     } catch (Throwable error) {
       explainPart(context, error);
@@ -108,7 +115,13 @@ public final class KafketteExtension
   @Override
   public void beforeEach(ExtensionContext context) {
     enter(context);
-    clusterOf(context);
+    joinCluster(context);
+  }
+
+  /** Spring's callback for {@code @DirtiesContext} may have run after {@link #beforeEach}. */
+  @Override
+  public void beforeTestExecution(ExtensionContext context) {
+    joinCluster(context);
   }
 
   @Override
@@ -159,13 +172,16 @@ public final class KafketteExtension
 
   @Override
   public boolean supportsParameter(ParameterContext parameter, ExtensionContext context) {
-    return parameter.getParameter().getType() == Kafkette.class
+    Class<?> type = parameter.getParameter().getType();
+    boolean isBroker = type.getName().equals(EmbeddedSupport.BROKER_TYPE) && isEmbedded(context);
+    return (type == Kafkette.class || isBroker)
         && !(isSpring(context) && SpringSupport.resolves(parameter, context));
   }
 
   @Override
   public Object resolveParameter(ParameterContext parameter, ExtensionContext context) {
-    return clusterOf(context);
+    TestCluster cluster = clusterOf(context);
+    return parameter.getParameter().getType() == Kafkette.class ? cluster.kafka : cluster.broker;
   }
 
   /** What a class or a test has to undo when it ends. */
@@ -232,11 +248,18 @@ public final class KafketteExtension
 
   private Runnable makeCurrent(ExtensionContext context) {
     Thread thread = Thread.currentThread();
-    Supplier<Kafkette> previous = current.put(thread, () -> clusterOf(context));
+    Supplier<Kafkette> previous = current.put(thread, () -> clusterOf(context).kafka);
     return () -> current.compute(thread, (key, value) -> previous);
   }
 
-  private Kafkette clusterOf(ExtensionContext context) {
+  /** A nested class can have a Spring context that does not inherit {@link EmbeddedKafkette}. */
+  private void joinCluster(ExtensionContext context) {
+    if (!isEmbedded(context) || !isSpring(context) || SpringSupport.hasCluster(context)) {
+      clusterOf(context);
+    }
+  }
+
+  private TestCluster clusterOf(ExtensionContext context) {
     Scope scope = scopeOf(context);
     synchronized (scope) {
       // @DirtiesContext can replace a Spring context and its cluster at any time.
@@ -250,7 +273,7 @@ public final class KafketteExtension
           scope.cleanups.push(cluster::begin);
         }
       }
-      return cluster.kafka;
+      return cluster;
     }
   }
 
@@ -262,6 +285,9 @@ public final class KafketteExtension
       TestCluster cluster = TestCluster.acquire(wanted);
       store.put(wanted, cluster);
       scope.cleanups.push(cluster::release);
+      if (cluster.broker != null) {
+        scope.cleanups.push(EmbeddedSupport.publish(cluster.broker));
+      }
     }
     return store.get(wanted, TestCluster.class);
   }
@@ -278,10 +304,19 @@ public final class KafketteExtension
     return config != null
         ? config
         : testClasses(context)
-            .flatMap(type -> findAnnotation(type, KafketteTest.class).stream())
+            .flatMap(type -> declaredConfig(type).stream())
             .findFirst()
-            .map(Config::of)
             .orElseGet(() -> new Config(new ClusterOptions(), true));
+  }
+
+  private static Optional<Config> declaredConfig(Class<?> type) {
+    return findAnnotation(type, EmbeddedKafkette.class).isPresent()
+        ? Optional.of(EmbeddedSupport.configOf(type))
+        : findAnnotation(type, KafketteTest.class).map(Config::of);
+  }
+
+  private boolean isEmbedded(ExtensionContext context) {
+    return configOf(context).embedded() != null;
   }
 
   /** Compares names, because Spring may not be on the class path. */

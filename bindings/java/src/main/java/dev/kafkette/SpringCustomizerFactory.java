@@ -13,6 +13,7 @@ import org.springframework.beans.factory.support.DefaultSingletonBeanRegistry;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.event.ContextRefreshedEvent;
+import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.core.env.MapPropertySource;
 import org.springframework.test.context.ContextConfigurationAttributes;
 import org.springframework.test.context.ContextCustomizer;
@@ -45,6 +46,11 @@ final class SpringCustomizerFactory implements ContextCustomizerFactory {
   @Override
   public ContextCustomizer createContextCustomizer(
       Class<?> type, List<ContextConfigurationAttributes> attributes) {
+    // For a nested class, the recursion below finds the annotation of the enclosing one.
+    if (AnnotatedElementUtils.hasAnnotation(type, EmbeddedKafkette.class)) {
+      return new Customizer(EmbeddedSupport.configOf(type), null);
+    }
+
     KafketteTest test = TestContextAnnotationUtils.findMergedAnnotation(type, KafketteTest.class);
     if (test != null) {
       return new Customizer(Config.of(test), null);
@@ -75,11 +81,16 @@ final class SpringCustomizerFactory implements ContextCustomizerFactory {
       ApplicationContext parent = merged.getParentApplicationContext();
       boolean isInherited = parent != null && parent.containsBean(BEAN);
       TestCluster cluster =
-          isInherited ? (TestCluster) parent.getBean(BEAN) : new TestCluster(config);
+          isInherited
+              ? (TestCluster) parent.getBean(BEAN)
+              : new TestCluster(config, context.getEnvironment()::resolvePlaceholders);
       if (!isInherited) {
         var beans = (DefaultSingletonBeanRegistry) context.getBeanFactory();
         beans.registerSingleton(BEAN, cluster);
         beans.registerSingleton("kafkette", cluster.kafka);
+        if (cluster.broker != null) {
+          beans.registerSingleton("embeddedKafka", cluster.broker);
+        }
         // Beans are destroyed in reverse order, so the application's clients close first.
         beans.registerDisposableBean(BEAN, disposer(context, cluster, merged.getTestClass()));
       }
@@ -87,10 +98,13 @@ final class SpringCustomizerFactory implements ContextCustomizerFactory {
         // A @DynamicPropertySource may call cluster() while the context is loading.
         extension.current.put(Thread.currentThread(), () -> cluster.kafka);
       }
-      context
-          .getEnvironment()
-          .getPropertySources()
-          .addFirst(new MapPropertySource("kafkette", properties(cluster.kafka)));
+      // Like Spring's, the embedded broker sets only system properties, which a test can override.
+      if (config.embedded() == null) {
+        context
+            .getEnvironment()
+            .getPropertySources()
+            .addFirst(new MapPropertySource("kafkette", properties(cluster.kafka)));
+      }
     }
 
     @Override

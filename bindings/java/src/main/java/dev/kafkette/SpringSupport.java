@@ -20,6 +20,11 @@ final class SpringSupport {
     return new SpringExtension().supportsParameter(parameter, context);
   }
 
+  static boolean hasCluster(ExtensionContext context) {
+    return SpringExtension.getApplicationContext(context)
+        .containsBean(SpringCustomizerFactory.BEAN);
+  }
+
   /** Returns the cluster of the test's application context. */
   static TestCluster clusterOf(ExtensionContext context, Config registered) {
     ApplicationContext application = SpringExtension.getApplicationContext(context);
@@ -33,7 +38,8 @@ final class SpringSupport {
     }
     synchronized (cluster) {
       // Spring 7 stops the listeners of a cached context until another class uses it.
-      if (cluster.testClasses.add(context.getRequiredTestClass())
+      if (cluster.broker == null
+          && cluster.testClasses.add(context.getRequiredTestClass())
           && ClassUtils.isPresent("org.springframework.kafka.core.KafkaAdmin", null)) {
         awaitListeners(application, cluster.kafka);
         if (cluster.testClasses.size() == 1) {

@@ -7,11 +7,19 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 
 /** A cluster that serves one test at a time, and is reset after each. */
 final class TestCluster {
-  /** Tests can share a cluster if their configs are equal. */
-  record Config(ClusterOptions options, boolean reset) {
+  /**
+   * Tests can share a cluster if their configs are equal. An embedded one has no options, because
+   * they depend on the placeholders of the application context.
+   */
+  record Config(ClusterOptions options, boolean reset, EmbeddedKafkette embedded) {
+    Config(ClusterOptions options, boolean reset) {
+      this(options, reset, null);
+    }
+
     static Config of(KafketteTest test) {
       if (!(Json.parse(test.options()) instanceof Map<?, ?> json)) {
         throw new KafketteException("CONFIG", "The options of @KafketteTest must be a JSON object");
@@ -48,15 +56,25 @@ final class TestCluster {
 
   final Config config;
   final Kafkette kafka;
+
+  /** Null without {@link EmbeddedKafkette}. */
+  final EmbeddedBroker broker;
+
   final Set<Class<?>> testClasses = new HashSet<>();
   volatile Runnable afterReset = () -> {};
   private final ReentrantLock turn = new ReentrantLock();
   private volatile boolean isDirty;
   private volatile KafketteException closeFailure;
 
-  TestCluster(Config config) {
+  TestCluster(Config config, UnaryOperator<String> placeholders) {
     this.config = config;
-    kafka = Kafkette.start(config.options());
+    if (config.embedded() == null) {
+      broker = null;
+      kafka = Kafkette.start(config.options());
+    } else {
+      broker = new EmbeddedBroker(new EmbeddedOptions(config.embedded(), placeholders));
+      kafka = broker.kafka;
+    }
   }
 
   /** Returns a cluster that no other test uses until it is released. */
@@ -70,7 +88,7 @@ final class TestCluster {
         }
       }
     }
-    return new TestCluster(config);
+    return new TestCluster(config, UnaryOperator.identity());
   }
 
   void release() {
