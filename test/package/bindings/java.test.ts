@@ -1,8 +1,9 @@
 // Builds the jar and tests it outside the checkout. Needs Java 17 and Maven.
-import { mkdirSync, readdirSync, readFileSync, symlinkSync } from 'node:fs'
+import { globSync, mkdirSync, readdirSync, readFileSync, symlinkSync } from 'node:fs'
 import { homedir } from 'node:os'
-import { join } from 'node:path'
+import { basename, join } from 'node:path'
 import { beforeAll, expect, it } from 'vitest'
+import { findFreePort } from '../../../src/real/free-port.ts'
 import { manifest, ROOT } from '../../../tools/build/manifest.ts'
 import { buildJar } from '../../../tools/release/artifacts.ts'
 import { directoryName, HOST_TARGET } from '../../../tools/standalone/targets.ts'
@@ -33,19 +34,57 @@ const ROUTES = [
   ]),
 ]
 
-const SPRING_BOOT_POM = `<project>
+const JAVA_TESTS = join(import.meta.dirname, 'java-tests')
+const BOOT_3 = '3.5.16'
+const BOOT_4 = '4.2.0'
+const STARTER_KAFKA = 'org.springframework.boot:spring-boot-starter-kafka'
+const SPRING_KAFKA = 'org.springframework.kafka:spring-kafka'
+const SPRING_KAFKA_TEST = 'org.springframework.kafka:spring-kafka-test'
+/** The broker configs in which the two annotations may differ. */
+const OWN_SETTINGS = [
+  // Addresses, directories and roles.
+  /^((advertised\.)?listeners|port|(.*\.)?listener\..*|(metadata\.)?log\.dirs?)$/,
+  /^(broker\.id|process\.roles|zookeeper\..*|controller\.quorum\.voters)$/,
+  // The fixture's shorter timers for elections, broker failures and the newer group protocols.
+  /^(controller\.quorum\..*\.ms|broker\.(heartbeat|session)\..*|replica\.fetch\.backoff\.ms)$/,
+  /^group\.(consumer|share|streams)\.(min\..*|(heartbeat|assignment)\.interval\.ms|initial\..*)$/,
+  // Spring's default of three replicas prevents share groups on a smaller cluster.
+  /^share\.coordinator\.state\.topic\.(num\.partitions|replication\.factor)$/,
+  // The threads, buffers and timers with which Kafka's test kit saves a JVM's resources.
+  /^(background\.threads|num\.network\.threads|log\.cleaner\.dedupe\.buffer\.size)$/,
+  /^((controller|replica)\.socket\.timeout\.ms|controlled\.shutdown\.retry\.backoff\.ms)$/,
+  /^replica\.high\.watermark\.checkpoint\.interval\.ms$/,
+  // Internal settings, which Kafka describes only because its test kit sets them.
+  /^(unstable\..*|server\.max\.startup\.time\.ms|log\.initial\.task\.delay\.ms)$/,
+  // Kafka 3.9.2 added this one.
+  /^alter\.config\.policy\.kraft\.compatibility\.enable$/,
+]
+
+/** Each dependency is `group:artifact`, with a version if Spring Boot's is not wanted. */
+function springBootPom(version: string, dependencies: readonly string[]) {
+  const elements = [...dependencies, 'org.springframework.boot:spring-boot-starter-test'].map(
+    (coordinates) => {
+      const [group, artifact, own] = coordinates.split(':')
+      const pinned = own === undefined ? '' : `<version>${own}</version>`
+      return `<dependency><groupId>${group}</groupId><artifactId>${artifact}</artifactId>${pinned}</dependency>`
+    },
+  )
+
+  return `<project>
   <modelVersion>4.0.0</modelVersion>
   <parent>
     <groupId>org.springframework.boot</groupId>
     <artifactId>spring-boot-starter-parent</artifactId>
-    <version>4.2.0</version>
+    <version>${version}</version>
   </parent>
   <artifactId>shop</artifactId>
+  <properties><argLine>-XX:TieredStopAtLevel=1</argLine></properties>
   <dependencies>
-    ${['kafka', 'test'].map((name) => `<dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-starter-${name}</artifactId></dependency>`).join('')}
+    ${elements.join('')}
     ${GUIDE.blocks.find(({ language }) => language === 'xml')?.text}
   </dependencies>
 </project>`
+}
 
 const HOLD = `class Hold {
   public static void main(String[] args) throws Exception {
@@ -75,6 +114,38 @@ function linkRepository(repository: string) {
     mkdirSync(shared, { recursive: true })
     symlinkSync(shared, join(repository, name))
   }
+}
+
+function readJavaTest(path: string) {
+  return readFileSync(join(JAVA_TESTS, path), 'utf8')
+}
+
+/** Writes each test twice: in the package `replaced`, and with Spring's annotation in `original`. */
+async function writeForBothAnnotations(directory: string) {
+  for (const path of globSync([`{compared,${directory}}/*.java`], { cwd: JAVA_TESTS })) {
+    const replaced = readJavaTest(path).replaceAll('FREE_PORT', String(await findFreePort()))
+    const original = replaced
+      .replace('dev.kafkette.', 'org.springframework.kafka.test.context.')
+      .replaceAll('EmbeddedKafkette', 'EmbeddedKafka')
+
+    for (const [name, source] of Object.entries({ replaced, original })) {
+      const file = `${directory}/src/test/java/${name}/${basename(path)}`
+      project.write(file, `package ${name};\n${source}`)
+    }
+  }
+
+  project.write(
+    `${directory}/src/test/resources/broker.properties`,
+    'log.retention.hours=1\nmessage.max.bytes=${shop.bytes}\n',
+  )
+}
+
+function readDescription(path: string) {
+  const entries = [...project.read(path).matchAll(/^(.*?)=(.*)$/gm)]
+    .map(([, name = '', value]) => [name, value] as const)
+    .filter(([name]) => !OWN_SETTINGS.some((pattern) => pattern.test(name)))
+
+  return Object.fromEntries(entries)
 }
 
 beforeAll(async () => {
@@ -124,10 +195,56 @@ it('runs the example without Node or Spring, and includes the licenses', CORE, a
   expect(await project.run(`jar tf ${JAR}`)).toMatch(/^META-INF\/licenses\/LICENSE$/m)
 })
 
-it('runs the guide on Spring Boot 4 and JUnit 6', async () => {
-  project.write('guide/pom.xml', SPRING_BOOT_POM)
+it('runs the guide on Spring Boot 4 and JUnit 6, without spring-kafka-test', async () => {
+  project.write('guide/pom.xml', springBootPom(BOOT_4, [STARTER_KAFKA]))
   writeFiles(GUIDE, project, 'guide/src/test/java')
   expect(await maven('guide', 'test')).toMatch('Tests run: 3, Failures: 0, Errors: 0, Skipped: 0')
+})
+
+it('does not blame a send that a Kafka 4 producer retried after a reset', async () => {
+  project.write('retry/pom.xml', springBootPom(BOOT_4, [STARTER_KAFKA]))
+  project.write('retry/src/test/java/ResetRetryTest.java', readJavaTest('ResetRetryTest.java'))
+  expect(await maven('retry', 'test')).toMatch('Tests run: 1, Failures: 0, Errors: 0, Skipped: 0')
+})
+
+it.each([
+  { major: 3, boot: BOOT_3, kafka: SPRING_KAFKA, tests: 41 },
+  { major: 4, boot: BOOT_4, kafka: STARTER_KAFKA, tests: 37 },
+])('replaces @EmbeddedKafka of Spring Kafka $major', async ({ major, boot, kafka, tests }) => {
+  const directory = `spring-${major}`
+  project.write(`${directory}/pom.xml`, springBootPom(boot, [kafka, SPRING_KAFKA_TEST]))
+  project.write(`${directory}/src/test/java/ElementsTest.java`, readJavaTest('ElementsTest.java'))
+  project.write(`${directory}/src/test/resources/logback-test.xml`, '<configuration/>')
+  await writeForBothAnnotations(directory)
+
+  const output = await maven(directory, 'test')
+  expect(output).toMatch(`Tests run: ${tests}, Failures: 0, Errors: 0, Skipped: 0\n`)
+  expect(output).toMatch('warning: Broker setting "auto.offset.reset" has no effect')
+
+  const described = `${directory}/described`
+  const classes = readdirSync(join(project.path, described, 'original'))
+  expect(classes).toContain('DefaultsTest')
+  for (const name of classes) {
+    const original = readDescription(`${described}/original/${name}`)
+    expect.soft(readDescription(`${described}/replaced/${name}`), name).toMatchObject(original)
+  }
+})
+
+it.each([
+  { found: 'does not have it', dependencies: [] },
+  { found: 'has an older version', dependencies: [`${SPRING_KAFKA_TEST}:3.0.17`] },
+])('names the spring-kafka-test that it needs if the class path $found', async (row) => {
+  const directory = `unsupported-${row.dependencies.length}`
+  project.write(`${directory}/pom.xml`, springBootPom(BOOT_3, [SPRING_KAFKA, ...row.dependencies]))
+  project.write(`${directory}/src/test/java/Tests.java`, readJavaTest('Unsupported.java'))
+
+  const output = await maven(directory, 'test -Dmaven.test.failure.ignore')
+  expect(output).toMatch('Tests run: 2, Failures: 0, Errors: 2, Skipped: 0\n')
+  for (const name of ['PlainTest', 'ContextTest']) {
+    expect(project.read(`${directory}/target/surefire-reports/${name}.txt`)).toMatch(
+      `needs spring-kafka-test 3.1 or newer (Spring Boot 3.2), but the class path ${row.found}`,
+    )
+  }
 })
 
 it('passes its own tests, and follows the OpenAPI document', async () => {

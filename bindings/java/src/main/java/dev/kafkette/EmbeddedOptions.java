@@ -48,6 +48,7 @@ record EmbeddedOptions(EmbeddedKafkette test, UnaryOperator<String> placeholders
     return withPorts(ListenerSettings.translate(options));
   }
 
+  /** Spring's defaults, and Kafka's where an application could notice the fixture's own. */
   private ClusterOptions defaults() {
     ClusterOptions options =
         new ClusterOptions()
@@ -56,6 +57,8 @@ record EmbeddedOptions(EmbeddedKafkette test, UnaryOperator<String> placeholders
             .property("group.min.session.timeout.ms", 6000)
             .property("offsets.topic.num.partitions", usesZooKeeper() ? 5 : 50)
             .property("offsets.topic.replication.factor", usesZooKeeper() ? 1 : test.count())
+            .property("replica.lag.time.max.ms", 30_000)
+            .property("transaction.abort.timed.out.transaction.cleanup.interval.ms", 10_000)
             .property("transaction.state.log.num.partitions", 50);
 
     // Spring's broker has the release of the clients. From Kafka 4, it enables preview features.
@@ -69,7 +72,8 @@ record EmbeddedOptions(EmbeddedKafkette test, UnaryOperator<String> placeholders
     return options
         .property("kafkette.zookeeper.mode", true)
         .property("controlled.shutdown.enable", test.controlledShutdown())
-        .property("default.replication.factor", test.count());
+        .property("default.replication.factor", test.count())
+        .property("log.segment.delete.delay.ms", 1000);
   }
 
   private Properties readSettings() {

@@ -1,0 +1,4 @@
+import dev.kafkette.EmbeddedKafkette;
+
+@EmbeddedKafkette(topics = "orders")
+class DefaultsTest extends Descriptions {}

@@ -1,0 +1,4 @@
+import dev.kafkette.EmbeddedKafkette;
+
+@EmbeddedKafkette(kraft = true, topics = "orders")
+class KraftTest extends Descriptions {}
