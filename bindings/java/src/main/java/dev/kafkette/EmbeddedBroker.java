@@ -4,14 +4,12 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 
 import java.time.Duration;
 import java.util.Arrays;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
@@ -19,17 +17,13 @@ import java.util.concurrent.TimeoutException;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.Consumer;
-import org.apache.kafka.clients.consumer.ConsumerRebalanceListener;
 import org.apache.kafka.common.KafkaException;
-import org.apache.kafka.common.TopicPartition;
 import org.springframework.kafka.test.EmbeddedKafkaBroker;
+import org.springframework.kafka.test.EmbeddedKafkaKraftBroker;
 import org.springframework.util.Assert;
 
 /** Spring Kafka's view of a running cluster. It throws the exception types of Spring's brokers. */
 final class EmbeddedBroker implements EmbeddedKafkaBroker {
-  private static final Duration ASSIGNMENT_TIMEOUT = Duration.ofSeconds(60);
-  private static final Duration POLL_TIMEOUT = Duration.ofMillis(100);
-
   final Kafkette kafka;
   private final EmbeddedOptions options;
   private final Set<String> topics = ConcurrentHashMap.newKeySet();
@@ -189,35 +183,8 @@ final class EmbeddedBroker implements EmbeddedKafkaBroker {
   @Override
   public void consumeFromEmbeddedTopics(
       Consumer<?, ?> consumer, boolean seekToEnd, String... names) {
-    for (String name : names) {
-      Assert.state(topics.contains(name), "Add " + name + " to topics, or call addTopics first");
-    }
-
-    var assignment = new CompletableFuture<Collection<TopicPartition>>();
-    consumer.subscribe(List.of(names), new AssignmentListener(assignment));
-    long deadline = System.nanoTime() + ASSIGNMENT_TIMEOUT.toNanos();
-    while (!assignment.isDone()) {
-      Assert.state(System.nanoTime() - deadline < 0, "The consumer got no assignment within 60 s");
-      consumer.poll(POLL_TIMEOUT);
-    }
-
-    if (seekToEnd) {
-      consumer.seekToEnd(assignment.join());
-      // A seek is lazy, and would skip the records that the test produces next.
-      assignment.join().forEach(consumer::position);
-    } else {
-      consumer.seekToBeginning(assignment.join());
-    }
-  }
-
-  private record AssignmentListener(CompletableFuture<Collection<TopicPartition>> first)
-      implements ConsumerRebalanceListener {
-    @Override
-    public void onPartitionsAssigned(Collection<TopicPartition> partitions) {
-      first.complete(List.copyOf(partitions));
-    }
-
-    @Override
-    public void onPartitionsRevoked(Collection<TopicPartition> partitions) {}
+    // Spring's method needs only the names of the topics, so this broker never starts.
+    new EmbeddedKafkaKraftBroker(1, 1, topics.toArray(String[]::new))
+        .consumeFromEmbeddedTopics(consumer, seekToEnd, names);
   }
 }

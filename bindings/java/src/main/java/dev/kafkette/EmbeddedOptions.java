@@ -35,7 +35,7 @@ record EmbeddedOptions(EmbeddedKafkette test, UnaryOperator<String> placeholders
     }
 
     Properties settings = readSettings();
-    ClusterOptions options = defaults().firstBrokerId(takeBrokerId(settings));
+    ClusterOptions options = defaults();
     for (String name : settings.stringPropertyNames()) {
       options = options.property(name, settings.getProperty(name).strip());
     }
@@ -53,6 +53,7 @@ record EmbeddedOptions(EmbeddedKafkette test, UnaryOperator<String> placeholders
     ClusterOptions options =
         new ClusterOptions()
             .brokers(test.count())
+            .firstBrokerId(0)
             .property("num.partitions", test.partitions())
             .property("group.min.session.timeout.ms", 6000)
             .property("offsets.topic.num.partitions", usesZooKeeper() ? 5 : 50)
@@ -96,47 +97,32 @@ record EmbeddedOptions(EmbeddedKafkette test, UnaryOperator<String> placeholders
     return settings;
   }
 
-  private static int takeBrokerId(Properties settings) {
-    String id = settings.getProperty("node.id", settings.getProperty("broker.id", "0")).strip();
-    if (!id.matches("\\d{1,9}")) {
-      throw new KafketteException("CONFIG", "The broker ID must be 0 or more, not \"" + id + "\"");
-    }
-
-    settings.remove("node.id");
-    settings.remove("broker.id");
-    return Integer.parseInt(id);
-  }
-
   /** A port in "listeners" takes precedence, as in Spring. */
   private ClusterOptions withPorts(ClusterOptions options) {
-    int[] ports = Arrays.equals(test.ports(), new int[1]) ? new int[test.count()] : test.ports();
-    if (ports.length != test.count()) {
-      throw new KafketteException(
-          "CONFIG",
-          "ports must have one port for each of %d brokers, not %s"
-              .formatted(test.count(), Arrays.toString(ports)));
-    }
-
-    if (options.values.get("port") instanceof Integer first) {
-      ports = IntStream.range(first, first + test.count()).toArray();
-    }
+    int[] ports = options.values.get("port") instanceof Integer own ? portsFrom(own) : test.ports();
     if (Arrays.stream(ports).allMatch(port -> port == 0)) {
       return options;
     }
 
-    int[] consecutive = IntStream.range(ports[0], ports[0] + ports.length).toArray();
-    boolean isSupported = ports[0] != 0 && Arrays.equals(ports, consecutive);
-    String list = Arrays.toString(ports);
-    if (usesZooKeeper() && !isSupported) {
-      throw new KafketteException("CONFIG", "ports must be consecutive or all 0, not " + list);
+    boolean isSupported = ports[0] != 0 && Arrays.equals(ports, portsFrom(ports[0]));
+    if (isSupported && (usesZooKeeper() || Arrays.stream(ports).allMatch(this::isFree))) {
+      return options.with("port", ports[0]);
+    }
+
+    String problem =
+        "Expected an available port for each broker (count = %d) in consecutive order, not %s"
+            .formatted(test.count(), Arrays.toString(ports));
+    if (usesZooKeeper()) {
+      throw new KafketteException("CONFIG", problem);
     }
 
     // Spring ignores the ports in KRaft mode, so its cached contexts can all name the same ones.
-    if (!usesZooKeeper() && !(isSupported && Arrays.stream(ports).allMatch(this::isFree))) {
-      Engine.warn("The brokers use free ports, because " + list + " are taken or not consecutive");
-      return options.with("port", 0);
-    }
-    return options.with("port", ports[0]);
+    Engine.warn(problem + "; using free ports");
+    return options.with("port", 0);
+  }
+
+  private int[] portsFrom(int first) {
+    return IntStream.range(first, first + test.count()).toArray();
   }
 
   private boolean isFree(int port) {

@@ -103,8 +103,7 @@ class EmbeddedTest {
         Map.of("count", 2, "ports", new int[] {19092}),
         Map.of("count", 2, "ports", new int[] {19092, 29092}),
         Map.of("count", 2, "ports", new int[] {0, 1}),
-        Map.of("brokerPropertiesLocation", "classpath:missing.properties"),
-        Map.of("brokerProperties", "broker.id=first"));
+        Map.of("brokerPropertiesLocation", "classpath:missing.properties"));
   }
 
   @ParameterizedTest
@@ -121,13 +120,14 @@ class EmbeddedTest {
     var broker = new EmbeddedBroker(optionsOf(elements));
     try {
       broker.kafkaPorts(9092).brokerProperties(Map.of());
-      assertEquals(7, broker.kafka.until().quorumLeader());
+      assertEquals(0, broker.kafka.until().quorumLeader());
     } finally {
       broker.destroy();
     }
 
     String text = errors.toString(UTF_8);
-    var names = List.of("zookeeperPort", "log.dir", "num.partition", "kafkaPorts", "brokerProp");
+    var names =
+        List.of("zookeeperPort", "log.dir", "num.partition", "broker.id", "kafkaPorts", "brokerPr");
     names.forEach(name -> assertTrue(text.contains(name), text));
     assertEquals(names.size(), text.lines().count(), text);
   }
