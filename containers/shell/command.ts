@@ -1,4 +1,5 @@
 // What a command of the shell receives and returns.
+import { posix } from 'node:path'
 import type { ResolvedCommandContext } from 'just-bash/browser'
 import type { ContainerSpec } from '../model/container-spec.ts'
 import type { Coverage } from './coverage.ts'
@@ -78,6 +79,7 @@ export interface Output {
 export type ShellCommand = (call: Call) => Output | Promise<Output>
 export type ShellCommands = Readonly<Record<string, ShellCommand>>
 
+export const MAX_OUTPUT_BYTES = 32 * 2 ** 20
 export const SUCCESS: Output = { exitCode: 0 }
 export const FAILURE: Output = { exitCode: 1 }
 
@@ -92,4 +94,18 @@ export function joinOutputs(outputs: readonly Partial<Output>[], exitCode: numbe
     stdout: Buffer.concat(outputs.map(({ stdout = '' }) => Buffer.from(stdout))),
     stderr: outputs.map(({ stderr = '' }) => stderr).join(''),
   }
+}
+
+/** The operands' files, or the standard input. Each character stands for one byte. */
+export function readInputs({ shell, cwd, stdin }: Call, paths: readonly string[]): string[] {
+  return (paths.length > 0 ? paths : ['-'])
+    .map((path) =>
+      /^(-|\/dev\/stdin)$/.test(path) ? stdin : shell.files.read(posix.resolve(cwd, path)),
+    )
+    .map((bytes) => bytes.toString('latin1'))
+}
+
+/** Each line keeps its line break. */
+export function linesOf(data: string | Buffer): string[] {
+  return String(data).match(/[^\n]*\n|[^\n]+/g) ?? []
 }

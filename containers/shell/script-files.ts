@@ -3,6 +3,7 @@ import { lstatSync, readdirSync, readFileSync, readlinkSync, statSync } from 'no
 import { join, posix } from 'node:path'
 import { InMemoryFs, type FsEntry } from 'just-bash/browser'
 import { ContainerFiles } from '../model/container-files.ts'
+import { receiveText } from './computed-word.ts'
 
 const MAX_ENTRIES = 20_000
 const MAX_FILE_BYTES = 16 * 2 ** 20
@@ -126,6 +127,10 @@ export class ScriptFiles extends InMemoryFs {
     this.used.add(path)
     if (this.#files.find(path) === null) this.missed.add(path)
     return super.readdirWithFileTypes(path)
+  }
+
+  override async readFile(...args: Parameters<InMemoryFs['readFile']>): Promise<string> {
+    return receiveText(args[0]) ?? super.readFile(...args)
   }
 
   override async readFileBuffer(path: string): Promise<Uint8Array> {

@@ -17,6 +17,7 @@ import type { ContainerFiles } from '../model/container-files.ts'
 import { UnsupportedCall } from '../model/program.ts'
 import {
   FAILURE,
+  MAX_OUTPUT_BYTES,
   SUCCESS,
   type Call,
   type CallingShell,
@@ -29,6 +30,7 @@ import {
 import { exitAtUnsetVariables } from './corrections.ts'
 import type { Coverage } from './coverage.ts'
 import { Jobs } from './jobs.ts'
+import { UTILITY_MARK } from './library-utilities.ts'
 import { parseScript } from './parser.ts'
 import { PROCESS_COMMANDS } from './process-commands.ts'
 import {
@@ -43,11 +45,14 @@ import {
 import { ResultUse } from './result-use.ts'
 import { ScriptFiles } from './script-files.ts'
 import type { Script, Statement } from './syntax-tree.ts'
-import { UTILITIES, UTILITY_MARK } from './utilities.ts'
+import { UTILITIES } from './utilities.ts'
+
+export { MAX_OUTPUT_BYTES }
 
 const MAX_STEPS = 100_000
+/** The corrections add groups and tests, which do not count. */
+const STEP = /^bash:cmd:(?!Group|ConditionalCommand)/
 const MAX_DEPTH = 32
-export const MAX_OUTPUT_BYTES = 32 * 2 ** 20
 const EXECUTION_LIMITS = {
   maxOutputSize: MAX_OUTPUT_BYTES,
   maxStringLength: MAX_OUTPUT_BYTES,
@@ -99,7 +104,10 @@ export class Shell implements CallingShell {
   /** The first skipped program that may have changed a server. */
   skippedProgram: string | null = null
   readonly #commands: ReadonlyMap<string, ShellCommand>
-  readonly #rewriter = new Rewriter((at) => (this.at = at))
+  readonly #rewriter = new Rewriter(
+    (at) => (this.at = at),
+    (reason) => this.stop(reason),
+  )
   #depth = 0
   #ended = new AbortController()
   #stopped = new AbortController()
@@ -273,7 +281,7 @@ export class Shell implements CallingShell {
       defenseInDepth: false,
       processInfo: { uid: 0, gid: 0 },
       executionLimits: EXECUTION_LIMITS,
-      coverage: { hit: (feature) => feature.startsWith('bash:cmd:') && this.#step() },
+      coverage: { hit: (feature) => STEP.test(feature) && this.#step() },
       customCommands: this.#customCommands(),
     })
     const pending = [main]
@@ -337,7 +345,9 @@ export class Shell implements CallingShell {
       use: Math.max(at.use, ...inherited),
       ...(context.env.has(REDIRECTED_VARIABLE) && { isRedirected: true }),
     }
-    const write = this.#isStreamed() ? this.#process.write : undefined
+    const isCaptured = this.at.use === ResultUse.OUTPUT || this.at.isRedirected === true
+    const isStreamed = !isCaptured && (this.#depth === 1 || this.#process.streamsScripts === true)
+    const write = isStreamed ? this.#process.write : undefined
 
     const env = Object.fromEntries(
       Object.entries(context.exportedEnv ?? {}).filter(
@@ -355,20 +365,18 @@ export class Shell implements CallingShell {
 
       const { exitCode } = output
       const { stdout = '', stderr = '' } = write === undefined ? output : {}
-      return typeof stdout === 'string' || isUtf8(stdout)
-        ? { exitCode, stderr, stdout: String(stdout), stdoutKind: 'text' }
-        : { exitCode, stderr, stdout: stdout.toString('latin1'), stdoutKind: 'bytes' }
+      const isBinary = typeof stdout !== 'string' && !isUtf8(stdout)
+      if (isBinary && this.#rewriter.keepsBytes(at))
+        return { exitCode, stderr, stdout: stdout.toString('latin1'), stdoutKind: 'bytes' }
+      if (isBinary && isCaptured)
+        throw new UnsupportedCall(`the output of ${words[0]} is not UTF-8`)
+      return { exitCode, stderr, stdout: String(stdout), stdoutKind: 'text' }
     } catch (error) {
       this.stop(messageOf(error), error instanceof UnsupportedCall && error.concernsSecurity)
       return { exitCode: 1, stdout: '', stderr: '' }
     } finally {
       if (this.#outcome?.kind === 'idle') this.#unwind(context)
     }
-  }
-
-  #isStreamed(): boolean {
-    const isCaptured = this.at.use === ResultUse.OUTPUT || this.at.isRedirected === true
-    return !isCaptured && (this.#depth === 1 || this.#process.streamsScripts === true)
   }
 
   /** An abort would discard the errors that the interpreter has printed, but a limit collects them. */

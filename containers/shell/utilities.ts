@@ -1,34 +1,33 @@
-// Text and file utilities. Nearly all are the interpreter's own.
+// Text and file utilities. Most are the interpreter's own, with corrections.
 import { randomUUID } from 'node:crypto'
 import { posix } from 'node:path'
 import { parseArgs } from 'node:util'
+import { messageOf } from '../../src/base/errors.ts'
 import { UnsupportedCall } from '../model/program.ts'
+import { COMPARISONS } from './arithmetic-uses.ts'
+import { OPERATIONS } from './arithmetic.ts'
+import { awk } from './awk.ts'
 import {
   aliases,
-  joinOutputs,
+  FAILURE,
+  linesOf,
+  readInputs,
   SUCCESS,
   type Call,
   type Output,
+  type ShellCommand,
   type ShellCommands,
 } from './command.ts'
+import { jq } from './jq.ts'
+import { edited, reject, runUtility } from './library-utilities.ts'
+import { formatAll } from './printf.ts'
 import { ResultUse } from './result-use.ts'
+import { sort } from './sort.ts'
 
-/** A variable that marks a command as one that must not be rewritten. */
-export const UTILITY_MARK = '__utility'
-
-const NAMES = `base64 basename cat column comm cp date diff dirname echo egrep expr false
-  fgrep find fold join ln ls md5sum mkdir mktemp mv nl od paste printenv printf pwd
-  readlink rev rm rmdir seq sha1sum sha256sum sort stat tac tee test touch tr true uniq wc which`.split(
+const NAMES = `column comm cp diff egrep false fgrep find fold join ln ls md5sum mkdir mktemp
+  mv od printenv pwd readlink rev rm rmdir sha1sum sha256sum stat tee test touch true which`.split(
   /\s+/,
 )
-/** The real utility would fail too. Any other error may be a feature that the interpreter lacks. */
-const GENUINE_ERROR =
-  /No such file|File exists|Is a directory|^jq: .*(JSON|Cannot (index|iterate))/i
-/** The interpreter accepts these features, but its results differ from the real utility's. */
-const WRONG_RESULTS: Readonly<Record<string, RegExp>> = {
-  jq: /\bwalk(?=\()|@(sh|csv)\b/,
-  sed: /(?<!\\)\\[ULul](?=[&\\])/,
-}
 /** A script runs as root, so that it takes the branch that installs its tools. */
 const SYSTEM_FACTS: Readonly<Record<string, string>> = {
   id: 'uid=0(root) gid=0(root) groups=0(root)',
@@ -40,13 +39,13 @@ const SYSTEM_FACTS: Readonly<Record<string, string>> = {
   'uname -m': 'x86_64',
   whoami: 'root',
 }
-const SUBSTITUTION = /(?<![a-z])(s([/|#,@:!~])(?:\\.|(?!\2)[^\\])*\2)((?:\\.|(?!\2)[^\\])*)/g
-const AWK_SEPARATOR = /(?<=^-F|^FS=|\bFS *= *")[.|*+?$([](?="|$)/
-const AWK_FORMAT = /(\bs?printf\s*\(?\s*)("(?:\\.|[^"\\])*")/g
-const AWK_REPLACEMENT = /(\bg?sub\s*\(\s*([/"])(?:\\.|(?!\2)[^\\])*\2\s*,\s*)("(?:\\.|[^"\\])*")/g
-const SYSTEM_MARK = '__system '
+/** A substitution, or an address. */
+const SED_PATTERN =
+  /(?<![a-z])(s([/|#,@:!~])(?:\\.|(?!\2)[^\\])*\2)((?:\\.|(?!\2)[^\\])*)|(?<=(?:^|[;,{\n])\s*)\/(?:\\.|[^/\\])*\//g
+const REGEX_TOKEN = /\[\^?\]?(?:\[:\w+:\]|[^\]])*\]|\\?./gs
+const MAX_SEQUENCE = 1_000_000
 
-export const UTILITIES: ShellCommands = {
+const COMMANDS: ShellCommands = {
   ...Object.fromEntries(NAMES.map((name) => [name, (call: Call) => runUtility(name, call)])),
   // There are no permissions, resource limits or terminal.
   ...aliases('chmod chown chgrp umask ulimit sync disown clear tput', () => SUCCESS),
@@ -57,8 +56,46 @@ export const UTILITIES: ShellCommands = {
     ['id', 'uname', 'whoami'].map((name) => [name, (call: Call) => describeSystem(name, call)]),
   ),
   uuidgen: () => ({ exitCode: 0, stdout: `${randomUUID()}\n` }),
+  __compare_large: ({ args: [a = '', operator = '', b = ''] }) =>
+    OPERATIONS[COMPARISONS[operator]!]!(BigInt(a), BigInt(b)) ? SUCCESS : FAILURE,
+  // These differ from GNU's in their padding, or at the ends of their input.
+  uniq: edited('uniq', (text, { args }) =>
+    args.some((arg) => /^-[a-z]*c|^--count/.test(arg))
+      ? text.replaceAll(/^ *\d+/gm, (count) => count.padStart(7))
+      : text,
+  ),
+  nl: edited('nl', (text) => text.replaceAll(/^( +)\t$/gm, '$1 ')),
+  wc: edited('wc', (text) =>
+    /^\d+( \d+)+\n$/.test(text) ? text.replaceAll(/\d+/g, (count) => count.padStart(7)) : text,
+  ),
+  dirname: edited('dirname', (text, { args }) => (args.join() === '/' ? '/\n' : text)),
+  basename: edited('basename', (text, { args: [path = ''] }) =>
+    text === '\n' && path !== '' ? `${posix.basename(path) || '/'}\n` : text,
+  ),
+  date: edited('date', completeDate),
+  paste: (call) =>
+    runUtility('paste', {
+      ...call,
+      args: call.args.every((arg, at) => /^-./.test(arg) || /^-s?d$/.test(call.args[at - 1] ?? ''))
+        ? [...call.args, '-']
+        : call.args,
+    }),
+  tac: (call) =>
+    bytes(
+      readInputs(call, call.args)
+        .flatMap((text) => linesOf(text).reverse())
+        .join(''),
+    ),
+  base64,
+  cat,
+  echo,
+  expr,
+  printf,
+  seq,
+  sort,
+  tr,
   grep,
-  jq,
+  jq: (call) => jq(call),
   awk,
   cut,
   envsubst,
@@ -67,80 +104,146 @@ export const UTILITIES: ShellCommands = {
   tail,
 }
 
-async function runUtility(name: string, { args, env, cwd, stdin, context }: Call): Promise<Output> {
-  const wrong = WRONG_RESULTS[name]?.exec(args.join(' '))
-  if (wrong) throw new UnsupportedCall(`Kafkette's ${name} does not support ${wrong[0]}`)
+export const UTILITIES: ShellCommands = Object.fromEntries(
+  Object.entries(COMMANDS).map(([name, command]) => [name, reportMissingFiles(name, command)]),
+)
 
-  // The interpreter's versions bypass the checks in `ScriptFiles`.
-  for (const path of /^(cp|mv|ln|ls|find|stat)$/.test(name) ? args : []) {
-    if (!path.startsWith('-')) await context.fs.exists(posix.resolve(cwd, path))
+function reportMissingFiles(name: string, command: ShellCommand): ShellCommand {
+  return async (call) => {
+    try {
+      return await command(call)
+    } catch (error) {
+      if ((error as { code?: string }).code !== 'ENOENT') throw error
+      return { exitCode: name === 'sort' ? 2 : 1, stderr: `${name}: ${messageOf(error)}\n` }
+    }
   }
+}
 
-  const [option, variable = '', ...rest] = args
-  const isAssignment = name === 'printf' && option === '-v'
-  const result = await context.exec?.(`${UTILITY_MARK}= ${name}`, {
-    args: isAssignment ? rest : [...args],
-    env: { ...env, PATH: '/usr/bin' },
-    replaceEnv: true,
-    cwd,
-    stdin: stdin.toString('latin1'),
-    stdinKind: 'bytes',
+/** The interpreter's treats binary files as text. */
+function cat(call: Call): Output | Promise<Output> {
+  const isPlain = call.args.every((arg) => call.shell.files.has(posix.resolve(call.cwd, arg)))
+  return isPlain ? bytes(readInputs(call, call.args).join('')) : runUtility('cat', call)
+}
+
+/** The interpreter's date prints a conversion that it lacks. */
+function completeDate(text: string, { args }: Call): string {
+  const isNow = !args.some((arg) => /^(-\w*d|--date)/.test(arg))
+  const nanoseconds = (isNow ? String(Date.now()).slice(-3) : '').padEnd(9, '0')
+  return text.replaceAll(/%(\d?)(.?)/g, (conversion, digits: string, letter: string) => {
+    if (letter === 'N') return nanoseconds.slice(0, Number(digits || 9))
+    return args.join().includes('%%') ? conversion : reject('date', conversion)
   })
-
-  const { exitCode = 1, stdout = '', stderr = '' } = result ?? {}
-  if (exitCode !== 0 && stderr !== '' && !GENUINE_ERROR.test(stderr)) {
-    throw new UnsupportedCall(`Kafkette's ${name} failed: ${stderr.split('\n')[0]}`)
-  }
-  if (!isAssignment) return { exitCode, stdout, stderr }
-
-  await context.assignShellVariable?.(variable, stdout)
-  return { exitCode, stderr }
 }
 
-/** The interpreter has no `system()`. Where its result is unused, the commands can run afterwards. */
-async function awk(call: Call): Promise<Output> {
-  const args = call.args
-    // A separator of one character is not a regular expression.
-    .map((arg, at) =>
-      call.args[at - 1] === '-F'
-        ? arg.replace(/^[.|*+?$([]$/, '[$&]')
-        : arg.replace(AWK_SEPARATOR, '[$&]'),
-    )
-    .map(keepAwkBackslashes)
-    .map((arg) => arg.replaceAll(/(?<=[{;\n]\s*)system *\(/g, `print "${SYSTEM_MARK}" (`))
-  const { exitCode, stdout = '', stderr } = await runUtility('awk', { ...call, args })
+/** The interpreter's lacks octal escapes. The real one counts bytes, so it replaces `ö` twice. */
+function tr(call: Call): Promise<Output> {
+  const { stdin } = call
+  const args = call.args.map((arg) =>
+    arg.replaceAll(/\\([0-7]{1,3})|\\./g, (escape, digits?: string) =>
+      digits === undefined
+        ? escape
+        : String.fromCharCode(Number.parseInt(digits, 8)).replace(/[\\-]/, '\\$&'),
+    ),
+  )
+  if (/[^\0-\x7f]/.test(args.join(''))) reject('tr', 'characters outside ASCII')
 
-  const outputs: Partial<Output>[] = [{ stderr }]
-  for (const line of linesOf(stdout)) {
-    const words = ['sh', '-c', line.slice(SYSTEM_MARK.length)]
-    outputs.push(
-      line.startsWith(SYSTEM_MARK) ? await call.shell.spawn(words, call) : { stdout: line },
-    )
-  }
-  return joinOutputs(outputs, exitCode)
+  // A complement has all bytes outside ASCII, and replaces or deletes each of them.
+  const isComplement = args.some((arg) => /^-[ds]*[cC][ds]*$/.test(arg))
+  const isChanged = isComplement && args.filter((arg) => !/^-[cCs]+$/.test(arg)).length === 2
+  return runUtility('tr', {
+    ...call,
+    args,
+    stdin: isChanged ? Buffer.from(stdin.toString('latin1')) : stdin,
+  })
 }
 
-/** The interpreter unescapes formats and replacements twice. This gives the results of BusyBox. */
-function keepAwkBackslashes(program: string): string {
-  const rest = program.replaceAll(AWK_FORMAT, '').replaceAll(AWK_REPLACEMENT, '')
-  if (/printf|sub\s*\(/.test(rest) && rest.includes('\\\\'))
-    throw new UnsupportedCall(
-      "Kafkette's awk supports a backslash only in a literal format or replacement",
-    )
+/** The interpreter's takes an escaped byte for a character. */
+function echo(call: Call): Output | Promise<Output> {
+  const [option = '', ...words] = call.args
+  if (!/^-n?en?$/.test(option) || !/\\(x[89a-f]|0[23]\d\d)/i.test(words.join(' ')))
+    return runUtility('echo', call)
 
-  return program
-    .replaceAll(
-      AWK_FORMAT,
-      (_, start: string, text: string) => start + text.replaceAll('\\\\', '$&$&'),
-    )
-    .replaceAll(
-      AWK_REPLACEMENT,
-      (_, start: string, __, text: string) => start + text.replaceAll(/\\\\(?!\\*&)/g, '$&$&'),
-    )
+  const [text = '', rest] = words.join(' ').split(/(?<!\\)\\c/)
+  return {
+    exitCode: 0,
+    stdout: formatAll(option.includes('n') || rest !== undefined ? '%b' : '%b\n', [text]),
+  }
+}
+
+async function printf(call: Call): Promise<Output> {
+  const [option, variable = '', ...rest] = call.args
+  const args = option === '-v' ? rest : call.args
+  const [format = '', ...values] = args[0] === '--' ? args.slice(1) : args
+  // The interpreter's own formats times, and ends at `\c`.
+  const isOwn =
+    !/%[-\d]*\(/.test(format) &&
+    !(format.includes('%b') && values.some((value) => value.includes('\\c')))
+  const output = isOwn
+    ? { exitCode: 0, stdout: formatAll(format, values) }
+    : await runUtility('printf', { ...call, args })
+  if (option !== '-v') return output
+
+  await call.context.assignShellVariable?.(variable, String(output.stdout))
+  return { exitCode: output.exitCode }
+}
+
+/** The interpreter's uses doubles, and lacks -f. */
+function seq(call: Call): Output | Promise<Output> {
+  const start = call.args.findLastIndex((arg) => !/^-?\d+$/.test(arg)) + 1
+  const [, isPadded, separator = '\n', format] =
+    /^(-w\0)?(?:-s\0?([^\0]+)\0)?(?:-f\0?([^\0]+)\0)?$/.exec(
+      call.args
+        .slice(0, start)
+        .map((arg) => `${arg}\0`)
+        .join(''),
+    ) ?? [null, null]
+  const texts = call.args.slice(start)
+  if (isPadded === null || texts.length === 0) return runUtility('seq', call)
+
+  const first = BigInt(texts.at(-3) ?? texts.at(-2) ?? 1)
+  const step = BigInt(texts.length === 3 ? texts[1]! : 1)
+  const last = BigInt(texts.at(-1)!)
+  const length = (last - first) * step < 0n ? 0 : Number((last - first) / step) + 1
+  if (length > MAX_SEQUENCE) throw new UnsupportedCall('seq prints over 1,000,000 numbers')
+
+  const each = format ?? `%0${isPadded ? Math.max(texts[0]!.length, texts.at(-1)!.length) : ''}d`
+  const numbers = Array.from({ length }, (_, index) => String(first + BigInt(index) * step))
+  const lines = each === '%0d' ? numbers : numbers.map((number) => formatAll(each, [number]))
+  return { exitCode: 0, stdout: length === 0 ? '' : `${lines.join(separator)}\n` }
+}
+
+/** The interpreter's uses doubles. */
+function expr(call: Call): Output | Promise<Output> {
+  const [, left, operator = '', right = ''] =
+    /^(-?\d+) ([-+*/%]|[<>]=?|!?=) (-?\d+)$/.exec(call.args.join(' ')) ?? []
+  if (left === undefined || BigInt(right) === 0n)
+    return edited('expr', (text) =>
+      /\d{16}|e\+/.test(text) && call.args.some((arg) => /^[-+*/%]$/.test(arg))
+        ? reject('expr', 'such a large number here')
+        : text,
+    )(call)
+
+  const value = BigInt(OPERATIONS[operator === '=' ? '==' : operator]!(BigInt(left), BigInt(right)))
+  return { exitCode: value === 0n ? 1 : 0, stdout: `${value}\n` }
+}
+
+/** The interpreter's treats decoded bytes as text. */
+function base64(call: Call): Output | Promise<Output> {
+  const [option, ...paths] = call.args
+  const [text = ''] = option === '-d' || option === '--decode' ? readInputs(call, paths) : ['?']
+  if (!/^[a-z\d+/\n]*=*\n*$/i.test(text)) return runUtility('base64', call)
+  return { exitCode: 0, stdout: Buffer.from(text, 'base64') }
 }
 
 function tail(call: Call): Output | Promise<Output> {
   const { args, shell } = call
+  const [, plus, count, path = '-'] = /^-c ?(\+?)([1-9]\d*)(?: (\S+))?$/.exec(args.join(' ')) ?? []
+  if (count !== undefined)
+    return bytes(
+      readInputs(call, [path])
+        .join('')
+        .slice(plus ? Number(count) - 1 : -Number(count)),
+    )
   if (!args.some((arg) => /^(-[a-z]*f|--follow)/i.test(arg))) return runUtility('tail', call)
 
   // `tail -f log | grep -m 1 started` ends.
@@ -151,7 +254,30 @@ function tail(call: Call): Output | Promise<Output> {
 
 /** POSIX cut prints a line without the delimiter unchanged. The interpreter's prints an empty line. */
 async function cut(call: Call): Promise<Output> {
-  const output = await runUtility('cut', call)
+  // GNU's cut counts bytes, even with -c.
+  const [, first, dash, last, path] =
+    /^-[bc] ?(\d*)(-?)(\d*)(?: ([^-].*))?$/.exec(call.args.join(' ')) ?? []
+  if (first !== undefined) {
+    const slice = (line: string): string =>
+      line.replace(/\n$/, '').slice(Number(first || 1) - 1, Number(dash ? last || Infinity : first))
+    return bytes(
+      readInputs(call, [path ?? '-'])
+        .flatMap(linesOf)
+        .map((line) => `${slice(line)}\n`)
+        .join(''),
+    )
+  }
+
+  // The fields keep the order of the line.
+  const args = call.args.map((arg) =>
+    arg.replace(/(?<=^|^-s?[fc])[\d-]+(,[\d-]+)+$/, (list) =>
+      list
+        .split(',')
+        .toSorted((a, b) => Number.parseInt(a, 10) - Number.parseInt(b, 10))
+        .join(),
+    ),
+  )
+  const output = await runUtility('cut', { ...call, args })
   const options = { d: { type: 'string' }, f: { type: 'string' } } as const
   const { values, positionals } = parseArgs({ args: call.args, options, strict: false })
   if (values.f === undefined || 's' in values || output.exitCode !== 0) return output
@@ -166,43 +292,47 @@ async function cut(call: Call): Promise<Output> {
   return { exitCode: 0, stdout: lines.join('') }
 }
 
-/** The interpreter's grep lacks -s, which only hides errors. */
+/** The interpreter's grep lacks -s, which only hides errors, and GNU's `\+` and `\?`. */
 function grep(call: Call): Promise<Output> {
+  const isBasic = !call.args.some((arg) => /^-[a-z]*[EFP]|^--(extended|fixed|perl)/.test(arg))
+  const repeats: Record<string, string> = isBasic ? { '\\+': '\\{1,\\}', '\\?': '\\{0,1\\}' } : {}
   const args = call.args
+    .map((arg) => arg.replaceAll(REGEX_TOKEN, (token) => repeats[token] ?? token))
     .filter((arg) => arg !== '-s')
     .map((arg) => arg.replace(/^(-[qiFExw]*)s(?=[qiFExw]*$)/, '$1'))
   return runUtility('grep', { ...call, args })
 }
 
-/** In the interpreter's jq, -j does not imply -r, and the formats need a string. */
-function jq(call: Call): Promise<Output> {
-  const args = call.args.map((arg) =>
-    arg.replace(/^-[a-z]*j/, '$&r').replaceAll(/@(base64|text|uri)\b(?! *")/g, '(tostring | $&)'),
-  )
-  return runUtility('jq', { ...call, args })
-}
-
-/** Adds `head -n -1`, with which scripts separate a response from its status code. */
+/** Counts bytes for -c. Adds `-n -1`, with which scripts separate a response from its status code. */
 function head(call: Call): Output | Promise<Output> {
-  const [, unit, count] = /^-([nc]) ?-([1-9]\d*)$/.exec(call.args.join(' ')) ?? []
+  const [, unit, count, path = '-'] =
+    /^-(c|n(?= ?-)) ?(-?[1-9]\d*)(?: (\S+))?$/.exec(call.args.join(' ')) ?? []
   if (unit === undefined) return runUtility('head', call)
 
-  const end = -Number(count)
-  return {
-    exitCode: 0,
-    stdout: unit === 'c' ? call.stdin.subarray(0, end) : linesOf(call.stdin).slice(0, end).join(''),
-  }
+  const text = readInputs(call, [path]).join('')
+  return bytes(
+    unit === 'c' ? text.slice(0, Number(count)) : linesOf(text).slice(0, Number(count)).join(''),
+  )
 }
 
-/** The interpreter unescapes a replacement twice, which breaks `s/"/\\"/g`. */
+/** The interpreter unescapes a replacement twice, and ignores -E in an address. */
 function sed(call: Call): Promise<Output> {
+  const isExtended = call.args.some((arg) => /^-[a-z]*[Er]|^--regexp-extended/.test(arg))
+  const toBasic = (token: string): string =>
+    isExtended && /^\\?[+?|(){}]$/.test(token) ? `\\${token}`.replace('\\\\', '') : token
+
   const args = call.args.map((arg) =>
-    arg.replaceAll(
-      SUBSTITUTION,
-      (_, start: string, __, replacement: string) => start + replacement.replaceAll('\\\\', '$&$&'),
+    arg.replaceAll(SED_PATTERN, (address, start?: string, _?: string, replacement = '') =>
+      start === undefined
+        ? address.replaceAll(REGEX_TOKEN, toBasic)
+        : start + String(replacement).replaceAll('\\\\', '$&$&'),
     ),
   )
   return runUtility('sed', { ...call, args })
+}
+
+function bytes(text: string): Output {
+  return { exitCode: 0, stdout: Buffer.from(text, 'latin1') }
 }
 
 function describeSystem(name: string, { args }: Call): Output {
@@ -210,10 +340,6 @@ function describeSystem(name: string, { args }: Call): Output {
   const fact = SYSTEM_FACTS[command]
   if (fact === undefined) throw new UnsupportedCall(`${command} is not supported`)
   return { exitCode: 0, stdout: `${fact}\n` }
-}
-
-function linesOf(data: string | Buffer): string[] {
-  return String(data).match(/[^\n]*\n|[^\n]+/g) ?? []
 }
 
 function envsubst({ args: [format], env, stdin }: Call): Output {

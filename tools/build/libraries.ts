@@ -18,8 +18,13 @@ const DATA_FILES = [
   'ajv-draft-04/dist/refs/json-schema-draft-04.json',
   'protobufjs/google/protobuf/{api,descriptor,source_context,type}.proto',
   'protobufjs/google/LICENSE',
+  'jq-wasm/dist/build/jq.wasm',
   'fs-native-extensions/prebuilds/{darwin,linux,win32}-*/*.node',
 ]
+/** Files that a package exports under another path. */
+const EXPORTED_PATHS: Readonly<Record<string, string>> = {
+  'jq-wasm/dist/build/jq.wasm': 'jq-wasm/jq.wasm',
+}
 /** These find their native addon by the name in the package.json beside their code. */
 const ADDON_PACKAGES = ['fs-native-extensions', 'lmdb']
 
@@ -69,7 +74,7 @@ export async function writeLibraries(
   }
   const files = globSync(DATA_FILES, { cwd: join(ROOT, 'node_modules') }).map((file) => {
     const source = join(ROOT, 'node_modules', file)
-    cpSync(source, join(LIBRARIES, file))
+    cpSync(source, join(LIBRARIES, EXPORTED_PATHS[file] ?? file))
     return source
   })
   return [...libraries.flatMap(({ moduleIds }) => moduleIds), ...files]

@@ -1,0 +1,124 @@
+// Adapts a program to the interpreter's awk. No WebAssembly build of awk has a suitable license.
+import { posix } from 'node:path'
+import { UnsupportedCall } from '../model/program.ts'
+import { joinOutputs, linesOf, type Call, type Output } from './command.ts'
+import { reject, runUtility } from './library-utilities.ts'
+
+const AWK_SEPARATOR = /(?<=^-F|^FS=|\bFS *= *")[.|*+?$([](?="|$)/
+const AWK_FORMAT = /(\bs?printf\s*\(?\s*)("(?:\\.|[^"\\])*")/g
+const AWK_REPLACEMENT = /(\bg?sub\s*\(\s*([/"])(?:\\.|(?!\2)[^\\])*\2\s*,\s*)("(?:\\.|[^"\\])*")/g
+const AWK_STRING = String.raw`"(?:\\.|[^"\\])*"`
+/** A comma and an expression, with up to two levels of brackets. */
+const AWK_ARGUMENT = String.raw`,\s*(?:${AWK_STRING}|[([](?:${AWK_STRING}|[([](?:${AWK_STRING}|[^"()[\]])*[)\]]|[^"()[\]])*[)\]]|[^"()[\],;}\n>|#])+(?=[,;})\n]|>>? *"|\| *"|$)`
+const AWK_PRINTF = new RegExp(String.raw`${AWK_FORMAT.source}\s*((?:${AWK_ARGUMENT})+)`, 'g')
+const AWK_SPLIT = new RegExp(String.raw`\bsplit\((\$?\w+)(?:${AWK_ARGUMENT})+\)`, 'g')
+const AWK_TEXT_COMPARISON = /(?<=(?:^|[(&|])\s*)(\$\w+) *([<>]=?|[=!]=) *"(?=[-\d.]+")/g
+const AWK_FUNCTIONS = `
+function __int(x, isUnsigned) {
+  x += 0
+  if (isUnsigned && x < 0) { print "a negative number has an unsigned format" > "/dev/stderr"; exit 2 }
+  return x - x % 1
+}
+function __count(fields, text) { return text == "" ? 0 : fields }
+function __round(x, digits, lower) {
+  x += 0
+  lower = __int(x * 10 ^ digits)
+  return (x * 2 ^ (digits + 1) % 2) ^ 2 == 1 && lower % 2 == 0 ? lower / 10 ^ digits : x
+}`
+const SYSTEM_MARK = '__system '
+
+/** The interpreter has no `system()`. Where its result is unused, the commands can run afterwards. */
+export async function awk(call: Call): Promise<Output> {
+  if (/(^| )-f \S+ -/.test(call.args.join(' '))) reject('awk', 'an option after -f')
+
+  const args = call.args
+    .flatMap((arg, at) =>
+      arg === '-f'
+        ? []
+        : call.args[at - 1] === '-f'
+          ? call.shell.readScript(posix.resolve(call.cwd, arg))
+          : arg,
+    )
+    // A separator of one character is not a regular expression.
+    .map((arg, at) =>
+      call.args[at - 1] === '-F'
+        ? arg.replace(/^[.|*+?$([]$/, '[$&]')
+        : arg.replace(AWK_SEPARATOR, '[$&]'),
+    )
+    .map(keepAwkBackslashes)
+    .map(convertAwkNumbers)
+    .map((arg) => arg.replaceAll(/(?<=[{;\n]\s*)system *\(/g, `print "${SYSTEM_MARK}" (`))
+  const { exitCode, stdout = '', stderr } = await runUtility('awk', { ...call, args })
+
+  // The real programs disagree about large integers. All round a fraction to six digits.
+  const [number] =
+    /(?<![\w.])(\d(\.\d+)?e(\+(1[5-9]|[2-9]\d)|-\d)|\d+\.\d{12,})\b/.exec(String(stdout)) ?? []
+  if (number !== undefined && !call.stdin.includes(number)) reject('awk', `printing ${number}`)
+
+  const outputs: Partial<Output>[] = [{ stderr }]
+  for (const line of linesOf(stdout)) {
+    const words = ['sh', '-c', line.slice(SYSTEM_MARK.length)]
+    outputs.push(
+      line.startsWith(SYSTEM_MARK) ? await call.shell.spawn(words, call) : { stdout: line },
+    )
+  }
+  return joinOutputs(outputs, exitCode)
+}
+
+/**
+ * The interpreter formats `12ms` as 0, rounds `-1.5` down and `2.5` up, splits an empty text into
+ * one field, and compares `"5"` as a number.
+ */
+function convertAwkNumbers(program: string): string {
+  const convert = (arg: string, conversion = 's'): string => {
+    const [, precision = 6, type] = /(?:\.(\d+))?l*(.)$/.exec(conversion) ?? []
+    if (/[eEG]|^[-+ #]*[0+ #][\d.]*f/.test(conversion)) reject('awk', `%${conversion}`)
+    if (type === 'f') return `, __round(${arg.slice(1)}, ${precision})`
+    if (type === 's' || type === 'c') return arg
+    return type === 'g'
+      ? `, (${arg.slice(1)}) + 0`
+      : `, __int(${arg.slice(1)}, ${Number(type !== 'd' && type !== 'i')})`
+  }
+
+  const converted = program
+    .replaceAll(AWK_SPLIT, '__count($&, $1)')
+    .replaceAll(AWK_TEXT_COMPARISON, '("." $1) $2 ".')
+    .replaceAll(new RegExp(String.raw`${AWK_STRING}|\bint(?=\()`, 'g'), (token) =>
+      token === 'int' && program.includes('{') ? '__int' : token,
+    )
+    .replaceAll(AWK_PRINTF, (text, start: string, format: string, list: string) => {
+      const conversions = format.replaceAll('%%', '').match(/(?<=%)[-+ #\d.*l]*[a-z]/gi) ?? []
+      if (conversions.some((each) => each.includes('*'))) return text
+      return (
+        start +
+        format +
+        list.replaceAll(new RegExp(AWK_ARGUMENT, 'g'), (arg) => convert(arg, conversions.shift()))
+      )
+    })
+  return /__(int|round|count)\(/.test(converted) ? converted + AWK_FUNCTIONS : converted
+}
+
+/** The interpreter unescapes formats and replacements twice. This gives the results of BusyBox. */
+function keepAwkBackslashes(program: string): string {
+  for (const [, start = '', , text] of program.matchAll(AWK_REPLACEMENT)) {
+    // The interpreter also replaces the empty match that follows a longer one.
+    if (text !== '""' && /^gsub\s*\(\s*.(\\?.|\[[^\]]*\]+|\(.*\))[*?].\s*,/.test(start))
+      reject('awk', 'gsub with a pattern that matches an empty text')
+  }
+
+  const rest = program.replaceAll(AWK_FORMAT, '').replaceAll(AWK_REPLACEMENT, '')
+  if (/printf|sub\s*\(/.test(rest) && rest.includes('\\\\'))
+    throw new UnsupportedCall(
+      "Kafkette's awk supports a backslash only in a literal format or replacement",
+    )
+
+  return program
+    .replaceAll(
+      AWK_FORMAT,
+      (_, start: string, text: string) => start + text.replaceAll('\\\\', '$&$&'),
+    )
+    .replaceAll(
+      AWK_REPLACEMENT,
+      (_, start: string, __, text: string) => start + text.replaceAll(/\\\\(?!\\*&)/g, '$&$&'),
+    )
+}
