@@ -190,16 +190,12 @@ async function printf(call: Call): Promise<Output> {
 /** The interpreter's uses doubles, and lacks -f. */
 function seq(call: Call): Output | Promise<Output> {
   const start = call.args.findLastIndex((arg) => !/^-?\d+$/.test(arg)) + 1
-  const [, isPadded, separator = '\n', format] =
-    /^(-w\0)?(?:-s\0?([^\0]+)\0)?(?:-f\0?([^\0]+)\0)?$/.exec(
-      call.args
-        .slice(0, start)
-        .map((arg) => `${arg}\0`)
-        .join(''),
-    ) ?? [null, null]
+  const options = call.args.slice(0, start).map((arg) => `${arg}\0`)
+  const match = /^(-w\0)?(?:-s\0?([^\0]+)\0)?(?:-f\0?([^\0]+)\0)?$/.exec(options.join(''))
   const texts = call.args.slice(start)
-  if (isPadded === null || texts.length === 0) return runUtility('seq', call)
+  if (match === null || texts.length === 0) return runUtility('seq', call)
 
+  const [, isPadded, separator = '\n', format] = match
   const first = BigInt(texts.at(-3) ?? texts.at(-2) ?? 1)
   const step = BigInt(texts.length === 3 ? texts[1]! : 1)
   const last = BigInt(texts.at(-1)!)
