@@ -1,4 +1,5 @@
 // Evaluates Bash's arithmetic in 64-bit integers. The interpreter's own uses doubles and 32-bit shifts.
+import assert from 'node:assert'
 import { UnsupportedCall } from '../model/program.ts'
 import { assign, expand, type Computation } from './computed-word.ts'
 import { orEmpty, parameter } from './syntax-tree.ts'
@@ -28,7 +29,7 @@ const LEVELS = [
   '* / %',
   '**',
 ].map((operators) => operators.split(' '))
-export const OPERATIONS: Readonly<Record<string, (a: bigint, b: bigint) => bigint | boolean>> = {
+const OPERATIONS: Readonly<Record<string, (a: bigint, b: bigint) => bigint | boolean>> = {
   ',': (_, b) => b,
   '': (_, b) => b,
   '||': (a, b) => a !== 0n || b !== 0n,
@@ -204,7 +205,12 @@ function combine(left: Operand, operator: string, right: Operand): Operand {
 
 function apply(a: bigint, operator: string, b: bigint): bigint {
   if (b === 0n && /^[/%]$/.test(operator)) throw new ArithmeticError('division by 0')
-  return BigInt.asIntN(64, BigInt(OPERATIONS[operator]!(a, b)))
+  return BigInt.asIntN(64, compute(a, operator, b))
+}
+
+/** The result does not wrap around. */
+export function compute(a: bigint, operator: string, b: bigint): bigint {
+  return BigInt(OPERATIONS[operator]?.(a, b) ?? assert.fail(operator))
 }
 
 function power(base: bigint, exponent: bigint): bigint {

@@ -55,7 +55,7 @@ export async function separateArrays(
   // The interpreter would keep a local variable read-only after its function has returned.
   if (keyword === 'readonly') after.push(simpleCommand('readonly', ...names))
 
-  const flags = [...options.replaceAll(/[-r]/g, '')].map((letter) => word(`-${letter}`))
+  const flags = (options.match(/[^-r]/g) ?? []).map((letter) => word(`-${letter}`))
   const declaration = simpleCommand(
     keyword === 'readonly' ? 'declare' : keyword,
     ...flags,

@@ -17,6 +17,7 @@ const AWK_FUNCTIONS = `
 function __int(x, isUnsigned) {
   x += 0
   if (isUnsigned && x < 0) { print "a negative number has an unsigned format" > "/dev/stderr"; exit 2 }
+  if (x > 2 ^ 53 || -x > 2 ^ 53) { print "an integer is over 2 ^ 53" > "/dev/stderr"; exit 2 }
   return x - x % 1
 }
 function __count(fields, text) { return text == "" ? 0 : fields }

@@ -20,6 +20,7 @@ import {
   group,
   literalOf,
   namesIn,
+  orEmpty,
   parameter,
   setVariables,
   textOf,
@@ -28,6 +29,7 @@ import {
   type Node,
   type NodeOf,
   type Word,
+  type WordPart,
 } from './syntax-tree.ts'
 
 const STATUS_VARIABLE = '__status'
@@ -37,7 +39,12 @@ export function correctExpansions(node: Node, integers: ReadonlySet<string>, sto
   if (node.type === 'ParameterExpansion') return correctOperation(node, stop)
   if (node.type === 'FunctionDef') return correctLocals(node, stop)
   if (node.type === 'For')
-    return { ...node, words: node.words?.map((each) => checkList(each, stop)) ?? [ALL_ARGUMENTS] }
+    return {
+      ...node,
+      words: node.words?.flatMap((each) => checkSplitting(checkList(each, stop), stop)) ?? [
+        ALL_ARGUMENTS,
+      ],
+    }
   if (node.type === 'ConditionalCommand') {
     const condition = correctArithmetic(node, stop) as Command
     const copies = copyStatus(condition)
@@ -47,11 +54,13 @@ export function correctExpansions(node: Node, integers: ReadonlySet<string>, sto
 
   const name = literalOf(node.name) ?? ''
   if (name === 'let') return { ...test(node.args, stop), redirections: node.redirections }
+  if (!/^(local|declare|typeset|export|readonly|\[|test)$/.test(name))
+    node.args = node.args.flatMap((each) => checkSplitting(each, stop))
   if (name !== 'echo') node.args = node.args.map((each) => checkList(each, stop))
   if (/^(local|declare|typeset)$/.test(name))
     node.args = node.args.map((each) => declareInteger(each, node, stop))
   for (const each of node.assignments) {
-    each.array &&= each.array.map((element) => checkList(element, stop))
+    each.array &&= each.array.flatMap((element) => checkSplitting(checkList(element, stop), stop))
     if (each.value !== null && integers.has(each.name))
       each.value = word(integerValue(each.name, each.value, stop))
   }
@@ -159,6 +168,33 @@ function correctOperation(node: NodeOf<'ParameterExpansion'>, stop: Stop): Node 
     replacement?.parts.push(check)
   }
   return node
+}
+
+/**
+ * The interpreter splits a variable wrongly if it has a quoted default, or shares its word with a
+ * substitution. A word that expands to nothing checks the value first.
+ */
+function checkSplitting(given: Word, stop: Stop): Word[] {
+  const isQuoted = ({ type }: WordPart): boolean => type.endsWith('Quoted')
+  const hasCommand = namesIn(given).some((name) => name !== '')
+
+  const checks = given.parts.flatMap((part) => {
+    if (part.type !== 'ParameterExpansion') return []
+
+    const { operation } = part
+    const isDefault = operation?.type === 'DefaultValue' || operation?.type === 'AssignDefault'
+    const isMixed = hasCommand && operation === null
+    if (!isMixed && !(isDefault && operation.word.parts.some(isQuoted))) return []
+
+    const assigned = operation?.type === 'AssignDefault' ? textOf(operation.word).trim() : ''
+    const wrong = isMixed ? (given.parts.some(isQuoted) ? /^\s|\s$|^$/ : /^\s|\s$/) : /[\s*?[]/
+    const check = computedPart(function* () {
+      if (!wrong.test((yield* expand(orEmpty(part.parameter))) || assigned)) return ''
+      throw new UnsupportedCall(`this use of ${part.parameter} needs double quotes`)
+    }, stop)
+    return word(check)
+  })
+  return [...checks, given]
 }
 
 /** The interpreter joins the elements of `"${list[@]^^}"`. */

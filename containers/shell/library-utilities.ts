@@ -38,7 +38,7 @@ const WRONG_RESULTS: readonly (readonly [program: string, pattern: RegExp, featu
   ['grep', /^(?!(.* )?-[a-zA-Z]*[FP]).*(?<!\\)\\[<>d]/, '\\<, \\> and \\d'],
   [
     'grep',
-    /^(-\S+ )*-[a-zA-Z]*w[a-zA-Z]*( -\S+)* (?![-\w]|\[[-\w]+\]\+?( |$))|^(-\S+ )*-[a-zA-Z]*w.*(\W\*|[^-\w+\]}]|\\w)$/,
+    /^(-\S+ )*-[a-zA-Z]*w[a-zA-Z]*( -\S+)* (?![-\w]|\[[-\w]+\]\+?( |$))|^(-\S+ )*-[a-zA-Z]*w.*([^-\w+\]]|\\w)$/,
     '-w with this pattern',
   ],
   ['od', /(?<!\S)-tx1|^(?!.*-A ?n)/, '-tx1 or offsets'],

@@ -53,8 +53,9 @@ export function formatAll(format: string, args: readonly string[]): Buffer {
   }
 
   let output = ''
+  const hasMore = (): boolean => used > 0 && used < args.length
   do output += toBytes(format).replaceAll(DIRECTIVE, replace)
-  while (used > 0 && used < args.length)
+  while (hasMore())
   return Buffer.from(output, 'latin1')
 }
 

@@ -54,7 +54,7 @@ export async function sort(call: Call): Promise<Output> {
     .toSorted(compare)
     .filter(
       (line, index, all) =>
-        !flags.includes('u') || index === 0 || compare(all[index - 1]!, line) !== 0,
+        !flags.includes('u') || index === 0 || compare(all[index - 1] ?? '', line) !== 0,
     )
   if (flags.includes('c'))
     return { exitCode: lines.every((line, index) => line === sorted[index]) ? 0 : 1 }

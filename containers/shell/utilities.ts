@@ -5,7 +5,7 @@ import { parseArgs } from 'node:util'
 import { messageOf } from '../../src/base/errors.ts'
 import { UnsupportedCall } from '../model/program.ts'
 import { COMPARISONS } from './arithmetic-uses.ts'
-import { OPERATIONS } from './arithmetic.ts'
+import { compute } from './arithmetic.ts'
 import { awk } from './awk.ts'
 import {
   aliases,
@@ -57,7 +57,7 @@ const COMMANDS: ShellCommands = {
   ),
   uuidgen: () => ({ exitCode: 0, stdout: `${randomUUID()}\n` }),
   __compare_large: ({ args: [a = '', operator = '', b = ''] }) =>
-    OPERATIONS[COMPARISONS[operator]!]!(BigInt(a), BigInt(b)) ? SUCCESS : FAILURE,
+    compute(BigInt(a), COMPARISONS[operator] ?? operator, BigInt(b)) === 1n ? SUCCESS : FAILURE,
   // These differ from GNU's in their padding, or at the ends of their input.
   uniq: edited('uniq', (text, { args }) =>
     args.some((arg) => /^-[a-z]*c|^--count/.test(arg))
@@ -183,7 +183,7 @@ async function printf(call: Call): Promise<Output> {
     : await runUtility('printf', { ...call, args })
   if (option !== '-v') return output
 
-  await call.context.assignShellVariable?.(variable, String(output.stdout))
+  await call.context.assignShellVariable?.(variable, String(output.stdout).replace(/\0.*/s, ''))
   return { exitCode: output.exitCode }
 }
 
@@ -197,12 +197,13 @@ function seq(call: Call): Output | Promise<Output> {
 
   const [, isPadded, separator = '\n', format] = match
   const first = BigInt(texts.at(-3) ?? texts.at(-2) ?? 1)
-  const step = BigInt(texts.length === 3 ? texts[1]! : 1)
-  const last = BigInt(texts.at(-1)!)
+  const step = BigInt(texts.length === 3 ? (texts[1] ?? 1) : 1)
+  const last = BigInt(texts.at(-1) ?? 1)
   const length = (last - first) * step < 0n ? 0 : Number((last - first) / step) + 1
   if (length > MAX_SEQUENCE) throw new UnsupportedCall('seq prints over 1,000,000 numbers')
 
-  const each = format ?? `%0${isPadded ? Math.max(texts[0]!.length, texts.at(-1)!.length) : ''}d`
+  const each =
+    format ?? `%0${isPadded ? Math.max(String(texts[0]).length, String(texts.at(-1)).length) : ''}d`
   const numbers = Array.from({ length }, (_, index) => String(first + BigInt(index) * step))
   const lines = each === '%0d' ? numbers : numbers.map((number) => formatAll(each, [number]))
   return { exitCode: 0, stdout: length === 0 ? '' : `${lines.join(separator)}\n` }
@@ -219,7 +220,8 @@ function expr(call: Call): Output | Promise<Output> {
         : text,
     )(call)
 
-  const value = BigInt(OPERATIONS[operator === '=' ? '==' : operator]!(BigInt(left), BigInt(right)))
+  // GNU's expr does not overflow.
+  const value = compute(BigInt(left), operator === '=' ? '==' : operator, BigInt(right))
   return { exitCode: value === 0n ? 1 : 0, stdout: `${value}\n` }
 }
 

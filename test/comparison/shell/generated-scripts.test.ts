@@ -27,8 +27,8 @@ async function expectBashResults(count: number): Promise<void> {
   const summary = `Seed ${SEED}: ${same.length} same, ${stopped.length} stopped, ${different.length} different`
   console.log(summary)
 
-  expect(different, summary).toEqual([])
-  expect(stopped.length, summary).toBeLessThanOrEqual(count * MAX_STOPPED_SHARE)
+  expect(different).toEqual([])
+  expect(stopped.length).toBeLessThanOrEqual(count * MAX_STOPPED_SHARE)
 }
 
 it('gives the result of Bash, or stops, for 100 scripts', CORE, () => expectBashResults(100))
