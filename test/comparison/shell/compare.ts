@@ -8,7 +8,7 @@ import { Choices } from './choices.ts'
 import { LANGUAGE } from './language.ts'
 import { PROGRAMS } from './programs.ts'
 
-export const TOPICS = { ...LANGUAGE, ...PROGRAMS }
+const TOPICS = { ...LANGUAGE, ...PROGRAMS }
 
 /** `SHELL_TOOLS` is a directory with jq 1.8 and gawk, which `.ci/run` installs. */
 const PATH = [process.env['SHELL_TOOLS'], process.env['PATH']].filter(Boolean).join(delimiter)
