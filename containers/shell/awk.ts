@@ -13,17 +13,20 @@ const AWK_ARGUMENT = String.raw`,\s*(?:${AWK_STRING}|[([](?:${AWK_STRING}|[([](?
 const AWK_PRINTF = new RegExp(String.raw`${AWK_FORMAT.source}\s*((?:${AWK_ARGUMENT})+)`, 'g')
 const AWK_SPLIT = new RegExp(String.raw`\bsplit\((\$?\w+)(?:${AWK_ARGUMENT})+\)`, 'g')
 const AWK_TEXT_COMPARISON = /(?<=(?:^|[(&|])\s*)(\$\w+) *([<>]=?|[=!]=) *"(?=[-\d.]+")/g
+/** The functions print it before a feature that is not supported. */
+const STOP_MARK = '__stop '
 const AWK_FUNCTIONS = `
 function __int(x, isUnsigned) {
   x += 0
-  if (isUnsigned && x < 0) { print "a negative number has an unsigned format" > "/dev/stderr"; exit 2 }
-  if (x > 2 ^ 53 || -x > 2 ^ 53) { print "an integer is over 2 ^ 53" > "/dev/stderr"; exit 2 }
+  if (isUnsigned && x < 0) print "${STOP_MARK}a negative number in an unsigned format"
+  if (x > 2 ^ 53 || -x > 2 ^ 53) print "${STOP_MARK}an integer over 2 ^ 53"
   return x - x % 1
 }
 function __count(fields, text) { return text == "" ? 0 : fields }
 function __round(x, digits, lower) {
   x += 0
-  lower = __int(x * 10 ^ digits)
+  lower = x * 10 ^ digits
+  lower -= lower % 1
   return (x * 2 ^ (digits + 1) % 2) ^ 2 == 1 && lower % 2 == 0 ? lower / 10 ^ digits : x
 }`
 const SYSTEM_MARK = '__system '
@@ -50,6 +53,9 @@ export async function awk(call: Call): Promise<Output> {
     .map(convertAwkNumbers)
     .map((arg) => arg.replaceAll(/(?<=[{;\n]\s*)system *\(/g, `print "${SYSTEM_MARK}" (`))
   const { exitCode, stdout = '', stderr } = await runUtility('awk', { ...call, args })
+
+  const [, unsupported] = String(stdout).split(STOP_MARK)
+  if (unsupported !== undefined) reject('awk', unsupported.replace(/\n.*/s, ''))
 
   // The real programs disagree about large integers. All round a fraction to six digits.
   const [number] =
