@@ -19,6 +19,7 @@ const SCRIPTS = {
   tests: 'Time of whole tests with kafkajs, Platformatic and librdkafka, including failures',
   recording: 'Cost of recording the requests of a command that only produces',
   bindings: 'Time until a Python, Java or Go test has its cluster',
+  containers: 'Time until a container of kafkette containers is ready',
   partitions: 'Creating, listing and restarting many partitions on one broker',
   topics: 'CPU time of one k.produce to each of 100 and 1,000 replicated topics',
   recovery: 'Recovery of a large log after SIGKILL',
