@@ -92,7 +92,13 @@ export async function runProcess(
   const abort = (): void => shell.stop('it was killed')
   signal.addEventListener('abort', abort)
   const outcome = await shell
-    .run(words, launch === undefined ? 'exec' : 'command', request)
+    .run(words, launch === undefined ? 'exec' : 'command', {
+      ...request,
+      // The interpreter reports an error when it leaves a command that blocks.
+      write: (output) => {
+        if (!shell.signal.aborted) write(output)
+      },
+    })
     .finally(() => signal.removeEventListener('abort', abort))
   if (signal.aborted) return { kind: 'aborted' }
   if (outcome.kind === 'exited') write(outcome)

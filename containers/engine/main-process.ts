@@ -225,7 +225,7 @@ export class MainProcess {
 
     const { log, spec } = this.#container
     log.write('stderr', `kafkette: ${reason}\n`)
-    this.#context.reject(spec.image ?? spec.name, reason.replace(`${spec.name}: `, ''))
+    this.#context.reject(spec.image ?? spec.name, reason)
     this.#exit(CANNOT_RUN)
   }
 

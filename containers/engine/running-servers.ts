@@ -1,7 +1,8 @@
 // The servers that the programs of a running container reach: its own, and those of its neighbours.
 import { within } from '../../src/real/until.ts'
+import { listenerDestination } from '../init/listener-destination.ts'
 import type { InitialUsers, Lookup, ServerAccess } from '../init/program-calls.ts'
-import { findTarget, listenerDestination, type Target } from '../init/targets.ts'
+import { findTarget, type Target } from '../init/targets.ts'
 import {
   UnsupportedCall,
   type Address,

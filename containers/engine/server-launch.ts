@@ -131,7 +131,7 @@ function joinCluster(
   context: EngineContext,
   translations: readonly Translation[],
 ): readonly Translation[] {
-  const [member] = translations.filter(isMember)
+  const member = translations.find(isMember)
   const { style, addresses = [] } = member?.membership ?? {}
   const owners = addresses.toSorted().map((address) => ({
     address,

@@ -4,9 +4,10 @@ import type { ContainerSpec } from '../model/container-spec.ts'
 import type { Address, Destination, SuperUser } from '../model/program.ts'
 import type { KafkaCluster } from '../servers/kafka-clusters.ts'
 import type { Server } from '../servers/servers.ts'
+import { listenerDestination } from './listener-destination.ts'
 import type { InitialUsers, Lookup, ServerAccess } from './program-calls.ts'
 import type { Schedule } from './schedule.ts'
-import { findTarget, isWrongLocalhost, listenerDestination } from './targets.ts'
+import { findTarget, isWrongLocalhost } from './targets.ts'
 
 export class ScriptServers implements ServerAccess {
   readonly mayStartLater = false

@@ -8,7 +8,6 @@ import { LOOPBACK } from '../network/port-forwarder.ts'
 import { findRoute } from '../network/routes.ts'
 import type { Server } from '../servers/servers.ts'
 import type { Address, Destination } from '../model/program.ts'
-import { ConnectorRequests } from './connector-request.ts'
 
 const REDPANDA_ADMIN_PORT = 9644
 /** The REST proxies of Redpanda and Confluent, and Confluent's metadata service. */
@@ -62,17 +61,6 @@ export function findTarget(plan: Plan, service: ContainerSpec, given: Address): 
     : named.find((each) => each !== service)
   if (other !== undefined) return { kind: 'skipped', service: other.name }
   return { kind: named.length > 0 && !isHost ? 'closed' : 'external' }
-}
-
-export function listenerDestination(
-  plan: Plan,
-  { server, address }: Extract<Target, { kind: 'listener' }>,
-  warn: (text: string) => void,
-): Destination {
-  if (server.kind !== 'connect') return { kind: server.kind, address }
-
-  const requests = new ConnectorRequests(plan, server, warn)
-  return { kind: 'connect', address, translate: (method, body) => requests.translate(method, body) }
 }
 
 /** Whether the address reaches a server only because all services share this machine's network. */

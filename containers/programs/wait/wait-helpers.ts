@@ -121,7 +121,8 @@ export async function awaitReady(
   // An init script's servers are ready before it reaches them, so it needs only one probe.
   const stepMs = call.serversMayStart === true ? POLL_MS : timeoutMs
 
-  for (let waitedMs = 0; timeoutMs === 0 || waitedMs < timeoutMs; waitedMs += stepMs) {
+  const limitMs = timeoutMs || Infinity
+  for (let waitedMs = 0; waitedMs < limitMs; waitedMs += stepMs) {
     if (await probe()) return null
 
     call.signal.throwIfAborted()

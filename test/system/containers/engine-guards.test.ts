@@ -6,12 +6,13 @@ import { packTar } from 'modern-tar'
 import { expect, it } from 'vitest'
 import { hostConfig, startDocker } from '../../support/compose/docker-client.ts'
 import { projectFolder } from '../../support/compose/project-folder.ts'
+import { skipWithout } from '../../support/platform.ts'
 
 const IMAGE = 'confluentinc/cp-kafka:7.5.0'
 const IDLE = { Cmd: ['sleep', 'infinity'] }
 
 it('rejects other images and routes by name, and remembers the images', async () => {
-  const { engine, socket, call } = await startDocker()
+  const { engine, call } = await startDocker()
 
   const created = await call('POST /containers/create', { Image: 'postgres:16' })
   const console = await call('POST /containers/create', { Image: 'provectuslabs/kafka-ui' })
@@ -34,7 +35,13 @@ it('rejects other images and routes by name, and remembers the images', async ()
     'redis:7',
     'shop',
   ])
-  if (process.platform !== 'win32') expect(statSync(dirname(socket.path)).mode & 0o777).toBe(0o700)
+})
+
+it('puts the socket in a directory that only its user can enter', async () => {
+  skipWithout('POSIX tools')
+  const { socket } = await startDocker()
+
+  expect(statSync(dirname(socket.path)).mode & 0o777).toBe(0o700)
 })
 
 it.each([

@@ -49,6 +49,7 @@ it('starts a broker with the variables, files and users of its starter script', 
       /etc/confluent/docker/run`,
   })
   await expect.poll(() => logs('kafka')).toContain('[KafkaServer id=1001] started')
+  expect(await logs('kafka')).not.toContain('bash:')
   expect(await exec('kafka', 'grep -c :2385 /proc/net/tcp')).toEqual({ exitCode: 0, output: '1\n' })
 
   const sasl = { mechanism: 'scram-sha-256', username: 'ada', password: 'lamp' } as const
