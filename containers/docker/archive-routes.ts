@@ -37,8 +37,8 @@ export function addArchiveRoutes(app: FastifyInstance, engine: Engine): void {
     return reply.send()
   })
 
-  // Fastify also serves HEAD, with which `docker cp` examines its target.
-  app.get('/containers/:id/archive', async (request, reply) => {
+  // `docker cp` examines its target with HEAD.
+  app.get('/containers/:id/archive', { exposeHeadRoute: true }, async (request, reply) => {
     const { files, path } = await locate(request)
     if (!files.has(path))
       throw new KafketteError('NOT_FOUND', `Could not find the file ${path} in the container`)

@@ -35,6 +35,8 @@ export async function serveEngine(engine: Engine): Promise<(socket: Socket) => v
 export async function createEngineApi(engine: Engine): Promise<FastifyInstance> {
   const app = await createHttpServer({
     bodyLimit: MAX_BODY_BYTES,
+    // Docker serves HEAD on only two routes.
+    exposeHeadRoutes: false,
     // Java's client fails a request on a connection that the server has closed as idle.
     keepAliveTimeout: 0,
     rewriteUrl: ({ url = '/' }) => url.replace(/^\/+(v\d[\d.]*\/)?/, '/'),
@@ -46,8 +48,8 @@ export async function createEngineApi(engine: Engine): Promise<FastifyInstance> 
 
   app.addHook('onRequest', async (request, reply) => {
     reply.headers({ 'api-version': API_VERSION, ostype: 'linux' })
-    // Clients send an empty type with an empty body, which Fastify rejects.
-    if (!request.headers['content-type']) delete request.headers['content-type']
+    // The route decides how a body is read. Fastify would reject an empty type, and Java's "tar".
+    delete request.headers['content-type']
 
     if (/^\/build(\?|$)/.test(request.url))
       throw engine.rejectImage(parameter(request, 't') || 'a Dockerfile')
@@ -106,7 +108,6 @@ async function routeUpgrade(
   if (received.length > length) socket.unshift(received.subarray(length))
   upgrades.set(request, { socket, body: received.subarray(0, length) })
   delete request.headers['content-length']
-  delete request.headers['content-type']
 
   const response = new ServerResponse(request)
   response.assignSocket(socket)

@@ -15,7 +15,7 @@ const ARCHITECTURE = process.arch === 'x64' ? 'amd64' : process.arch
 export function addSystemRoutes(app: FastifyInstance, engine: Engine): void {
   const created = new Date().toISOString()
 
-  app.get('/_ping', (_, reply) => reply.type('text/plain').send('OK'))
+  app.get('/_ping', { exposeHeadRoute: true }, (_, reply) => reply.type('text/plain').send('OK'))
   app.get('/version', () => ({
     Platform: { Name: 'Kafkette' },
     Version: ENGINE_VERSION,
