@@ -1,0 +1,125 @@
+// Runs the suites in suites/ with the installed `kafkette containers`. Each uses a Testcontainers
+// library and a Kafka client as a user's tests would. Needs Java 17, Maven, Python and Go 1.26.
+import { symlinkSync } from 'node:fs'
+import { join } from 'node:path'
+import { beforeAll, describe, expect, it } from 'vitest'
+import { installNpmPackages } from '../../launch/npm-packages.ts'
+import { CORE } from '../../support/tiers/core-tests.ts'
+import { UserProject } from '../support/user-project.ts'
+
+const SUITES = 'test/package/docker-api/suites'
+
+let project: UserProject
+
+beforeAll(async () => {
+  project = await UserProject.shared(24)
+  project.copy(SUITES)
+})
+
+/** The libraries read and write their settings in the home directory. */
+function runSuite(command: string, expectedCode = 0): Promise<string> {
+  return project.run(`HOME="$PWD" kafkette containers -- ${command}`, expectedCode)
+}
+
+describe('Testcontainers for Java', () => {
+  /** Maven needs the real home directory for its repository. The POM moves that of the tests. */
+  async function runTest(method: string): Promise<string> {
+    return project.run(`
+      export MAVEN_OPTS=-XX:TieredStopAtLevel=1
+      kafkette containers -- mvn -B -f java test -Dtest=SuiteTest#${method}`)
+  }
+
+  const PASSED = 'Tests run: 1, Failures: 0, Errors: 0, Skipped: 0'
+
+  it('runs apache/kafka', CORE, async () => {
+    expect(await runTest('apache')).toContain(PASSED)
+  })
+
+  it("runs Confluent's image with an additional listener", async () => {
+    expect(await runTest('confluent')).toContain(PASSED)
+  })
+
+  it("runs Confluent's image in ZooKeeper mode", async () => {
+    expect(await runTest('zooKeeperMode')).toContain(PASSED)
+  })
+})
+
+describe('Testcontainers for Python', () => {
+  beforeAll(async () => {
+    await project.run(`
+      python3 -m pip install --quiet --no-compile --no-deps --target python/libraries \\
+        --requirement python/requirements.txt`)
+  })
+
+  function runTest(method: string, expectedCode = 0): Promise<string> {
+    const command = `python3 -m unittest suite.Suite.${method}`
+    return runSuite(`env PYTHONPATH=python:python/libraries ${command}`, expectedCode)
+  }
+
+  const PASSED = /^Ran 1 test in .*\n\nOK$/m
+
+  it("runs Confluent's image in ZooKeeper mode", CORE, async () => {
+    expect(await runTest('test_zookeeper_mode')).toMatch(PASSED)
+  })
+
+  it("runs Confluent's image in KRaft mode", async () => {
+    expect(await runTest('test_kraft')).toMatch(PASSED)
+  })
+
+  it('runs Redpanda', async () => {
+    expect(await runTest('test_redpanda')).toMatch(PASSED)
+  })
+
+  it('fails the command if the suite ignores a rejected image', async () => {
+    const output = await runTest('test_other_image', 1)
+
+    expect(output).toMatch(PASSED)
+    expect(output).toContain('postgres:17')
+  })
+})
+
+describe('Testcontainers for Node', () => {
+  beforeAll(async () => {
+    const prefix = await installNpmPackages(join(import.meta.dirname, 'suites/node'))
+    symlinkSync(join(prefix, 'node_modules'), join(project.path, 'node/node_modules'))
+  })
+
+  function runTest(name: string): Promise<string> {
+    return runSuite(`node --test-reporter=tap --test-name-pattern='^${name}$' node/suite.mjs`)
+  }
+
+  const PASSED = /^# pass 1$/m
+
+  it("runs Confluent's image", CORE, async () => {
+    expect(await runTest('module')).toMatch(PASSED)
+  })
+
+  it('runs a generic broker and a schema registry on a network', async () => {
+    expect(await runTest('registry')).toMatch(PASSED)
+  })
+})
+
+describe('Testcontainers for Go', () => {
+  beforeAll(async () => {
+    // Optimizing the library's dependencies would take longer than the tests.
+    await project.run(`
+      export GOGC=400
+      go test -C go -c -o suite -vet=off -gcflags='all=-N -l -dwarf=false' -ldflags='-s -w'`)
+  })
+
+  function runTest(name: string): Promise<string> {
+    return runSuite(`go/suite -test.v -test.run '^${name}$'`)
+  }
+
+  it('runs confluent-local', CORE, async () => {
+    expect(await runTest('TestModule')).toContain('--- PASS: TestModule')
+  })
+
+  it('runs Redpanda', async () => {
+    expect(await runTest('TestRedpanda')).toContain('--- PASS: TestRedpanda')
+  })
+
+  it('pauses a broker', async () => {
+    expect(await runTest('TestPause')).toContain('--- PASS: TestPause')
+  })
+})
