@@ -76,12 +76,12 @@ export function addContainerRoutes(app: FastifyInstance, engine: Engine, network
     await engine.remove(container)
     return reply.code(204).send()
   })
-  app.post('/containers/prune', async (request) => {
+  app.post('/containers/prune', async (request, reply) => {
     const stopped = select(request, engine.containers, FILTERS).filter(
       ({ isRunning }) => !isRunning,
     )
     await Promise.all(stopped.map((container) => engine.remove(container)))
-    return { ContainersDeleted: stopped.map(({ id }) => id), SpaceReclaimed: 0 }
+    return reply.send({ ContainersDeleted: stopped.map(({ id }) => id), SpaceReclaimed: 0 })
   })
 }
 

@@ -27,7 +27,7 @@ const NAME = /^[a-zA-Z0-9][\w.-]+$/
 /** A Windows path has a colon of its own. */
 const BIND = /^((?:[a-z]:)?[^:]+):([^:]+)(?::.*)?$/i
 /** The values with which clients leave a field out. */
-const UNSET: readonly unknown[] = [
+const UNSET: ReadonlySet<unknown> = new Set([
   undefined,
   null,
   false,
@@ -38,7 +38,7 @@ const UNSET: readonly unknown[] = [
   'default',
   'root',
   'root:root',
-]
+])
 /** These change nothing that a test can observe here. */
 const WITHOUT_EFFECT =
   /^(name|Attach\w+|\w*Stdin\w*|ConsoleSize|LogConfig|authConfig|platform|Stop\w+|Volumes|Tmpfs)$/
@@ -151,7 +151,7 @@ function unreadFields(given: object, known: object): string[] {
 }
 
 function isSet(value: unknown, depth = 0): boolean {
-  if (typeof value !== 'object' || value === null) return !UNSET.includes(value)
+  if (typeof value !== 'object' || value === null) return !UNSET.has(value)
   return depth > 3 || Object.values(value).some((each) => isSet(each, depth + 1))
 }
 
