@@ -17,8 +17,8 @@ export function nodeReadyLines(
     `[KafkaRaftServer nodeId=${nodeId}] Kafka Server started`,
     ...(origin === 'zookeeper'
       ? [
-          `[Controller id=${nodeId}] Ready to serve as the new controller`,
           `[KafkaServer id=${nodeId}] started (kafka.server.KafkaServer)`,
+          `[Controller id=${nodeId}] Ready to serve as the new controller`,
         ]
       : []),
     ...(origin === 'redpanda'

@@ -16,7 +16,7 @@ const ROOT = fileURLToPath(new URL('../../..', import.meta.url))
 const INPUT_FLAGS =
   `acls add-scram-file baseline command-config compose config connector env-file file
   ignore-field java-plugin-path kafka-home key-schema plugin-path policy project-directory record
-  records set-file suite token-file user-file value-schema worker-config`.split(/\s+/)
+  records set-file suite token-file user-file value-schema workdir worker-config`.split(/\s+/)
 /** A trace is always a new file, and a data directory is read as well as written. */
 const DIRECTORY_FLAGS = ['trace', 'data-dir']
 const FILES = {
