@@ -1,13 +1,15 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { findPackages } from './bundled-packages.ts'
+import { findCompiledLibraries, readLicense } from './compiled-libraries.ts'
 
 const NAMES = /^(licen[cs]e|copying|notice)/i
 const README_SECTION = /^#+ Licen[cs]e\b[^]*/im
 
 /** Collects the license texts of the packages that these modules belong to. */
 export function bundledLicenses(modules: readonly string[]): string {
-  const texts = findPackages(modules).map(({ folder, name, version, license }) => {
+  const packages = findPackages(modules)
+  const texts = packages.map(({ folder, name, version, license }) => {
     const own = licenseTexts(folder)
     // The package's own LICENSE has the text of Apache-2.0.
     if (own.length === 0 && license !== 'Apache-2.0') {
@@ -15,6 +17,9 @@ export function bundledLicenses(modules: readonly string[]): string {
     }
     return [`${name} ${version} (${license ?? 'see below'})`, ...own].join('\n\n')
   })
+  for (const library of findCompiledLibraries(packages))
+    texts.push(`${library.name} ${library.version} (${library.license})\n\n${readLicense(library)}`)
+
   const head = 'This package bundles the libraries below, each under its own license.'
   return `${[head, ...new Set(texts.sort())].join(`\n\n${'-'.repeat(80)}\n\n`)}\n`
 }

@@ -3,6 +3,7 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { findPackages, type InstalledPackage } from './bundled-packages.ts'
+import { findCompiledLibraries } from './compiled-libraries.ts'
 import { DIST, manifest } from './manifest.ts'
 
 export const SBOM_FILE = 'sbom.cdx.json'
@@ -20,7 +21,12 @@ export interface Component {
 export function writePackageSbom(modules: readonly string[]): void {
   const packages = findPackages(modules)
   rejectDevelopmentTools(packages)
-  writeSbom(DIST, packages.map(toComponent))
+
+  const compiled = findCompiledLibraries(packages).map((library) => ({
+    ...toComponent(library),
+    purl: library.purl,
+  }))
+  writeSbom(DIST, [...packages.map(toComponent), ...compiled])
 }
 
 /** Libraries and tools are both devDependencies, so a stray import would ship a tool. */

@@ -3,6 +3,7 @@ import { createRequire } from 'node:module'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
+import { bundledLicenses } from '../../../tools/build/bundled-licenses.ts'
 import { findPackages } from '../../../tools/build/bundled-packages.ts'
 import { manifest } from '../../../tools/build/manifest.ts'
 import {
@@ -36,4 +37,14 @@ it('lists each version of a library once, under its name on npm', () => {
 it('rejects a development tool, but not a listed library or its dependencies', () => {
   expect(() => rejectDevelopmentTools(packagesOf('fastify', 'avvio'))).not.toThrow()
   expect(() => rejectDevelopmentTools(packagesOf('fast-check'))).toThrow('tool fast-check')
+})
+
+it('has the licenses of the jq release that jq-wasm contains', () => {
+  const notices = bundledLicenses([resolve('jq-wasm')])
+
+  const [, version] = manifest.devDependencies['jq-wasm']!.split('-jq-')
+  expect(notices).toContain(`\njq ${version} (`)
+  for (const holder of ['Stephen Dolan', 'K.Kosako', 'International Business Machines', 'Lucent'])
+    expect(notices).toContain(holder)
+  expect(bundledLicenses([resolve('fastify')])).not.toContain('Stephen Dolan')
 })
