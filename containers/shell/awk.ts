@@ -2,11 +2,14 @@
 import { posix } from 'node:path'
 import { UnsupportedCall } from '../model/program.ts'
 import { joinOutputs, linesOf, type Call, type Output } from './command.ts'
+import { adaptRegex } from './grep-and-sed.ts'
 import { reject, runUtility } from './library-utilities.ts'
 
 const AWK_SEPARATOR = /(?<=^-F|^FS=|\bFS *= *")[.|*+?$([](?="|$)/
 const AWK_FORMAT = /(\bs?printf\s*\(?\s*)("(?:\\.|[^"\\])*")/g
 const AWK_REPLACEMENT = /(\bg?sub\s*\(\s*([/"])(?:\\.|(?!\2)[^\\])*\2\s*,\s*)("(?:\\.|[^"\\])*")/g
+/** The pattern of a function, if it has no escapes. */
+const AWK_REGEX = /(?<=\b(?:g?sub *\(|match *\([$\w]+,) *\/)[^/\\]+(?=\/)/g
 const AWK_STRING = String.raw`"(?:\\.|[^"\\])*"`
 /** A comma and an expression, with up to two levels of brackets. */
 const AWK_ARGUMENT = String.raw`,\s*(?:${AWK_STRING}|[([](?:${AWK_STRING}|[([](?:${AWK_STRING}|[^"()[\]])*[)\]]|[^"()[\]])*[)\]]|[^"()[\],;}\n>|#])+(?=[,;})\n]|>>? *"|\| *"|$)`
@@ -49,6 +52,7 @@ export async function awk(call: Call): Promise<Output> {
         ? arg.replace(/^[.|*+?$([]$/, '[$&]')
         : arg.replace(AWK_SEPARATOR, '[$&]'),
     )
+    .map((arg) => arg.replaceAll(AWK_REGEX, (pattern) => adaptRegex(pattern, true)))
     .map(keepAwkBackslashes)
     .map(convertAwkNumbers)
     .map((arg) => arg.replaceAll(/(?<=[{;\n]\s*)system *\(/g, `print "${SYSTEM_MARK}" (`))

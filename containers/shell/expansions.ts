@@ -8,7 +8,6 @@ import {
   computedPart,
   expand,
   isComputed,
-  stoppingPart,
   type Computation,
   type Stop,
 } from './computed-word.ts'
@@ -36,14 +35,15 @@ const STATUS_VARIABLE = '__status'
 
 /** `integers` has the names that a script declares with `-i`. */
 export function correctExpansions(node: Node, integers: ReadonlySet<string>, stop: Stop): Node {
+  const checkElement = (element: Word): Word[] =>
+    checkList(element, stop).flatMap((each) => checkSplitting(each, stop))
+
   if (node.type === 'ParameterExpansion') return correctOperation(node, stop)
   if (node.type === 'FunctionDef') return correctLocals(node, stop)
   if (node.type === 'For')
     return {
       ...node,
-      words: node.words?.flatMap((each) => checkSplitting(checkList(each, stop), stop)) ?? [
-        ALL_ARGUMENTS,
-      ],
+      words: node.words?.flatMap(checkElement) ?? [ALL_ARGUMENTS],
     }
   if (node.type === 'ConditionalCommand') {
     const condition = correctArithmetic(node, stop) as Command
@@ -56,11 +56,11 @@ export function correctExpansions(node: Node, integers: ReadonlySet<string>, sto
   if (name === 'let') return { ...test(node.args, stop), redirections: node.redirections }
   if (!/^(local|declare|typeset|export|readonly|\[|test)$/.test(name))
     node.args = node.args.flatMap((each) => checkSplitting(each, stop))
-  if (name !== 'echo') node.args = node.args.map((each) => checkList(each, stop))
+  if (name !== 'echo') node.args = node.args.flatMap((each) => checkList(each, stop))
   if (/^(local|declare|typeset)$/.test(name))
     node.args = node.args.map((each) => declareInteger(each, node, stop))
   for (const each of node.assignments) {
-    each.array &&= each.array.flatMap((element) => checkSplitting(checkList(element, stop), stop))
+    each.array &&= each.array.flatMap(checkElement)
     if (each.value !== null && integers.has(each.name))
       each.value = word(integerValue(each.name, each.value, stop))
   }
@@ -163,9 +163,29 @@ function correctOperation(node: NodeOf<'ParameterExpansion'>, stop: Stop): Node 
   if (unquoted.length > 0) {
     const check = computedPart(function* () {
       if (!(yield* expand(...unquoted)).includes('&')) return ''
+
+      const marked = { ...operation, replacement: word('\u0001') } as typeof operation
+      if (!(yield* expand(parameter(node.parameter, marked))).includes('\u0001')) return ''
       throw new UnsupportedCall("an unquoted & in a replacement depends on Bash's version")
     }, stop)
     replacement?.parts.push(check)
+  }
+
+  // `*` matches once, even in an empty text, but not in an unset variable.
+  if (
+    operation?.type === 'PatternReplacement' &&
+    operation.replacement !== null &&
+    /^\w+$/.test(node.parameter)
+  ) {
+    const [first, second] = operation.pattern.parts
+    if (first?.type !== 'Glob' || first.pattern !== '*' || second !== undefined) return node
+
+    const ifSet = parameter(node.parameter, {
+      type: 'UseAlternative',
+      word: operation.replacement,
+      checkEmpty: false,
+    })
+    return { ...node, operation: { ...operation, all: false, replacement: word(ifSet) } }
   }
   return node
 }
@@ -194,20 +214,44 @@ function checkSplitting(given: Word, stop: Stop): Word[] {
     }, stop)
     return word(check)
   })
-  return [...checks, given]
+  return [...checks, ...checkEmptyWord(given, stop), given]
+}
+
+/** The interpreter drops `"$a"$b` if both variables are empty, although the word has quotes. */
+function checkEmptyWord({ parts }: Word, stop: Stop): Word[] {
+  const inner = parts.flatMap((part) => (part.type === 'DoubleQuoted' ? part.parts : [part]))
+  const names = inner.flatMap((part) =>
+    part.type === 'ParameterExpansion' && part.operation === null ? part.parameter : [],
+  )
+  const hasBoth = [/Quoted/, /Parameter/].every((kind) => parts.some(({ type }) => kind.test(type)))
+  const others = inner.filter((part) => part.type !== 'SingleQuoted' || part.value !== '')
+  if (!hasBoth || names.length < others.length) return []
+
+  const check = computedPart(function* () {
+    if ((yield* expand(...names.map(orEmpty))) !== '') return ''
+    throw new UnsupportedCall(`this use of ${names[0]} needs double quotes`)
+  }, stop)
+  return [word(check)]
 }
 
 /** The interpreter joins the elements of `"${list[@]^^}"`. */
-function checkList(given: Word, stop: Stop): Word {
-  const isJoined = given.parts
+function checkList(given: Word, stop: Stop): Word[] {
+  const checks = given.parts
     .flatMap((part) => (part.type === 'DoubleQuoted' ? part.parts : []))
-    .some(
-      (part) =>
-        part.type === 'ParameterExpansion' &&
-        /^@$|\[@\]$/.test(part.parameter) &&
-        part.operation?.type === 'CaseModification',
-    )
-  return isJoined ? word(stoppingPart('changing the case of a list is not supported', stop)) : given
+    .flatMap((part) => {
+      if (part.type !== 'ParameterExpansion' || part.operation?.type !== 'CaseModification')
+        return []
+      if (!/^@$|\[@\]$/.test(part.parameter)) return []
+
+      const length =
+        part.parameter === '@' ? parameter('#') : parameter(part.parameter, { type: 'Length' })
+      const check = computedPart(function* () {
+        if ((yield* expand(length)) === '1') return ''
+        throw new UnsupportedCall('changing the case of a list is not supported')
+      }, stop)
+      return word(check)
+    })
+  return [...checks, given]
 }
 
 function declaresIntegers({ name, args }: NodeOf<'SimpleCommand'>): boolean {

@@ -9,8 +9,6 @@ export const UTILITY_MARK = '__utility'
 
 /** The real utility would fail too. Any other error may be a feature that the interpreter lacks. */
 const GENUINE_ERROR = /No such file|File exists|Is a directory/i
-/** The commands that would add or keep a line break at the end of their input. */
-const LAST_LINE_COMMAND = /^nl |^sed .*[\d$/!;{ ]([GHnqx]([;}]| -|$)|c[ \\])/
 /** A command, the characters in its standard input, and one that it should treat in the same way. */
 const MISHANDLED_CHARACTERS: readonly (readonly [RegExp, RegExp, string])[] = [
   [/^awk (?!.*(\\[rs]|:space:|>> *"))/s, /\r/g, '\uE000'],
@@ -76,12 +74,6 @@ async function execute(name: string, { args, env, cwd, stdin, context }: Call): 
   for (const [program, pattern, feature] of WRONG_RESULTS) {
     if (program === name && pattern.test(args.join(' '))) reject(name, feature)
   }
-  if (
-    LAST_LINE_COMMAND.test(`${name} ${args.join(' ')}`) &&
-    stdin.length > 0 &&
-    stdin.at(-1) !== 0x0a
-  )
-    reject(name, 'this command on input without a final line break')
 
   // The interpreter's versions bypass the checks in `ScriptFiles`.
   for (const path of /^(cp|mv|ln|ls|find|stat)$/.test(name) ? args : []) {

@@ -18,6 +18,7 @@ import {
   type ShellCommand,
   type ShellCommands,
 } from './command.ts'
+import { grep, sed } from './grep-and-sed.ts'
 import { jq } from './jq.ts'
 import { edited, reject, runUtility } from './library-utilities.ts'
 import { formatAll } from './printf.ts'
@@ -39,10 +40,6 @@ const SYSTEM_FACTS: Readonly<Record<string, string>> = {
   'uname -m': 'x86_64',
   whoami: 'root',
 }
-/** A substitution, or an address. */
-const SED_PATTERN =
-  /(?<![a-z])(s([/|#,@:!~])(?:\\.|(?!\2)[^\\])*\2)((?:\\.|(?!\2)[^\\])*)|(?<=(?:^|[;,{\n])\s*)\/(?:\\.|[^/\\])*\//g
-const REGEX_TOKEN = /\[\^?\]?(?:\[:\w+:\]|[^\]])*\]|\\?./gs
 const MAX_SEQUENCE = 1_000_000
 
 const COMMANDS: ShellCommands = {
@@ -64,7 +61,7 @@ const COMMANDS: ShellCommands = {
       ? text.replaceAll(/^ *\d+/gm, (count) => count.padStart(7))
       : text,
   ),
-  nl: edited('nl', (text) => text.replaceAll(/^( +)\t$/gm, '$1 ')),
+  nl: edited('nl', (text) => text.replaceAll(/^( +)\t$/gm, '$1 ').replace(/[^\n]$/, '$&\n')),
   wc: edited('wc', (text) =>
     /^\d+( \d+)+\n$/.test(text) ? text.replaceAll(/\d+/g, (count) => count.padStart(7)) : text,
   ),
@@ -290,17 +287,6 @@ async function cut(call: Call): Promise<Output> {
   return { exitCode: 0, stdout: lines.join('') }
 }
 
-/** The interpreter's grep lacks -s, which only hides errors, and GNU's `\+` and `\?`. */
-function grep(call: Call): Promise<Output> {
-  const isBasic = !call.args.some((arg) => /^-[a-z]*[EFP]|^--(extended|fixed|perl)/.test(arg))
-  const repeats: Record<string, string> = isBasic ? { '\\+': '\\{1,\\}', '\\?': '\\{0,1\\}' } : {}
-  const args = call.args
-    .map((arg) => arg.replaceAll(REGEX_TOKEN, (token) => repeats[token] ?? token))
-    .filter((arg) => arg !== '-s')
-    .map((arg) => arg.replace(/^(-[qiFExw]*)s(?=[qiFExw]*$)/, '$1'))
-  return runUtility('grep', { ...call, args })
-}
-
 /** Counts bytes for -c. Adds `-n -1`, with which scripts separate a response from its status code. */
 function head(call: Call): Output | Promise<Output> {
   const [, unit, count, path = '-'] =
@@ -311,22 +297,6 @@ function head(call: Call): Output | Promise<Output> {
   return bytes(
     unit === 'c' ? text.slice(0, Number(count)) : linesOf(text).slice(0, Number(count)).join(''),
   )
-}
-
-/** The interpreter unescapes a replacement twice, and ignores -E in an address. */
-function sed(call: Call): Promise<Output> {
-  const isExtended = call.args.some((arg) => /^-[a-z]*[Er]|^--regexp-extended/.test(arg))
-  const toBasic = (token: string): string =>
-    isExtended && /^\\?[+?|(){}]$/.test(token) ? `\\${token}`.replace('\\\\', '') : token
-
-  const args = call.args.map((arg) =>
-    arg.replaceAll(SED_PATTERN, (address, start?: string, _?: string, replacement = '') =>
-      start === undefined
-        ? address.replaceAll(REGEX_TOKEN, toBasic)
-        : start + String(replacement).replaceAll('\\\\', '$&$&'),
-    ),
-  )
-  return runUtility('sed', { ...call, args })
 }
 
 function bytes(text: string): Output {
