@@ -8,6 +8,7 @@ import {
   computedPart,
   expand,
   isComputed,
+  stoppingPart,
   type Computation,
   type Stop,
 } from './computed-word.ts'
@@ -35,15 +36,14 @@ const STATUS_VARIABLE = '__status'
 
 /** `integers` has the names that a script declares with `-i`. */
 export function correctExpansions(node: Node, integers: ReadonlySet<string>, stop: Stop): Node {
-  const checkElement = (element: Word): Word[] =>
-    checkList(element, stop).flatMap((each) => checkSplitting(each, stop))
-
   if (node.type === 'ParameterExpansion') return correctOperation(node, stop)
   if (node.type === 'FunctionDef') return correctLocals(node, stop)
   if (node.type === 'For')
     return {
       ...node,
-      words: node.words?.flatMap(checkElement) ?? [ALL_ARGUMENTS],
+      words: node.words?.flatMap((each) => checkSplitting(checkList(each, stop), stop)) ?? [
+        ALL_ARGUMENTS,
+      ],
     }
   if (node.type === 'ConditionalCommand') {
     const condition = correctArithmetic(node, stop) as Command
@@ -56,11 +56,11 @@ export function correctExpansions(node: Node, integers: ReadonlySet<string>, sto
   if (name === 'let') return { ...test(node.args, stop), redirections: node.redirections }
   if (!/^(local|declare|typeset|export|readonly|\[|test)$/.test(name))
     node.args = node.args.flatMap((each) => checkSplitting(each, stop))
-  if (name !== 'echo') node.args = node.args.flatMap((each) => checkList(each, stop))
+  if (name !== 'echo') node.args = node.args.map((each) => checkList(each, stop))
   if (/^(local|declare|typeset)$/.test(name))
     node.args = node.args.map((each) => declareInteger(each, node, stop))
   for (const each of node.assignments) {
-    each.array &&= each.array.flatMap(checkElement)
+    each.array &&= each.array.flatMap((element) => checkSplitting(checkList(element, stop), stop))
     if (each.value !== null && integers.has(each.name))
       each.value = word(integerValue(each.name, each.value, stop))
   }
@@ -191,23 +191,33 @@ function correctOperation(node: NodeOf<'ParameterExpansion'>, stop: Stop): Node 
 }
 
 /**
- * The interpreter splits a variable wrongly if it has a quoted default, or shares its word with a
- * substitution. A word that expands to nothing checks the value first.
+ * The interpreter splits a variable wrongly if it has a quoted default, shares its word with a
+ * substitution, or has a space where it adjoins another part. A word that expands to nothing checks the value first.
  */
 function checkSplitting(given: Word, stop: Stop): Word[] {
   const isQuoted = ({ type }: WordPart): boolean => type.endsWith('Quoted')
   const hasCommand = namesIn(given).some((name) => name !== '')
 
-  const checks = given.parts.flatMap((part) => {
+  const checks = given.parts.flatMap((part, index) => {
     if (part.type !== 'ParameterExpansion') return []
 
     const { operation } = part
     const isDefault = operation?.type === 'DefaultValue' || operation?.type === 'AssignDefault'
     const isMixed = hasCommand && operation === null
-    if (!isMixed && !(isDefault && operation.word.parts.some(isQuoted))) return []
+    const edges = [
+      index > 0 && '^\\s',
+      given.parts[index + 1]?.type === 'ParameterExpansion' && '\\s$',
+    ].filter((edge) => edge !== false && operation === null && /^\w+$/.test(part.parameter))
+    const hasQuotedDefault = isDefault && operation.word.parts.some(isQuoted)
+    if (!isMixed && !hasQuotedDefault && edges.length === 0) return []
 
     const assigned = operation?.type === 'AssignDefault' ? textOf(operation.word).trim() : ''
-    const wrong = isMixed ? (given.parts.some(isQuoted) ? /^\s|\s$|^$/ : /^\s|\s$/) : /[\s*?[]/
+    const wrongIfMixed = given.parts.some(isQuoted) ? /^\s|\s$|^$/ : /^\s|\s$/
+    const wrong = isMixed
+      ? wrongIfMixed
+      : hasQuotedDefault
+        ? /[\s*?[]/
+        : new RegExp(edges.join('|'))
     const check = computedPart(function* () {
       if (!wrong.test((yield* expand(orEmpty(part.parameter))) || assigned)) return ''
       throw new UnsupportedCall(`this use of ${part.parameter} needs double quotes`)
@@ -235,23 +245,16 @@ function checkEmptyWord({ parts }: Word, stop: Stop): Word[] {
 }
 
 /** The interpreter joins the elements of `"${list[@]^^}"`. */
-function checkList(given: Word, stop: Stop): Word[] {
-  const checks = given.parts
+function checkList(given: Word, stop: Stop): Word {
+  const isJoined = given.parts
     .flatMap((part) => (part.type === 'DoubleQuoted' ? part.parts : []))
-    .flatMap((part) => {
-      if (part.type !== 'ParameterExpansion' || part.operation?.type !== 'CaseModification')
-        return []
-      if (!/^@$|\[@\]$/.test(part.parameter)) return []
-
-      const length =
-        part.parameter === '@' ? parameter('#') : parameter(part.parameter, { type: 'Length' })
-      const check = computedPart(function* () {
-        if ((yield* expand(length)) === '1') return ''
-        throw new UnsupportedCall('changing the case of a list is not supported')
-      }, stop)
-      return word(check)
-    })
-  return [...checks, given]
+    .some(
+      (part) =>
+        part.type === 'ParameterExpansion' &&
+        /^@$|\[@\]$/.test(part.parameter) &&
+        part.operation?.type === 'CaseModification',
+    )
+  return isJoined ? word(stoppingPart('changing the case of a list is not supported', stop)) : given
 }
 
 function declaresIntegers({ name, args }: NodeOf<'SimpleCommand'>): boolean {

@@ -8,7 +8,7 @@ const SED_PATTERN =
   /(?<![a-z])(s([/|#,@:!~])(?:\\.|(?!\2)[^\\])*\2)((?:\\.|(?!\2)[^\\])*)|(?<=(?:^|[;,{\n])\s*)\/(?:\\.|[^/\\])*\//g
 /** A command that decides whether the output ends with a line break. Patterns and texts are skipped. */
 const SED_ENDING = new RegExp(
-  String.raw`${SED_PATTERN.source}|(?<=^|[\d$/!;{]\s*)(?:([Ggnqx](?= *(?:[;}\n]|$))|c[ \\].*)|[ai][ \\].*)`,
+  String.raw`(?:${SED_PATTERN.source})(?:(?!\w)\2\w*)?|(?<=^|[\d$/!;{]\s*)(?:([Ggnqx](?= *(?:[;}\n]|$))|c[ \\].*)|[ai][ \\].*)`,
   'gs',
 )
 const PROBE_MARK = '__reached_'
