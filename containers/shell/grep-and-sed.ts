@@ -17,20 +17,29 @@ const REGEX_TOKEN = /\[\^?\]?(?:\[:\w+:\]|[^\]])*\]|\\?./gs
 const WORD_BOUNDARY = /(?<!\\)\\<(?=\w(?!\\?[*?{]))|(?<=(?<!\\)\w)\\>/g
 
 /** The interpreter's grep lacks -s, which only hides errors, and GNU's `\+` and `\?`. */
-export function grep(call: Call): Promise<Output> {
+export async function grep(call: Call): Promise<Output> {
   const isBasic = !call.args.some((arg) => /^-[a-z]*[EFP]|^--(extended|fixed|perl)/.test(arg))
   const repeats: Record<string, string> = isBasic ? { '\\+': '\\{1,\\}', '\\?': '\\{0,1\\}' } : {}
   const args = call.args
     .map((arg) => arg.replaceAll(REGEX_TOKEN, (token) => repeats[token] ?? token))
     .filter((arg) => arg !== '-s')
     .map((arg) => arg.replace(/^(-[qiFExw]*)s(?=[qiFExw]*$)/, '$1'))
-  return runUtility('grep', { ...call, args: adaptGrepPattern(args) })
+  const adapted = adaptGrepPattern(args)
+  const output = await runUtility('grep', { ...call, args: adapted })
+  if (!/^\d+-/m.test(String(output.stdout)) || !args.some((arg) => /^-[a-zA-Z]*n/.test(arg)))
+    return output
+
+  // The interpreter numbers a match as a context line if it closely follows another match.
+  const { stdout } = await runUtility('grep', { ...call, args: [...adapted, '-A0', '-B0'] })
+  const matches = new Set(String(stdout).match(/^\d+(?=:)/gm))
+  const mark = (start: string, line: string): string => (matches.has(line) ? `${line}:` : start)
+  return { ...output, stdout: String(output.stdout).replaceAll(/^(\d+)-/gm, mark) }
 }
 
 /** The interpreter's -w requires a word character at each end of the match. */
 function adaptGrepPattern(args: readonly string[]): readonly string[] {
   const at = args.findIndex(
-    (arg, index) => !/^-/.test(arg) && !/^-\w*[mABC]$/.test(args[index - 1] ?? ''),
+    (arg, index) => !arg.startsWith('-') && !/^-\w*[mABC]$/.test(args[index - 1] ?? ''),
   )
   const flags = args.slice(0, at).join('')
   if (at < 0 || /--\w|[fP]|e./.test(flags) || args.slice(at).some((arg) => /^-.|\n/.test(arg)))

@@ -63,6 +63,7 @@ it.each<[string, string, string]>([
   ['an extended address in sed', `seq 3 | sed -E '/(1|2)/d'`, '3'],
   ['words in grep', raw`printf 'a.b\na.bc\n-x y\n' | grep -wE '^a.b|-x'`, 'a.b\n-x y'],
   ['a fixed word in grep', raw`printf 'a. b\na.b\nax\n' | grep -Fw a.`, 'a. b'],
+  ['a match among context lines', `seq 3 | grep -n -A1 '[12]'`, '1:1\n2:2\n3-3'],
   ['word boundaries', raw`echo ba a | grep -o '\<a\>'; echo ba a | sed 's/\<a/x/'`, 'a\nba x'],
   ['a count of lines with matches', 'echo aa | grep -co a', '1'],
   [
