@@ -224,24 +224,40 @@ function checkSplitting(given: Word, stop: Stop): Word[] {
     }, stop)
     return word(check)
   })
-  return [...checks, ...checkEmptyWord(given, stop), given]
+  return [...checks, ...checkEmptyWord(given, stop)]
 }
 
-/** The interpreter drops `"$a"$b` if both variables are empty, although the word has quotes. */
-function checkEmptyWord({ parts }: Word, stop: Stop): Word[] {
-  const inner = parts.flatMap((part) => (part.type === 'DoubleQuoted' ? part.parts : [part]))
-  const names = inner.flatMap((part) =>
-    part.type === 'ParameterExpansion' && part.operation === null ? part.parameter : [],
+/** The interpreter drops `"$a"$b` or `""$(b)` if it is empty, although the word has quotes. */
+function checkEmptyWord(given: Word, stop: Stop): Word[] {
+  const inner = given.parts.flatMap((part) => (part.type === 'DoubleQuoted' ? part.parts : [part]))
+  const isMixed = [/Quoted/, /Parameter|Command/].every((kind) =>
+    given.parts.some(({ type }) => kind.test(type)),
   )
-  const hasBoth = [/Quoted/, /Parameter/].every((kind) => parts.some(({ type }) => kind.test(type)))
-  const others = inner.filter((part) => part.type !== 'SingleQuoted' || part.value !== '')
-  if (!hasBoth || names.length < others.length) return []
+  const command = given.parts.findLast(({ type }) => type === 'CommandSubstitution')
+  const mayBeEmpty = (part: WordPart): boolean =>
+    ('value' in part && part.value === '') ||
+    (part.type === 'ParameterExpansion' && part.operation === null) ||
+    (part.type === 'CommandSubstitution' && command !== undefined)
+  if (!isMixed || !inner.every(mayBeEmpty)) return [given]
 
-  const check = computedPart(function* () {
-    if ((yield* expand(...names.map(orEmpty))) !== '') return ''
-    throw new UnsupportedCall(`this use of ${names[0]} needs double quotes`)
-  }, stop)
-  return [word(check)]
+  const variables = inner.flatMap((part) =>
+    part.type === 'ParameterExpansion' ? orEmpty(part.parameter) : [],
+  )
+  const sources = command === undefined ? [] : [word(command)]
+
+  // The check replaces a substitution, which must run only once.
+  const check = computedPart(
+    function* () {
+      const text = yield* expand(...sources.flatMap(({ parts }) => parts))
+      if (text !== '' || (yield* expand(...variables)) !== '') return text
+      throw new UnsupportedCall('this empty word needs double quotes around all of its parts')
+    },
+    stop,
+    ...sources,
+  )
+  return command === undefined
+    ? [word(check), given]
+    : [word(...given.parts.map((part) => (part === command ? check : part)))]
 }
 
 /** The interpreter joins the elements of `"${list[@]^^}"`. */

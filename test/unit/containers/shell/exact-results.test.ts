@@ -121,6 +121,7 @@ it.each([
   ["printf a | sed 'h;G'", 'final line break'],
   ["v='a '; t $v$v", 'needs double quotes'],
   ["v=' a'; t --topic=$v", 'needs double quotes'],
+  ['t ""$(true)', 'needs double quotes'],
   ['v=; t $v"$v"', 'needs double quotes'],
   ["awk 'BEGIN { print 2 ^ 60 }'", 'printing'],
   [`echo a | awk '{ gsub(/a*/, "x"); print }'`, 'empty text'],
