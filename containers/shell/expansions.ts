@@ -129,6 +129,15 @@ function correctOperation(node: NodeOf<'ParameterExpansion'>, stop: Stop): Node 
   const { operation } = node
   if (operation?.type === 'Length' && /^[@*]$/.test(node.parameter)) return parameter('#')
 
+  // Bash uses `$'...'` only for control characters, and the interpreter also for a quote.
+  if (operation?.type === 'Transform' && operation.operator === 'Q' && /^\w+$/.test(node.parameter))
+    return computedPart(function* () {
+      const text = yield* expand(orEmpty(node.parameter))
+      return text.includes("'") && !/\p{Cc}/u.test(text)
+        ? `'${text.replaceAll("'", "'\\''")}'`
+        : yield* expand(node)
+    }, stop)
+
   // JavaScript would turn it into SS.
   const exceptSharpS = word({ type: 'Glob', pattern: '[!ß]' })
   if (operation?.type === 'Transform' && operation.operator === 'U')

@@ -64,6 +64,8 @@ it.each<[string, string, string]>([
   ['words in grep', raw`printf 'a.b\na.bc\n-x y\n' | grep -wE '^a.b|-x'`, 'a.b\n-x y'],
   ['a fixed word in grep', raw`printf 'a. b\na.b\nax\n' | grep -Fw a.`, 'a. b'],
   ['a match among context lines', `seq 3 | grep -n -A1 '[12]'`, '1:1\n2:2\n3-3'],
+  ['quotes in a here-document', "cat <<END\n${u:-'q'}\nEND", "'q'"],
+  ['a quoted quote', `v="it's"; echo \${v@Q}`, raw`'it'\''s'`],
   ['word boundaries', raw`echo ba a | grep -o '\<a\>'; echo ba a | sed 's/\<a/x/'`, 'a\nba x'],
   ['a count of lines with matches', 'echo aa | grep -co a', '1'],
   [
