@@ -6,7 +6,7 @@ import type { Server } from '../servers/servers.ts'
 import { isOpenWithoutAcls, mentionsAcls } from './find-scripts.ts'
 import type { Change } from '../model/program.ts'
 import type { ReachableText } from './reachable-text.ts'
-import type { Location } from '../shell/rewriter.ts'
+import type { Location } from '../shell/location.ts'
 
 const MAX_LINES = 10
 const MAX_LINE_LENGTH = 400

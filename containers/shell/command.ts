@@ -3,7 +3,7 @@ import { posix } from 'node:path'
 import type { ResolvedCommandContext } from 'just-bash/browser'
 import type { ContainerSpec } from '../model/container-spec.ts'
 import type { Coverage } from './coverage.ts'
-import type { Location } from './rewriter.ts'
+import type { Location } from './location.ts'
 import type { ScriptFiles } from './script-files.ts'
 
 export interface ShellOptions {

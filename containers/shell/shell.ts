@@ -33,6 +33,7 @@ import { Jobs } from './jobs.ts'
 import { UTILITY_MARK } from './library-utilities.ts'
 import { parseScript } from './parser.ts'
 import { PROCESS_COMMANDS } from './process-commands.ts'
+import type { Location } from './location.ts'
 import {
   LOCATION_VARIABLE,
   PRELUDE,
@@ -40,7 +41,6 @@ import {
   Rewriter,
   RUN,
   USE_VARIABLE,
-  type Location,
 } from './rewriter.ts'
 import { ResultUse } from './result-use.ts'
 import { ScriptFiles } from './script-files.ts'
