@@ -37,10 +37,10 @@ export async function createEngineApi(engine: Engine): Promise<FastifyInstance> 
     bodyLimit: MAX_BODY_BYTES,
     // Docker serves HEAD on only two routes.
     exposeHeadRoutes: false,
-    // Java's client fails a request on a connection that the server has closed as idle.
-    keepAliveTimeout: 0,
     rewriteUrl: ({ url = '/' }) => url.replace(/^\/+(v\d[\d.]*\/)?/, '/'),
   })
+  // Java's client fails a request on a connection that the server has closed as idle.
+  // Fastify's option would replace 0 with its default.
   app.server.keepAliveTimeout = 0
   app.server.on('upgrade', (request: IncomingMessage, socket: Socket, head: Buffer) => {
     routeUpgrade(app, request, socket, head).catch(() => socket.destroy())

@@ -161,12 +161,14 @@ async function sendLog(
   const tail = /^\d+$/.test(parameter(request, 'tail'))
     ? Number(parameter(request, 'tail'))
     : Infinity
+  const isWanted = { stdout: flag(request, 'stdout'), stderr: flag(request, 'stderr') }
+  const hasTimestamps = flag(request, 'timestamps')
   const stream = new OutputStream(reply, options.hasTerminal === true)
 
   const send = ({ stream: name, data, timeMs }: LogEntry): void => {
-    if (!flag(request, name) || timeMs < sinceMs || timeMs > untilMs) return
+    if (!isWanted[name] || timeMs < sinceMs || timeMs > untilMs) return
 
-    const time = flag(request, 'timestamps') ? `${new Date(timeMs).toISOString()} ` : ''
+    const time = hasTimestamps ? `${new Date(timeMs).toISOString()} ` : ''
     stream.write(name, Buffer.concat([Buffer.from(time), data]))
   }
   if (sendsPast) log.entries.slice(Math.max(0, log.entries.length - tail)).forEach(send)
