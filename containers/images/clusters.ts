@@ -1,6 +1,5 @@
 // Makes KRaft clusters of the brokers that find each other through ZooKeeper or Redpanda's seeds.
 import { randomUUID } from 'node:crypto'
-import { ConfigError } from '../../src/base/errors.ts'
 import { loginConfig } from './jaas.ts'
 import { linkedGroups } from './linked-groups.ts'
 import {
@@ -38,7 +37,7 @@ const BROKER_ONLY =
 
 /**
  * Returns the services in the same order, with every broker a complete KRaft node. A registry that
- * finds its brokers through ZooKeeper gets their addresses. Throws `ConfigError`.
+ * finds its brokers through ZooKeeper gets their addresses.
  */
 export function formClusters(
   services: readonly Service[],
@@ -176,9 +175,6 @@ function formCluster(
 
 function assignIds(group: readonly Member[]): readonly string[] {
   const given = group.map(({ properties }) => properties['node.id']?.trim())
-  const repeated = given.find((id, index) => id !== undefined && given.indexOf(id) < index)
-  if (repeated !== undefined) throw new ConfigError(`Two brokers of a cluster have ID ${repeated}`)
-
   const taken = given.filter((id) => id !== undefined)
   return given.map((id) => {
     if (id !== undefined) return id
@@ -264,7 +260,7 @@ function redpandaReplication(brokers: number): Properties {
   }
 }
 
-/** Registries before release 7 read the brokers' addresses from ZooKeeper. */
+/** Registries before release 7 read the brokers' addresses from ZooKeeper. The URL remains if it leads to none. */
 function findBrokers(
   given: Properties,
   notes: readonly Note[],
@@ -281,12 +277,8 @@ function findBrokers(
       return found === undefined ? [] : `${found.host || membership.hostname}:${found.port}`
     })
     .join(',')
-  if (servers === '') {
-    throw new ConfigError(
-      `The registry cannot find a ${protocol} listener through ZooKeeper at ${url}. ` +
-        'Set SCHEMA_REGISTRY_KAFKASTORE_BOOTSTRAP_SERVERS.',
-    )
-  }
+  if (servers === '') return { properties: given, notes }
+
   return {
     properties: { ...properties, 'kafkastore.bootstrap.servers': servers },
     notes: [...notes, { level: 'info', text: `the brokers at ${servers} replace ZooKeeper` }],

@@ -1,8 +1,8 @@
 // Selects the services whose commands set up Kafka.
-import { ConfigError } from '../../src/base/errors.ts'
 import { namedBrokerImage } from '../images/identify.ts'
 import { commandLineOf, type ContainerSpec } from '../model/container-spec.ts'
 import type { Server, Skipped } from '../servers/servers.ts'
+import type { ServiceErrors } from '../servers/service-errors.ts'
 import { reachableText } from './reachable-text.ts'
 import { imageHooks, setsUpKafka } from './setup-commands.ts'
 
@@ -36,11 +36,12 @@ export interface InitScript {
   readonly text: string
 }
 
-/** Adds a warning to each service that sets up Kafka without a shell script. Throws `ConfigError`. */
+/** Adds a warning to each service that sets up Kafka without a shell script. */
 export function findScripts(
   services: readonly ContainerSpec[],
   servers: readonly Server[],
   skipped: readonly Skipped[],
+  errors: ServiceErrors,
 ): InitScript[] {
   return services.flatMap((service) => {
     if (service.exclusion !== null) return []
@@ -49,7 +50,8 @@ export function findScripts(
     const [main, ...hooks] = commandsOf(service, other === undefined)
     const commands = [main, ...hooks].filter(({ words }) => setsUpKafka(service, words))
     if (other !== undefined && commands.length === 0 && seemsToSetUp(service, main, servers)) {
-      rejectIfOpen(service, main, servers)
+      if (servers.some(isOpenWithoutAcls) && mayCreateAcls(service, main))
+        errors.add(service, `${NOT_A_SCRIPT}, and topics without ACLs are open`)
       if (main.words[0]?.endsWith('sh')) commands.push(main)
       else
         other.notes.push({
@@ -158,19 +160,8 @@ function seemsToSetUp(
   )
 }
 
-function rejectIfOpen(
-  service: ContainerSpec,
-  { words }: InitCommand,
-  servers: readonly Server[],
-): void {
+function mayCreateAcls(service: ContainerSpec, { words }: InitCommand): boolean {
   const { name, image, files, environment } = service
-  const mayCreateAcls = (): boolean => {
-    const { shell, other } = reachableText(service, [...words, ...files.mounts.keys()], true)
-    return mentionsAcls([name, image, shell, other, ...Object.keys(environment)].join(' '))
-  }
-  if (servers.some(isOpenWithoutAcls) && mayCreateAcls()) {
-    throw new ConfigError(
-      `${name}: ${NOT_A_SCRIPT}, and topics without ACLs are open. To run without its ACLs, add --skip ${name}`,
-    )
-  }
+  const { shell, other } = reachableText(service, [...words, ...files.mounts.keys()], true)
+  return mentionsAcls([name, image, shell, other, ...Object.keys(environment)].join(' '))
 }

@@ -13,6 +13,7 @@ import type { ContainerSpec } from '../model/container-spec.ts'
 import { LOOPBACK, type Forward } from './port-forwarder.ts'
 import { findRoute, type Routes } from './routes.ts'
 import type { Server } from '../servers/servers.ts'
+import type { ServiceErrors } from '../servers/service-errors.ts'
 
 const LISTENER = /^([\w-]+):\/\/(.*):(\d+)\/?$/
 const MAX_ROUTED_PORTS = 100
@@ -47,23 +48,26 @@ export class NetworkPlan {
   readonly #routes = new Map<string, Routes[string]>()
   readonly #loopbackNames = readLoopbackNames()
   readonly #services: readonly ContainerSpec[]
+  readonly #errors: ServiceErrors
   readonly #bindHost: string
   readonly #findPort: () => Promise<number>
 
   /** `bindHost` applies to ports that Docker would publish on every interface. */
   constructor(
     services: readonly ContainerSpec[],
+    errors: ServiceErrors,
     bindHost: string,
     findPort: () => Promise<number> = findFreePort,
     routesFile?: string,
   ) {
     this.routesFile = routesFile
     this.#services = services
+    this.#errors = errors
     this.#bindHost = bindHost
     this.#findPort = findPort
   }
 
-  /** Throws `ConfigError`. */
+  /** Throws `ConfigError` if no port is left. */
   async add(servers: readonly Server[], clusters: readonly KafkaCluster[]): Promise<void> {
     for (const server of servers) await this.#bind(server)
     for (const cluster of clusters) this.#advertiseCluster(cluster)
@@ -141,7 +145,8 @@ export class NetworkPlan {
         const [, name, host = '', port] = LISTENER.exec(entry) ?? []
         if (name === undefined || Number(port) > 65_535) {
           const problem = `${setting}: expected NAME://host:port, found "${entry}"`
-          throw new ConfigError(`${server.service.name}: ${problem}`)
+          this.#errors.add(server.service, problem)
+          continue
         }
         const binding = {
           name,
@@ -150,7 +155,8 @@ export class NetworkPlan {
           realPort: await this.#freePort(),
         }
         if (bindings.some(({ containerPort }) => containerPort === binding.containerPort)) {
-          throw new ConfigError(`${server.service.name}: two listeners have the port ${port}`)
+          this.#errors.add(server.service, `two listeners have the port ${port}`)
+          continue
         }
         bindings.push({ ...binding, published: this.#publish(server.service, binding) })
         entries.push(`${name}://${LOOPBACK}:${binding.realPort}`)
@@ -185,9 +191,9 @@ export class NetworkPlan {
       const host = this.bindAddressOf(hostIp)
       const other = this.forwards.find((each) => each.port === port && each.host === host)
       if (other?.to === realPort) continue
-      if (other !== undefined) {
-        throw new ConfigError(`${other.service} and ${service.name} both publish port ${port}`)
-      }
+      if (other !== undefined)
+        this.#errors.addConflict(`${other.service} and ${service.name} both publish port ${port}`)
+
       const forward = { service: service.name, host, port, to: realPort }
       this.forwards.push(forward)
       added.push(forward)
@@ -303,9 +309,7 @@ export class NetworkPlan {
           ?.filter(({ name }) => names.includes(name.toUpperCase()))
         const binding = own?.find(({ containerPort }) => containerPort === Number(port))
         if (binding === undefined && node.service.names.includes(host) && (own?.length ?? 0) > 0) {
-          throw new ConfigError(
-            `${node.service.name}: the voter ${voter} is not a controller listener`,
-          )
+          this.#errors.add(node.service, `the voter ${voter} is not a controller listener`)
         }
         const realPort = (binding ?? own?.[0])?.realPort ?? port
         return isLocalHost(host) ? `${id}@${host.replace('0.0.0.0', LOOPBACK)}:${realPort}` : voter
@@ -368,12 +372,15 @@ export class NetworkPlan {
     const routes = this.routesOf(server)
     const isDead = (entry: string): boolean => {
       const { host, port } = parseBootstrapServer(entry)
-      const isService = this.#services.some(({ names }) => names.includes(host.toLowerCase()))
-      return isService && findRoute(routes, { host, port }) === null
+      const named = this.#services.find(({ names }) => names.includes(host.toLowerCase()))
+      // A broker may have that listener once its own errors are corrected.
+      const isKnown = named !== undefined && !this.#errors.has(named)
+      return isKnown && findRoute(routes, { host, port }) === null
     }
     if (entries.length === 0 || !entries.every(isDead)) return
-    throw new ConfigError(
-      `${server.service.name}: ${setting} is ${entries.join(',')}, but no broker that would run listens there`,
+    this.#errors.add(
+      server.service,
+      `${setting} is ${entries.join(',')}, but no broker that would run listens there`,
     )
   }
 }

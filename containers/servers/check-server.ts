@@ -102,6 +102,15 @@ async function checkWorker({ properties }: Server, sources: ProviderSources): Pr
 }
 
 async function checkRegistry({ properties }: Server, sources: ProviderSources): Promise<void> {
+  const url = properties['kafkastore.connection.url']
+  if (url !== undefined) {
+    const protocol = properties['kafkastore.security.protocol']?.toUpperCase() ?? 'PLAINTEXT'
+    throw new ConfigError(
+      `The registry cannot find a ${protocol} listener through ZooKeeper at ${url}. ` +
+        'Set SCHEMA_REGISTRY_KAFKASTORE_BOOTSTRAP_SERVERS.',
+    )
+  }
+
   const { RegistryServer } = await import('../../platform/registry/rest/registry-server.ts')
 
   const options = { ports: offlinePorts(), log: () => undefined }

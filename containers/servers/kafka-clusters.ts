@@ -7,7 +7,8 @@ import { linkedGroups } from '../images/linked-groups.ts'
 import { controllerNames, parseListeners } from '../images/listeners.ts'
 import { splitList } from '../images/variables.ts'
 import { isLocalHost } from '../network/local-hosts.ts'
-import { inService, type Server } from './servers.ts'
+import type { Server } from './servers.ts'
+import type { ServiceErrors } from './service-errors.ts'
 
 const VOTERS = 'controller.quorum.voters'
 
@@ -26,14 +27,26 @@ export function hasRole({ properties }: Server, role: 'broker' | 'controller'): 
 
 /**
  * Nodes with a common controller form a cluster. With `isPartial`, a cluster may have nodes that are
- * not among the servers. Throws `ConfigError`.
+ * not among the servers.
  */
-export function findClusters(servers: readonly Server[], isPartial = false): KafkaCluster[] {
+export function findClusters(
+  servers: readonly Server[],
+  isPartial: boolean,
+  errors: ServiceErrors,
+): KafkaCluster[] {
   const nodes = servers.filter(({ kind }) => kind === 'broker')
-  return linkedGroups(nodes, (node) => [
+  const groups = linkedGroups(nodes, (node) => [
     node,
-    ...inService(node.service, () => findControllers(node, nodes, isPartial)),
-  ]).map(toCluster)
+    ...(errors.attempt(node.service, () => findControllers(node, nodes, isPartial)) ?? []),
+  ])
+
+  for (const group of groups) {
+    const services = group.map(({ service }) => service)
+    const names = services.map(({ name }) => name).join(', ')
+    for (const conflict of findConflicts(group))
+      errors.addConflict(`${names} form one cluster, ${conflict}`, services)
+  }
+  return groups.map(toCluster)
 }
 
 function findControllers(node: Server, nodes: readonly Server[], isPartial: boolean): Server[] {
@@ -66,24 +79,29 @@ function findControllers(node: Server, nodes: readonly Server[], isPartial: bool
   )
 }
 
-function toCluster(nodes: readonly Server[]): KafkaCluster {
-  const names = nodes.map(({ service }) => service.name).join(', ')
-  const [id = null, otherId] = new Set(nodes.flatMap(({ broker }) => broker?.clusterId ?? []))
-  if (otherId !== undefined) {
-    throw new ConfigError(
-      `${names} form one cluster, but have the cluster IDs ${id} and ${otherId}`,
-    )
-  }
-  if (new Set(nodes.map(idOf)).size < nodes.length) {
-    throw new ConfigError(`${names} form one cluster, but two of them have the same node ID`)
-  }
+function findConflicts(nodes: readonly Server[]): string[] {
+  const [id, otherId] = clusterIdsOf(nodes)
+  const ids = nodes.map(idOf)
+  const repeated = ids.find((each, index) => ids.indexOf(each) < index)
   // Controllers enforce the topic rules of a policy, and brokers its codecs.
-  if (new Set(nodes.map(({ properties }) => properties[POLICY_SETTING]?.trim())).size > 1) {
-    throw new ConfigError(`${names} form one cluster, so they need the same kafkette.policy`)
-  }
+  const policies = new Set(nodes.map(({ properties }) => properties[POLICY_SETTING]?.trim()))
 
+  return [
+    otherId !== undefined && `but have the cluster IDs ${id} and ${otherId}`,
+    repeated !== undefined && `but two of them have the same node ID, ${repeated}`,
+    policies.size > 1 && 'so they need the same kafkette.policy',
+  ].filter((conflict) => conflict !== false)
+}
+
+function clusterIdsOf(nodes: readonly Server[]): Set<string> {
+  return new Set(nodes.flatMap(({ broker }) => broker?.clusterId ?? []))
+}
+
+function toCluster(nodes: readonly Server[]): KafkaCluster {
   useStaticQuorum(nodes)
   limitToOldestRelease(nodes)
+
+  const [id = null] = clusterIdsOf(nodes)
   const brokers = nodes.filter((node) => hasRole(node, 'broker'))
   const topics = new Map(nodes.flatMap(({ broker }) => Object.entries(broker?.topics ?? {})))
   return { id, nodes, brokers, topics, users: nodes.flatMap(({ broker }) => broker?.users ?? []) }

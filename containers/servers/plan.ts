@@ -74,7 +74,9 @@ export async function planContainers(project: Project, options: ServerOptions): 
     throw error instanceof ConfigError && !errors.isEmpty ? errors.toError(() => false) : error
   })
 
-  for (const server of options.unchecked === true ? [] : plan.servers) {
+  // The check of a server with an invalid listener or quorum would report the consequences.
+  const checked = plan.servers.filter(({ service }) => !errors.has(service))
+  for (const server of options.unchecked === true ? [] : checked) {
     const messages = await checkServer(server, plan.network, options.lenient === true)
     for (const message of messages) errors.add(server.service, message)
   }
@@ -121,16 +123,17 @@ async function arrange(
     throw new ConfigError(`${files} has no Kafka service to run${lines.join('')}`)
   }
 
-  const clusters = findClusters(servers, joining !== undefined || !errors.isEmpty)
+  const clusters = findClusters(servers, joining !== undefined || !errors.isEmpty, errors)
   if (protocol !== undefined && joining === undefined && clusters.length === 0) {
     throw new ConfigError('--protocol applies to brokers, but no selected service is a broker')
   }
 
-  const scripts = findScripts(project.services, servers, skipped)
+  const scripts = findScripts(project.services, servers, skipped, errors)
   for (const each of skipped) checkDatabasePort(each, scripts)
 
   const network = new NetworkPlan(
     project.services,
+    errors,
     host === 'localhost' ? LOOPBACK : host,
     findPort,
     joining?.routesFile,

@@ -1,7 +1,7 @@
 // Decides which services of a project become Kafkette servers, and with which settings.
 import { mkdtempSync, writeFileSync } from 'node:fs'
 import { join, posix } from 'node:path'
-import { ConfigError, KafketteError } from '../../src/base/errors.ts'
+import { ConfigError } from '../../src/base/errors.ts'
 import { readYamlFile } from '../../src/real/yaml-file.ts'
 import {
   describeRelease,
@@ -21,6 +21,7 @@ import type { ServiceErrors } from './service-errors.ts'
 /** Variables that would let a Compose file choose the code that a server's threads or children run. */
 const RUNTIME_VARIABLE = /^(NODE_(?!ID$|ROLE$)|LD_|DYLD_|OPENSSL_|KAFKETTE_|(PATH|HOME|TMPDIR)$)/i
 const MAX_SERVERS = 100
+const NO_SERVER: Translation = { kind: 'other', notes: [] }
 export const JAAS_OPTION = /(?<=-Djava\.security\.auth\.login\.config==?)[^\s"']+/
 
 /** One process. Its addresses are the container's until `planNetwork` replaces them. */
@@ -58,15 +59,8 @@ export function findServers(
   form: FormClusters = formClusters,
 ): { readonly servers: Server[]; readonly skipped: Skipped[] } {
   const translations = project.services.map((service): Translation => {
-    if (service.exclusion !== null) return { kind: 'other', notes: [] }
-
-    try {
-      return translate(service, scratch, protocol)
-    } catch (error) {
-      if (!(error instanceof KafketteError)) throw error
-      errors.add(service, error.message)
-      return { kind: 'other', notes: [] }
-    }
+    if (service.exclusion !== null) return NO_SERVER
+    return errors.attempt(service, () => translate(service, scratch, protocol)) ?? NO_SERVER
   })
   if (translations.filter((each) => 'properties' in each).length > MAX_SERVERS) {
     throw new ConfigError(`A project may have at most ${MAX_SERVERS} Kafka services`)
@@ -88,7 +82,7 @@ export function findServers(
       service,
       kind: translation.kind,
       properties: { ...withHostPaths(translation.properties, hostPathOf) },
-      environment: inService(service, () => serverEnvironment(service, scratch)),
+      environment: errors.attempt(service, () => serverEnvironment(service, scratch)) ?? {},
       notes: [...serviceNotes(service), ...notes],
       broker,
       zookeeper: (original?.kind === 'broker' && original.membership?.addresses) || [],
@@ -100,15 +94,6 @@ export function findServers(
     }
   }
   return { servers, skipped }
-}
-
-/** Adds the service's name to the errors of `action`. */
-export function inService<T>({ name }: ContainerSpec, action: () => T): T {
-  try {
-    return action()
-  } catch (error) {
-    throw error instanceof KafketteError ? new ConfigError(`${name}: ${error.message}`) : error
-  }
 }
 
 function translate(

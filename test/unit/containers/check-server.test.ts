@@ -159,6 +159,42 @@ describe('a plan', () => {
     ])
   })
 
+  it('lists the errors of listeners, quorums, ports and clusters together with the others', async () => {
+    const member = {
+      image: 'confluentinc/cp-kafka:7.5.0',
+      environment: {
+        KAFKA_BROKER_ID: 1,
+        KAFKA_ZOOKEEPER_CONNECT: 'zk:2181',
+        KAFKA_ADVERTISED_LISTENERS: 'PLAINTEXT://:9092',
+      },
+    }
+    const error = await errorOf({
+      kafka: kraftService(9092, {
+        KAFKA_LISTENERS: 'INSIDE://:19092,OUTSIDE://,CONTROLLER://:9093',
+      }),
+      lonely: kraftService(9192, { KAFKA_CONTROLLER_QUORUM_VOTERS: '2@absent:9093' }),
+      kerberos: kraftService(9292, KERBEROS),
+      same: kraftService(9292),
+      a: member,
+      b: member,
+      connect: REGISTRY_AND_CONNECT.connect,
+      registry: {
+        image: 'confluentinc/cp-schema-registry:5.5.3',
+        environment: { SCHEMA_REGISTRY_KAFKASTORE_CONNECTION_URL: 'other:2181' },
+      },
+    })
+
+    expect(error.split('\n').filter((line) => !line.includes('--skip'))).toEqual([
+      '4 services cannot start',
+      expect.stringMatching(/^lonely: .*0 of these controllers would run/),
+      'kafka: listeners: expected NAME://host:port, found "OUTSIDE://"',
+      expect.stringMatching(/^kerberos: .*GSSAPI/),
+      expect.stringMatching(/^registry: .*KAFKASTORE_BOOTSTRAP_SERVERS/),
+      'a, b form one cluster, but two of them have the same node ID, 1',
+      'kerberos and same both publish port 9292',
+    ])
+  })
+
   it('does not suggest skipping the only broker, or the controller of another', async () => {
     const other = kraftService(9192, {
       KAFKA_NODE_ID: 2,

@@ -292,11 +292,6 @@ describe('clusters', () => {
     expect(nodes[0]!.properties['advertised.listeners']).toBe('PLAINTEXT://a:9092')
   })
 
-  it('rejects a repeated broker ID', () => {
-    const twins = ['a', 'b'].map((name) => member(name, `${ZK} KAFKA_BROKER_ID=1`))
-    expect(() => cluster(...twins)).toThrow('Two brokers of a cluster have ID 1')
-  })
-
   it('groups Redpanda nodes by their seeds', () => {
     const nodes = cluster(
       redpanda('--advertise-rpc-addr first:33145', { hostname: 'a' }),
@@ -322,7 +317,6 @@ describe('clusters', () => {
     expect(formClusters([registry, translate(member('a', ZK))])[0]).toMatchObject({
       properties: { 'kafkastore.bootstrap.servers': 'a:9092' },
     })
-    expect(() => formClusters([registry])).toThrow('KAFKASTORE_BOOTSTRAP_SERVERS')
   })
 })
 

@@ -335,7 +335,7 @@ it.each<[string, object, RegExp]>([
       kafka: kraftService(1, { ...authorizer, KAFKA_ALLOW_EVERYONE_IF_NO_ACL_FOUND: 'true' }),
       init: { image: 'streamthoughts/jikkou', command: 'apply -f acls.yaml' },
     },
-    /^init: .*topics without ACLs are open.*--skip init/,
+    /^init: .*topics without ACLs are open\n.*--skip init/,
   ],
   [
     'a security setting',

@@ -5,6 +5,7 @@ import {
   namesBroker,
 } from '../../../../containers/init/find-scripts.ts'
 import type { Skipped } from '../../../../containers/servers/servers.ts'
+import { ServiceErrors } from '../../../../containers/servers/service-errors.ts'
 import {
   plainServer,
   plainService,
@@ -28,11 +29,15 @@ const SERVERS = [
   }),
 ]
 
-function find(fields: ServiceFields, kind: Skipped['kind'] = 'other') {
+function find(
+  fields: ServiceFields,
+  kind: Skipped['kind'] = 'other',
+  errors = new ServiceErrors(),
+) {
   const service = plainService(fields)
   const own: Skipped = { service, kind, reason: '', notes: [] }
   const unrelated: Skipped = { service: plainService(), kind: 'other', reason: '', notes: [] }
-  const scripts = findScripts([service], SERVERS, [unrelated, own])
+  const scripts = findScripts([service], SERVERS, [unrelated, own], errors)
 
   const commands = scripts.flatMap((script) => script.commands)
   return {
@@ -86,10 +91,12 @@ it("runs the hooks of Bitnami's image only for a server", () => {
   const hook = '/docker-entrypoint-initdb.d/a.sh'
   const fields = { image: 'bitnami/kafka', mounts: { [hook]: CREATE.join(' ') } }
 
-  expect(findScripts([plainService(fields)], [], [])).toMatchObject([
+  expect(findScripts([plainService(fields)], [], [], new ServiceErrors())).toMatchObject([
     { commands: [{ words: [hook] }] },
   ])
-  expect(findScripts([plainService({ ...fields, image: 'apache/kafka' })], [], [])).toEqual([])
+  expect(
+    findScripts([plainService({ ...fields, image: 'apache/kafka' })], [], [], new ServiceErrors()),
+  ).toEqual([])
   expect(find(fields).runs).toEqual([])
 })
 
@@ -98,7 +105,10 @@ it('does not take ZooKeeper for a setup job', () => {
 })
 
 it('rejects a job that it cannot run if topics are open without its ACLs', () => {
-  expect(() => find({ name: 'acls' })).toThrow('--skip acls')
+  const errors = new ServiceErrors()
+  find({ name: 'acls' }, 'other', errors)
+
+  expect(errors.toError(() => true).message).toMatch(/without ACLs are open\n.*--skip acls$/)
 })
 
 it('takes topics for closed by default', () => {
