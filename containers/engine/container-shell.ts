@@ -4,7 +4,7 @@ import {
   IMAGE_COMMANDS,
   lookupCommands,
   serverCommands,
-  type Launch,
+  type OnLauncher,
 } from '../init/image-commands.ts'
 import { ProgramCalls } from '../init/program-calls.ts'
 import { reachableText } from '../init/reachable-text.ts'
@@ -27,7 +27,7 @@ export interface ProcessRequest extends ProcessOptions {
   /** Ends the process. So does the container's end. */
   readonly signal?: AbortSignal
   /** Set for the container's own command, which alone may start a server. */
-  readonly launch?: Launch
+  readonly launch?: OnLauncher
   /** Called before each sleep, and each time that a program looks for a server. */
   readonly onBlock?: () => void
 }

@@ -2,7 +2,7 @@
 import type { Cluster } from '../../fixture/index.ts'
 import { KafketteError } from '../../src/base/errors.ts'
 import { removeDirectory } from '../../src/real/data-directory.ts'
-import { identifyService, isKnownImage, mayBeKafkaImage } from '../images/identify.ts'
+import { identifyCommand, isKnownImage, mayBeKafkaImage } from '../images/identify.ts'
 import { describeUnsupportedServer } from '../images/unsupported-servers.ts'
 import { ZOOKEEPER_PORT } from '../images/zookeeper-mode.ts'
 import { commandLineOf, plainSpec, type ContainerSpec } from '../model/container-spec.ts'
@@ -161,10 +161,8 @@ export class Engine extends EngineContext {
 }
 
 /** An image that is derived from a known one needs a server's variables, or a script that can launch one. */
-function isRunnable({ image, hostname, environment: env, startup }: ContainerSpec): boolean {
-  const files = { readFile: () => null, readYaml: () => null }
-  const definition = { ...files, image, hostname, env, command: commandLineOf(startup) }
-  const runsScript =
-    mayBeKafkaImage(image ?? '') && /(^|\/)(ba)?sh$/.test(definition.command[0] ?? '')
-  return isKnownImage(image) || runsScript || identifyService(definition) !== 'other'
+function isRunnable(spec: ContainerSpec): boolean {
+  const words = commandLineOf(spec.startup)
+  const runsScript = mayBeKafkaImage(spec.image ?? '') && /(^|\/)(ba)?sh$/.test(words[0] ?? '')
+  return isKnownImage(spec.image) || runsScript || identifyCommand(spec, words) !== 'other'
 }

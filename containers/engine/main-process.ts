@@ -1,12 +1,12 @@
 // Runs the command of a container in the shell. Its launcher starts a server with the variables and
 // files that the script has prepared, and the container exits when the command or the server does.
-import { posix } from 'node:path'
 import { messageOf } from '../../src/base/errors.ts'
 import { findFreePort } from '../../src/real/free-port.ts'
 import { within } from '../../src/real/until.ts'
-import { identifyService } from '../images/identify.ts'
+import { identifyCommand } from '../images/identify.ts'
 import { ZOOKEEPER_PORT } from '../images/zookeeper-mode.ts'
 import { defaultEntrypoint } from '../init/find-scripts.ts'
+import { readLaunch } from '../init/read-launch.ts'
 import type { ContainerSpec } from '../model/container-spec.ts'
 import { UnsupportedCall } from '../model/program.ts'
 import { LOOPBACK, PortForwarder } from '../network/port-forwarder.ts'
@@ -22,9 +22,6 @@ import { ZooKeeper } from './zookeeper.ts'
 
 /** Stands for the command that an image has by default. */
 const DEFAULT_COMMAND = ['/entrypoint.sh']
-/** The image generates or ships these files, so a script's additions to them are not the whole configuration. */
-const SERVER_PROPERTIES =
-  /^\/(etc|opt)\/.*\/(kafka|server|kafka-connect|schema-registry)\.properties$/
 
 export class MainProcess {
   readonly #container: Container
@@ -151,25 +148,15 @@ export class MainProcess {
   }
 
   /** Throws `UnsupportedCall`. */
-  #onLauncher({ env, cwd, shell }: Call, given: readonly string[]): void {
+  #onLauncher(call: Call, words: readonly string[]): void {
     const { spec, address } = this.#container
-    const command = given.map((word) =>
-      /^[^=]*\.properties$/.test(word) ? posix.resolve(cwd, word) : word,
-    )
-    const files = shell.files.snapshot()
-    const launched: ContainerSpec = {
-      ...spec,
-      environment: env,
-      entrypoint: null,
-      command,
-      startup: { entrypoint: null, command },
-      isLaunch: true,
-      healthCheck: [],
-      files,
-    }
+    const launch = readLaunch(call, words)
+    const { environment: env, files } = launch
+    // The command is running here, so the plan must not take it for an init script.
+    const startup = { entrypoint: null, command: null }
+    const launched = { ...spec, environment: env, files, launch, startup, healthCheck: [] }
 
-    const definition = { ...launched, env, command, readFile: () => null, readYaml: () => null }
-    if (identifyService(definition) === 'zookeeper') {
+    if (identifyCommand(launched, launch.words) === 'zookeeper') {
       const port = Number(env['ZOOKEEPER_CLIENT_PORT'] ?? env['ZOO_PORT_NUMBER'] ?? ZOOKEEPER_PORT)
       const shared = {
         host: address,
@@ -183,14 +170,7 @@ export class MainProcess {
     }
 
     if (this.#hasServer) throw new UnsupportedCall('a container can run only one server')
-    const edited = [...files.mounts.keys()].find(
-      (path) => SERVER_PROPERTIES.test(path) && !shell.files.isProvided(path),
-    )
-    if (edited !== undefined) {
-      throw new UnsupportedCall(
-        `it edits the image's ${edited}, whose content is unknown; set variables instead`,
-      )
-    }
+    if (launch.gap !== null) throw new UnsupportedCall(`${launch.gap}; set variables instead`)
     this.#startServer(launched)
   }
 

@@ -43,10 +43,21 @@ export function mountedEntries(
 
 /** The `--override` arguments of kafka-server-start.sh. */
 export function commandOverrides(draft: Draft): readonly PropertyEntry[] {
+  const { isLaunch, command } = draft.service
+  if (isLaunch === true) return launchOverrides(command)
+
   return [...draft.commandText.matchAll(OVERRIDE)].map(([, name = '', value = '']) => [
     name,
     expandVariables(draft, value),
   ])
+}
+
+function launchOverrides(words: readonly string[]): PropertyEntry[] {
+  return words.flatMap((word, index) => {
+    const given = words[index - 1] === '--override' ? word : /^--override=(.*)/s.exec(word)?.[1]
+    const [, name, value = ''] = /^([^=]+)=(.*)/s.exec(given ?? '') ?? []
+    return name === undefined ? [] : [[name, value] as const]
+  })
 }
 
 /** Whether a command appears to create SCRAM users and no ACLs, which would need a running broker. */
@@ -95,7 +106,7 @@ function checkExecuted(
 ): void {
   checkAssignments(draft, source, text, restrictions)
   if (CHANGES_SETTINGS.test(text)) {
-    draft.warn(`variables and files that ${source} changes do not affect the server's settings`)
+    draft.warn(`variables and files that ${source} changes may not affect the server's settings`)
   }
 }
 

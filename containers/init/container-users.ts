@@ -37,7 +37,7 @@ export async function runForUsers(
     isServer: true,
     commands: {
       ...SERVER_COMMANDS,
-      'kafka-storage': ({ args }) => runStorage(args, addUsers),
+      'kafka-storage': (call) => runStorage(call, addUsers),
       'kafka-configs': ({ args }) => addUsers(zookeeperUsers(args)?.users),
     },
     sleep: () => Promise.resolve(),

@@ -33,10 +33,10 @@ const TOOL_DIRECTORIES: Readonly<Record<string, string>> = {
 }
 
 /** `words` are the launcher and its arguments, or empty for the image's own server. */
-export type Launch = (call: Call, words: readonly string[]) => void
+export type OnLauncher = (call: Call, words: readonly string[]) => void
 
 /** The commands with which an image starts its server. They block, as the server does. */
-export function serverCommands(start: Launch): ShellCommands {
+export function serverCommands(start: OnLauncher): ShellCommands {
   const launch = (call: Call, words: readonly string[] = []): Output => {
     start(call, words)
     return call.args.includes('-daemon') ? SUCCESS : call.shell.idle()

@@ -3,19 +3,24 @@ import { parseArgs } from 'node:util'
 import { newClusterId } from '../../src/real/node-random.ts'
 import type { ScramUser } from '../images/index.ts'
 import { UnsupportedCall, type Address } from '../model/program.ts'
-import type { Output } from '../shell/command.ts'
+import type { Call, Output } from '../shell/command.ts'
 
 const CREDENTIAL = /(SCRAM-SHA-(?:256|512))=(?:\[([^\]]*)\]|(password=[^,]*))/g
+const FEATURE_OPTION = /^(--feature|--release-version|-[fr])(?==|$)/
 const TEXT = { type: 'string' } as const
 
 /** Kafkette formats the storage itself, so only the users of `format` apply. Throws `UnsupportedCall`. */
 export function runStorage(
-  args: readonly string[],
+  { args, shell }: Call,
   addUsers: (users: readonly ScramUser[]) => Output,
 ): Output {
   if (args[0] === 'random-uuid') return { exitCode: 0, stdout: `${newClusterId()}\n` }
   if (args[0] !== 'format') throw new UnsupportedCall(`kafka-storage ${args[0]} is not supported`)
 
+  const option = args.map((arg) => FEATURE_OPTION.exec(arg)?.[0]).find(Boolean)
+  if (option !== undefined) {
+    shell.options.warn(`kafka-storage ignores ${option}; the release selects the feature levels`)
+  }
   return addUsers(parseCredentials(args.join(' ')))
 }
 

@@ -79,8 +79,8 @@ export class ProgramCalls {
 
     return {
       ...Object.fromEntries(clients),
-      'kafka-storage': ({ args }) =>
-        runStorage(args, (users) => this.#addUsers(this.#run.servers.initialUsers(null), users)),
+      'kafka-storage': (call) =>
+        runStorage(call, (users) => this.#addUsers(this.#run.servers.initialUsers(null), users)),
     }
   }
 

@@ -7,6 +7,16 @@ export interface Startup {
   command: readonly string[] | null
 }
 
+/** What a container's command has prepared when it calls the launcher of its server. */
+export interface Launch {
+  readonly environment: Readonly<Record<string, string>>
+  readonly files: ContainerFiles
+  /** The launcher and its arguments, or empty for the image's own server. */
+  readonly words: readonly string[]
+  /** Why these do not show all that the command does, or null if they do. */
+  readonly gap: string | null
+}
+
 /** One container, whether a Compose file, a request to the Docker API or a KafkaContainer defines it. */
 export interface ContainerSpec {
   readonly name: string
@@ -22,8 +32,8 @@ export interface ContainerSpec {
   readonly command: readonly string[] | null
   /** The entry point and command that apply, with the defaults of the Dockerfile. */
   readonly startup: Startup
-  /** Set if the container's shell has run its command, of which only the server's launcher remains. */
-  readonly isLaunch?: boolean
+  /** Set once the shell has run the command up to the launcher. It then configures the server. */
+  readonly launch?: Launch
   readonly postStart: readonly (readonly string[])[]
   readonly healthCheck: readonly string[]
   /** For each service that it depends on, whether that one must have exited with code 0. */

@@ -3,7 +3,7 @@ import { parseRelease } from '../../fixture/internal.ts'
 import { ConfigError } from '../../src/base/errors.ts'
 import { checkServer } from './check-server.ts'
 import { findScripts, type InitScript } from '../init/find-scripts.ts'
-import { withGeneratedJaas } from '../init/generated-jaas.ts'
+import { withLaunch } from '../init/with-launch.ts'
 import { findClusters, hasRole, type KafkaCluster } from './kafka-clusters.ts'
 import { moveData } from './log-directories.ts'
 import { DOCKER_HOSTS } from '../network/local-hosts.ts'
@@ -62,7 +62,7 @@ export async function planProject(options: PlanOptions): Promise<Plan> {
   if (options.protocol !== undefined) parseRelease(options.protocol, '--protocol')
 
   const loaded = loadProject(options)
-  const services = await Promise.all(loaded.services.map(withGeneratedJaas))
+  const services = await Promise.all(loaded.services.map(withLaunch))
   return planContainers({ ...loaded, services }, options)
 }
 

@@ -223,7 +223,8 @@ export class RunningProject {
     history.readyMs = systemMonotonicMs()
 
     for (const { properties } of this.plan.servers) trace?.hide(properties)
-    for (const { environment } of this.plan.project.services) trace?.hide(environment)
+    for (const { environment } of [...this.plan.project.services, ...this.plan.servers])
+      trace?.hide(environment)
     for (const { password } of cluster.users) trace?.hide({ password })
     trace?.restart()
   }

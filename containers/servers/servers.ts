@@ -22,7 +22,7 @@ import type { ServiceErrors } from './service-errors.ts'
 const RUNTIME_VARIABLE = /^(NODE_(?!ID$|ROLE$)|LD_|DYLD_|OPENSSL_|KAFKETTE_|(PATH|HOME|TMPDIR)$)/i
 const MAX_SERVERS = 100
 const NO_SERVER: Translation = { kind: 'other', notes: [] }
-export const JAAS_OPTION = /(?<=-Djava\.security\.auth\.login\.config==?)[^\s"']+/
+const JAAS_OPTION = /(?<=-Djava\.security\.auth\.login\.config==?)[^\s"']+/
 
 /** One process. Its addresses are the container's until `planNetwork` replaces them. */
 export interface Server {
@@ -103,13 +103,15 @@ function translate(
 ): Translation {
   // A Dockerfile's CMD may turn a broker's image into an init service.
   const runsCommand = setsUpKafka(service, commandLineOf(service.startup))
+  const { launch } = service
+  const isLaunch = launch?.gap === null
   const definition = {
     image: service.image,
     hostname: service.hostname,
-    env: service.environment,
-    command: commandLineOf(runsCommand ? service.startup : service),
+    env: (launch ?? service).environment,
+    command: isLaunch ? launch.words : commandLineOf(runsCommand ? service.startup : service),
     runsCommand,
-    isLaunch: service.isLaunch,
+    isLaunch,
     hookText: reachableText(service, imageHooks(service)).shell,
     ...fileReaders(hostPaths(service, scratch), readYamlFile),
   }
@@ -138,9 +140,10 @@ function serviceNotes({ isBuilt, replicas }: ContainerSpec): Note[] {
 }
 
 function hostPaths(
-  { files }: ContainerSpec,
+  service: ContainerSpec,
   scratch: string,
 ): (containerPath: string) => string | null {
+  const { files } = service.launch ?? service
   return (containerPath) => {
     const { path = null, content } = files.find(containerPath) ?? {}
     return content === undefined ? path : writeScratchFile(scratch, containerPath, content)
@@ -159,9 +162,10 @@ function writeScratchFile(
 
 /** A REST server reads its JAAS file itself, and that file names a password file in the container. */
 function serverEnvironment(service: ContainerSpec, scratch: string): Record<string, string> {
+  const { environment, files } = service.launch ?? service
   const hostPathOf = hostPaths(service, scratch)
   const copyJaasFile = (path: string): string => {
-    const text = service.files
+    const text = files
       .read(path)
       ?.replaceAll(
         /(?<=\bfile\s*=\s*")[^"]+/g,
@@ -170,7 +174,7 @@ function serverEnvironment(service: ContainerSpec, scratch: string): Record<stri
     return text === undefined ? path : writeScratchFile(scratch, path, text)
   }
   return Object.fromEntries(
-    Object.entries(service.environment)
+    Object.entries(environment)
       .filter(([name]) => !RUNTIME_VARIABLE.test(name))
       .map(([name, value]) => [name, value.replace(JAAS_OPTION, copyJaasFile)]),
   )

@@ -11,6 +11,16 @@ import { skipWithout } from '../../support/platform.ts'
 const IMAGE = 'confluentinc/cp-kafka:7.5.0'
 const IDLE = { Cmd: ['sleep', 'infinity'] }
 
+it("does not take a registry's host name for the name of a Kafka image", async () => {
+  const { call } = await startDocker()
+  const create = (Image: string) =>
+    call('POST /containers/create', { Image, Cmd: ['sh', '-c', 'true'] })
+
+  expect((await create('registry.example.com/alpine')).status).toBe(404)
+  expect((await create('kafka:5000/tools/alpine:3')).status).toBe(404)
+  expect((await create('registry.example.com/team/kafka')).status).toBe(201)
+})
+
 it('rejects other images and routes by name, and remembers the images', async () => {
   const { engine, call } = await startDocker()
 

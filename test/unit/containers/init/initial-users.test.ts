@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { runForUsers } from '../../../../containers/init/container-users.ts'
 import { runStorage, zookeeperUsers } from '../../../../containers/init/initial-users.ts'
-import { SUCCESS } from '../../../../containers/shell/command.ts'
+import { SUCCESS, type Call } from '../../../../containers/shell/command.ts'
 
 const ADD = '--add-config SCRAM-SHA-256=[password=p]'
 const FORMAT = 'kafka-storage format --add-scram SCRAM-SHA-256=[name=a,password=p]'
@@ -22,15 +22,28 @@ it.each([
   expect(zookeeperUsers(args.split(' '))).toBeNull()
 })
 
+function storage(args: string, warn = (_: string) => {}) {
+  const call = { args: args.split(' '), shell: { options: { warn } } }
+  return runStorage(call as unknown as Call, () => SUCCESS)
+}
+
+it('warns that kafka-storage ignores feature levels', () => {
+  const warnings: string[] = []
+  storage('format -t a -c b', (text) => warnings.push(text))
+  storage('format --release-version=3.7', (text) => warnings.push(text))
+
+  expect(warnings).toEqual([expect.stringContaining('ignores --release-version;')])
+})
+
 it('prints a cluster ID for kafka-storage random-uuid', () => {
-  expect(runStorage(['random-uuid'], () => SUCCESS).stdout).toMatch(/^[\w-]{22}\n$/)
+  expect(storage('random-uuid').stdout).toMatch(/^[\w-]{22}\n$/)
 })
 
 it.each([
   ['info', 'not supported'],
   ['format --add-scram SCRAM-SHA-256=[password=p]', 'needs a name'],
 ])('rejects kafka-storage %s', (args, message) => {
-  expect(() => runStorage(args.split(' '), () => SUCCESS)).toThrow(message)
+  expect(() => storage(args)).toThrow(message)
 })
 
 function usersOf(script: string) {

@@ -1,0 +1,63 @@
+// Runs the command of a Compose service before any server starts, to learn how it launches its own.
+import { identifyCommand } from '../images/identify.ts'
+import type { ContainerSpec, Launch } from '../model/container-spec.ts'
+import { UnsupportedCall } from '../model/program.ts'
+import { SUCCESS, type Call } from '../shell/command.ts'
+import { Shell } from '../shell/shell.ts'
+import { IMAGE_COMMANDS, serverCommands } from './image-commands.ts'
+import { runStorage } from './initial-users.ts'
+import { readLaunch } from './read-launch.ts'
+import { setsUpKafka } from './setup-commands.ts'
+
+const TIMEOUT_MS = 10_000
+/** Nothing changes while the command sleeps, so it waits for something that does not exist yet. */
+const MAX_SLEEPS = 100
+
+/** Returns undefined unless the command reaches a launcher, and nothing before that was assumed. */
+export async function findLaunch(
+  service: ContainerSpec,
+  words: readonly string[],
+): Promise<Launch | undefined> {
+  const deadlineMs = performance.now() + TIMEOUT_MS
+  const launches: Launch[] = []
+  let sleeps = 0
+
+  const onLauncher = (call: Call, launcher: readonly string[]): void => {
+    const launch = readLaunch(call, launcher)
+    if (identifyCommand({ ...service, ...launch }, launch.words) === 'zookeeper') return
+
+    const { files } = shell
+    if (![...files.missed].every((path) => files.isKnownAbsent(path)))
+      throw new UnsupportedCall('it depends on a file of the image')
+    launches.push(launch)
+  }
+
+  const shell: Shell = new Shell({
+    service,
+    isServer: true,
+    commands: {
+      ...IMAGE_COMMANDS,
+      ...serverCommands(onLauncher),
+      // A random cluster ID stays blank, so that the cluster keeps the ID of its data directory.
+      'kafka-storage': (call) =>
+        call.args[0] === 'format' ? runStorage(call, () => SUCCESS) : SUCCESS,
+    },
+    sleep: async () => {
+      sleeps += 1
+      if (sleeps > MAX_SLEEPS) shell.stop('it keeps waiting')
+    },
+    warn: (text) => shell.stop(text),
+    onStep: () => {
+      if (performance.now() > deadlineMs) shell.stop('it timed out')
+    },
+  })
+  const outcome = await shell.run(words, 'command')
+
+  const [launch, other] = launches
+  if (launch === undefined || shell.errors.size > 0) return undefined
+  if (other !== undefined) return { ...launch, gap: 'it starts a second server' }
+
+  // An init script runs again with the servers, and then reports what it cannot do.
+  const isUnfinished = outcome.kind === 'stopped' && !setsUpKafka(service, words)
+  return isUnfinished ? { ...launch, gap: outcome.reason } : launch
+}
