@@ -8,6 +8,7 @@ import type {
 } from '../../scenarios/chaos/compose/project-state.ts'
 import { ConfigError } from '../../src/base/errors.ts'
 import { notifyParent, serveCalls } from '../../src/real/child-calls.ts'
+import { loadPrograms } from '../container-tools/load-programs.ts'
 import { describeCluster } from './describe-cluster.ts'
 
 /** A script without any of these cannot change a topic or a broker config. */
@@ -42,7 +43,7 @@ async function describe(query: ProjectQuery): Promise<ProjectState> {
     timeoutMs: query.timeoutMs,
     recording: 'sample',
     isPrivate: true,
-    programs: async () => (await import('../container-tools/index.ts')).PROGRAMS,
+    programs: loadPrograms,
     signal: aborter.signal,
     log,
   })

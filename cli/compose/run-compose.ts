@@ -8,6 +8,7 @@ import { bootstrapVariables } from '../../fixture/internal.ts'
 import { colors } from '../../src/real/colors.ts'
 import { removeDirectory, temporaryDirectory } from '../../src/real/data-directory.ts'
 import { assertRuntimeSupports } from '../../src/real/runtime-limits.ts'
+import { loadPrograms } from '../container-tools/load-programs.ts'
 import type { LogFlags } from '../log-flags.ts'
 import { printWarning } from '../print-problem.ts'
 import type { ServeFlags, Service } from '../start/serve.ts'
@@ -66,7 +67,7 @@ export async function startProject(
     timeoutMs: flags.timeout ?? TIMEOUT_MS,
     recording: recordingOf(flags, hasCommand, control.hasServers),
     trace: flags.trace,
-    programs: async () => (await import('../container-tools/index.ts')).PROGRAMS,
+    programs: loadPrograms,
     signal,
     log: (service, line) => {
       printServiceLine(service, line)

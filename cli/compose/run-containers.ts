@@ -9,6 +9,7 @@ import { parseRelease } from '../../fixture/internal.ts'
 import { ConfigError } from '../../src/base/errors.ts'
 import { contentOf, removeDirectory, temporaryDirectory } from '../../src/real/data-directory.ts'
 import { assertRuntimeSupports } from '../../src/real/runtime-limits.ts'
+import { loadPrograms } from '../container-tools/load-programs.ts'
 import type { LogFlags } from '../log-flags.ts'
 import { printWarning } from '../print-problem.ts'
 import type { CommandResult, Service } from '../start/serve.ts'
@@ -21,8 +22,6 @@ const FAILED = 1
 
 export function createEngine(flags: ContainersFlags, scratch: string): Engine {
   const { protocol, lenient, trustConnectors, trace, logLevel = 'warn' } = flags
-  const programs: EngineOptions['programs'] = async () =>
-    (await import('../container-tools/index.ts')).PROGRAMS
   return new Engine({
     protocol,
     lenient,
@@ -30,7 +29,7 @@ export function createEngine(flags: ContainersFlags, scratch: string): Engine {
     trace,
     logLevel,
     scratch,
-    programs,
+    programs: loadPrograms,
     print: printServiceLine,
   })
 }
@@ -46,7 +45,7 @@ export async function startEngine(flags: ContainersFlags): Promise<Service> {
   const socket = new EngineSocket(() => Promise.resolve(engine))
   await socket.listen()
   // The first container then does not wait for the shell to load.
-  void import('../../containers/engine/container-shell.ts').then(engine.options.programs)
+  void import('../../containers/engine/container-shell.ts').then(loadPrograms)
 
   return {
     ready: {},

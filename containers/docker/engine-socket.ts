@@ -5,6 +5,7 @@ import { mkdtempSync } from 'node:fs'
 import { createServer, type Server, type Socket } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { messageOf } from '../../src/base/errors.ts'
 import { removeDirectory, temporaryDirectory } from '../../src/real/data-directory.ts'
 import type { Engine } from '../engine/engine.ts'
 
@@ -33,7 +34,10 @@ export class EngineSocket {
       this.#accept ??= import('./engine-api.ts').then(async (api) =>
         api.serveEngine(await engineOf()),
       )
-      void this.#accept.then((accept) => accept(socket))
+      this.#accept.then(
+        (accept) => accept(socket),
+        (error: unknown) => socket.resume().end(errorResponse(error)),
+      )
     })
   }
 
@@ -73,4 +77,11 @@ export class EngineSocket {
 function privateDirectory(): string {
   const isShort = Buffer.byteLength(tmpdir()) <= MAX_PARENT_BYTES
   return isShort ? temporaryDirectory() : mkdtempSync('/tmp/kafkette-')
+}
+
+/** For a client of an API that could not start. The project's servers keep running. */
+function errorResponse(error: unknown): string {
+  const head =
+    'HTTP/1.1 500 Internal Server Error\r\nContent-Type: application/json\r\nConnection: close'
+  return `${head}\r\n\r\n${JSON.stringify({ message: messageOf(error) })}`
 }

@@ -24,8 +24,8 @@ const SOCKET_TABLE = '/proc/net/tcp'
 export interface ProcessRequest extends ProcessOptions {
   readonly words: readonly string[]
   readonly write: NonNullable<ProcessOptions['write']>
-  /** Ends the process. So does the container's end. */
-  readonly signal?: AbortSignal
+  /** Ends the process. */
+  readonly signal: AbortSignal
   /** Set for the container's own command, which alone may start a server. */
   readonly launch?: OnLauncher
   /** Called before each sleep, and each time that a program looks for a server. */
@@ -46,8 +46,7 @@ export async function runProcess(
   request: ProcessRequest,
 ): Promise<ProcessResult> {
   const { spec } = container
-  const { words, write, launch, onBlock } = request
-  const signal = AbortSignal.any([container.signal, ...(request.signal ? [request.signal] : [])])
+  const { words, write, signal, launch, onBlock } = request
   const report = new ScriptReport()
   const servers = new RunningServers(container, context.network, { signal, onLookup: onBlock })
   const calls = new ProgramCalls({ service: spec, servers, report })

@@ -9,7 +9,13 @@ import type { EngineContext } from './engine-context.ts'
 /** Docker would wait for a whole interval, which is meant for a server that takes seconds to start. */
 const STARTING_INTERVAL_MS = 100
 
-export type ExecRequest = Omit<ProcessRequest, 'launch' | 'onBlock' | 'streamsScripts'>
+export type ExecRequest = Omit<
+  ProcessRequest,
+  'signal' | 'launch' | 'onBlock' | 'streamsScripts'
+> & {
+  /** Ends the process. So does the container's end. */
+  readonly signal?: AbortSignal | undefined
+}
 
 /** Returns the exit code. A command that may have left a restriction out also fails the engine. */
 export async function exec(
@@ -19,7 +25,7 @@ export async function exec(
 ): Promise<number> {
   const signal = AbortSignal.any([container.signal, ...(request.signal ? [request.signal] : [])])
   const { runProcess } = await import('./container-shell.ts')
-  const result = await runProcess(container, context, request)
+  const result = await runProcess(container, context, { ...request, signal })
 
   if (result.kind === 'exited') return result.exitCode
   if (result.kind !== 'unsupported') {

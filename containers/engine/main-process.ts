@@ -132,6 +132,7 @@ export class MainProcess {
     const { runProcess } = await import('./container-shell.ts')
     const result = await runProcess(container, this.#context, {
       words: given.length === 0 || given.join(' ') === 'start' ? DEFAULT_COMMAND : given,
+      signal: this.#signal,
       streamsScripts: true,
       write: ({ stdout = '', stderr = '' }) => {
         container.log.write('stdout', stdout)

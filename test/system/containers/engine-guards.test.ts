@@ -1,9 +1,13 @@
 // What the Docker API rejects, and what a container cannot do to this machine.
+import { once } from 'node:events'
 import { existsSync, readFileSync, statSync } from 'node:fs'
+import { get, type IncomingMessage } from 'node:http'
 import { dirname, join } from 'node:path'
+import { json } from 'node:stream/consumers'
 import { gzipSync } from 'node:zlib'
 import { packTar } from 'modern-tar'
-import { expect, it } from 'vitest'
+import { expect, it, onTestFinished } from 'vitest'
+import { EngineSocket } from '../../../containers/docker/engine-socket.ts'
 import { hostConfig, startDocker } from '../../support/compose/docker-client.ts'
 import { projectFolder } from '../../support/compose/project-folder.ts'
 import { skipWithout } from '../../support/platform.ts'
@@ -128,4 +132,16 @@ it('keeps uploads and writes inside the container, and reports what it ignores',
     status: 400,
     json: { message: expect.stringContaining('64 MiB') },
   })
+})
+
+it('responds with the error if the engine cannot start', async () => {
+  const socket = new EngineSocket(() => Promise.reject(new Error('too many containers')))
+  await socket.listen()
+  onTestFinished(() => socket.close())
+
+  const request = get({ socketPath: socket.path, path: '/_ping' })
+  const [response] = (await once(request, 'response')) as [IncomingMessage]
+
+  expect(response.statusCode).toBe(500)
+  expect(await json(response)).toEqual({ message: 'too many containers' })
 })

@@ -1,0 +1,6 @@
+import type { Program } from '../../containers/model/program.ts'
+
+/** Only a container that runs a script pays for loading them. */
+export async function loadPrograms(): Promise<Readonly<Record<string, Program>>> {
+  return (await import('./index.ts')).PROGRAMS
+}
