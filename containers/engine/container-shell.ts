@@ -48,7 +48,11 @@ export async function runProcess(
   const { spec } = container
   const { words, write, signal, launch, onBlock } = request
   const report = new ScriptReport()
-  const servers = new RunningServers(container, context.network, { signal, onLookup: onBlock })
+  const servers = new RunningServers(container, context.network, {
+    signal,
+    isMain: launch !== undefined,
+    onLookup: onBlock,
+  })
   const calls = new ProgramCalls({ service: spec, servers, report })
   const [files, programs] = await Promise.all([container.files(), context.options.programs()])
   await files.upload(SOCKET_TABLE, Buffer.from(socketTable(container, servers)))

@@ -32,6 +32,7 @@ export class MainProcess {
   readonly #serving = Promise.withResolvers<void>()
   /** Resolves when the command has launched its server, waits for something, or has ended. */
   readonly #blocked = Promise.withResolvers<void>()
+  readonly #launched = Promise.withResolvers<void>()
   readonly #httpPorts = new Map<number, Promise<number>>()
   #hasServer = false
 
@@ -49,11 +50,15 @@ export class MainProcess {
       throw error
     })
 
+    container.launching = this.#launched.promise
     const { health } = container.options
     if (health !== undefined) void watchHealth(container, this.#context, health)
     void this.#runCommand()
       .catch((error: unknown) => this.#fail(messageOf(error)))
-      .finally(this.#blocked.resolve)
+      .finally(() => {
+        this.#endLaunching()
+        this.#blocked.resolve()
+      })
 
     // A container that starts next then finds this one's server starting, and waits for it.
     await this.#blocked.promise
@@ -199,6 +204,13 @@ export class MainProcess {
     this.#container.serverStart = start()
       .catch((error: unknown) => this.#fail(messageOf(error)))
       .finally(() => (this.#container.serverStart = null))
+    this.#endLaunching()
+  }
+
+  /** After a restart, the container has another main process. */
+  #endLaunching(): void {
+    if (this.#container.launching === this.#launched.promise) this.#container.launching = null
+    this.#launched.resolve()
   }
 
   #fail(reason: string): void {

@@ -14,10 +14,15 @@ import type { RunningProject } from '../servers/running-project.ts'
 import type { ContainerNetwork } from './container-network.ts'
 import type { Container } from './container.ts'
 
+/** Kafka's default for default.api.timeout.ms. */
+const RETRY_TIMEOUT_MS = 60_000
+
 type ServerTarget = Extract<Target, { server: unknown }>
 
 interface Process {
   readonly signal: AbortSignal
+  /** Whether it is the container's own command. */
+  readonly isMain: boolean
   readonly onLookup: (() => void) | undefined
 }
 
@@ -26,6 +31,8 @@ export class RunningServers implements ServerAccess {
   readonly #own: Container
   readonly #network: ContainerNetwork
   readonly #process: Process
+  /** The launches for which a client of this process has already waited. */
+  readonly #awaited = new Set<Promise<void>>()
 
   constructor(own: Container, network: ContainerNetwork, process: Process) {
     this.#process = process
@@ -34,13 +41,20 @@ export class RunningServers implements ServerAccess {
   }
 
   /** As in an init script, a program waits for a server that is starting. */
-  resolve(address: Address, { warn, repeatAfter }: Lookup): Destination {
+  resolve(address: Address, { retries, warn, repeatAfter }: Lookup): Destination {
     const { signal, onLookup } = this.#process
     const destination = this.#destinationOf(address, warn)
     onLookup?.()
 
-    const start = destination.kind === 'closed' ? this.#startOf(address) : null
+    if (destination.kind !== 'closed') return destination
+
+    const start = this.#startOf(address)
+    const launch = retries ? this.#launchOf(address) : null
     if (start !== null) repeatAfter(() => within({ timeoutMs: Infinity, signal }, start))
+    else if (launch !== null) {
+      this.#awaited.add(launch)
+      repeatAfter(() => within({ timeoutMs: RETRY_TIMEOUT_MS, signal }, launch))
+    }
     return destination
   }
 
@@ -96,6 +110,13 @@ export class RunningServers implements ServerAccess {
     const found = this.#findServer(address)
     const isLazy = found !== null && named.lazyServers.includes(found.target.server)
     return isLazy ? found.project.restart(found.target.server) : null
+  }
+
+  /** A container's command cannot launch its server while it waits for it. */
+  #launchOf(address: Address): Promise<void> | null {
+    const named = this.#network.find(this.#own, address.host)
+    const launch = named === this.#own && this.#process.isMain ? null : (named?.launching ?? null)
+    return launch === null || this.#awaited.has(launch) ? null : launch
   }
 
   #projects(): RunningProject[] {

@@ -27,6 +27,8 @@ import { locate, type ScriptReport } from './script-report.ts'
 const PRODUCER = /^kafka-\S*producer|^rpk .*\bproduce\b|^k(afka)?cat .*-P\b/
 
 export interface Lookup {
+  /** Whether the real program would retry a closed port. */
+  readonly retries: boolean
   readonly warn: (text: string) => void
   /** Abandons the program's call, and repeats it after `prepare`. */
   readonly repeatAfter: (prepare: () => Promise<void>) => void
@@ -153,14 +155,18 @@ export class ProgramCalls {
     let isFirstAddress = true
     const result = await program({
       ...this.#shellAccess(call, outputs, signal),
-      resolve: (address) => {
+      resolve: (address, options) => {
         const name = `${address.host}:${address.port}`
         // The later addresses of a call are the ones that the brokers advertise.
         if (isFirstAddress && servers.isWrongLocalhost(address))
           warn(`in Docker, ${name} would not reach another container`)
         isFirstAddress = false
 
-        const destination = servers.resolve(address, { warn, repeatAfter })
+        const destination = servers.resolve(address, {
+          retries: options?.retries === true,
+          warn,
+          repeatAfter,
+        })
         if (destination.kind === 'closed') this.closedAddress = name
         return destination
       },

@@ -50,7 +50,8 @@ export interface ProgramCall {
   /** The script's files. A relative path starts at its working directory. Errors have a `code`. */
   readonly readFile: (path: string) => Buffer
   readonly writeFile: (path: string, data: Buffer) => Promise<void>
-  readonly resolve: (address: Address) => Destination
+  /** A client that `retries` also waits for a server that its container has yet to launch. */
+  readonly resolve: (address: Address, options?: { readonly retries: boolean }) => Destination
   /** Waits as the script's `sleep` does. */
   readonly sleep: (delayMs: number) => Promise<void>
   /** Runs a command in the script's shell, with this call's output. Returns its exit code. */

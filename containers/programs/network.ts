@@ -75,9 +75,12 @@ export function isListening(call: ProgramCall, address: Address): boolean {
 /** Throws unless one of the bootstrap servers is a broker. */
 export function requireBroker(call: ProgramCall, servers: string): void {
   const addresses = servers.split(',').map((text) => parseAddress(text, 9092))
-  if (addresses.map(call.resolve).some(({ kind }) => kind === 'broker')) return
+  const destinations = addresses.map((address) => call.resolve(address))
+  if (destinations.some(({ kind }) => kind === 'broker')) return
 
-  const unknown = addresses.flatMap((address) => outOfReach(address, call.resolve(address)) ?? [])
+  const unknown = addresses.flatMap(
+    (address) => outOfReach(address, call.resolve(address, { retries: true })) ?? [],
+  )
   throw unknown[0] ?? new BrokerUnreachable(servers, 'the host and port')
 }
 

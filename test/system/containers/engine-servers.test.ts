@@ -203,3 +203,17 @@ it('lets a registry start before its broker and ZooKeeper', async () => {
   const response = await fetch(`http://127.0.0.1:${await portOf('registry', 8081)}/subjects`)
   expect(await response.json()).toEqual([])
 }, 180_000)
+
+// Testcontainers for Node can report a Kafka container as ready as soon as it has copied the script.
+it('lets a Kafka tool wait for a server that the command has yet to launch', async () => {
+  const { run, exec, upload } = await startDocker()
+  await run('kafka', 'apache/kafka:4.1.0', {}, { Cmd: ['sh', '-c', WAIT_FOR_SCRIPT] })
+
+  const list = 'kafka-topics.sh --bootstrap-server localhost:9092 --list'
+  const early = exec('kafka', `${list} > /tmp/topics`)
+  await expect.poll(() => exec('kafka', 'test -f /tmp/topics')).toMatchObject({ exitCode: 0 })
+  await upload('kafka', { 'start.sh': '/etc/kafka/docker/run' })
+
+  expect(await early).toEqual({ exitCode: 0, output: '' })
+  expect(await exec('kafka', list.replace('9092', '9099'))).toMatchObject({ exitCode: 1 })
+})
