@@ -44,8 +44,11 @@ export async function startEngine(flags: ContainersFlags): Promise<Service> {
   const engine = createEngine(flags, scratch)
   const socket = new EngineSocket(() => Promise.resolve(engine))
   await socket.listen()
-  // The first container then does not wait for the shell to load.
-  void import('../../containers/engine/container-shell.ts').then(loadPrograms)
+  // These load while the command starts. If that fails, its first request gets the error.
+  void Promise.allSettled([
+    socket.load(),
+    import('../../containers/engine/container-shell.ts').then(loadPrograms),
+  ])
 
   return {
     ready: {},

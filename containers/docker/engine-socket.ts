@@ -15,12 +15,14 @@ const MAX_PARENT_BYTES = 75
 export class EngineSocket {
   readonly path: string
   readonly #directory: string | null
+  readonly #engineOf: () => Promise<Engine>
   readonly #server: Server
   readonly #connections = new Set<Socket>()
   #accept: Promise<(socket: Socket) => void> | null = null
 
   /** The first connection loads the API and calls `engineOf`, so an unused socket costs nothing. */
   constructor(engineOf: () => Promise<Engine>) {
+    this.#engineOf = engineOf
     this.#directory = process.platform === 'win32' ? null : privateDirectory()
     this.path =
       this.#directory === null
@@ -31,10 +33,7 @@ export class EngineSocket {
       this.#connections.add(socket)
       socket.on('error', () => socket.destroy()).on('close', () => this.#connections.delete(socket))
 
-      this.#accept ??= import('./engine-api.ts').then(async (api) =>
-        api.serveEngine(await engineOf()),
-      )
-      this.#accept.then(
+      this.load().then(
         (accept) => accept(socket),
         (error: unknown) => socket.resume().end(errorResponse(error)),
       )
@@ -64,6 +63,13 @@ export class EngineSocket {
 
   async listen(): Promise<void> {
     await once(this.#server.listen(this.path), 'listening')
+  }
+
+  /** Loads the API once, and returns the function that serves a connection. */
+  load(): Promise<(socket: Socket) => void> {
+    return (this.#accept ??= import('./engine-api.ts').then(async (api) =>
+      api.serveEngine(await this.#engineOf()),
+    ))
   }
 
   /** Safe to call twice. */
