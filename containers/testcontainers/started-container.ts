@@ -24,6 +24,7 @@ import {
   type ContainerDefinition,
   type SaslSslListenerOptions,
 } from './container-definition.ts'
+import { findHostTool } from './host-tool.ts'
 
 const MAIN = fileURLToPath(programUrl('../../cli/main', import.meta.url))
 /** They would configure the child as the test, or point it at another project or cluster. */
@@ -184,10 +185,18 @@ export class StartedKafkaContainer implements AsyncDisposable {
       `--workdir=${workingDir}`,
       ...Object.entries(env).map((entry) => `--env=${entry.join('=')}`),
     ]
-    const child = this.#spawn(
-      ['compose', 'exec', '--no-input', ...flags, SERVICE, ...words],
-      this.#socketPath,
+    const hostTool = findHostTool(words, this.#options, (port) =>
+      [...this.#ports.values()].includes(port) ? port : this.getMappedPort(port),
     )
+    if (hostTool !== null) {
+      process.emitWarning(
+        'exec names a file of this machine, which Docker would not find; use withCopyFilesToContainer',
+        'DeprecationWarning',
+      )
+    }
+
+    const inContainer = ['compose', 'exec', '--no-input', ...flags, SERVICE, ...words]
+    const child = this.#spawn(hostTool ?? inContainer, this.#socketPath)
     child.child.stdin.end()
 
     const { code, stdout, stderr } = await child.exited

@@ -1,4 +1,5 @@
 // `kafkette/testcontainers`, which runs `kafkette compose` in a child process.
+import { join } from 'node:path'
 import { Readable } from 'node:stream'
 import { text } from 'node:stream/consumers'
 import type { KafkaConfig } from 'kafkajs'
@@ -6,6 +7,7 @@ import { KafkaContainer, type StartedKafkaContainer } from 'kafkette/testcontain
 import { expect, it } from 'vitest'
 import { findFreePort } from '../../src/real/free-port.ts'
 import { kafkaOf } from '../support/client/kafkajs.ts'
+import { projectFolder } from '../support/compose/project-folder.ts'
 import { TEST_CERTIFICATE, TEST_STORE } from '../support/ports/test-certificate.ts'
 import { recordWarnings } from '../support/process/process-warnings.ts'
 
@@ -65,6 +67,24 @@ it('applies the variables, runs tools, and keeps its data and port across a rest
   expect((await container.stop()).getId()).toBe(container.getId())
   expect(await text(logs)).toContain('running as Kafka 3.9')
   await expect(produce(container, 9093, { retry: { retries: 0 } })).rejects.toThrow('Connection')
+})
+
+it("still runs a tool with a file of this machine, or with the container's published port", async () => {
+  const warnings = recordWarnings()
+  const file = join(projectFolder({ 'client.properties': 'client.id=host' }), 'client.properties')
+  await using container = await new KafkaContainer('confluentinc/cp-kafka:7.9.1').start()
+  const published = `localhost:${container.getMappedPort(9093)}`
+
+  const create = `kafka-topics --bootstrap-server ${published} --create --topic orders`
+  expect(await container.exec(create)).toMatchObject({ exitCode: 0 })
+  expect(warnings).toEqual([])
+
+  const list = ['kafka-topics', '--bootstrap-server', 'localhost:9092', '--list']
+  expect(await container.exec([...list, '--command-config', file])).toMatchObject({
+    exitCode: 0,
+    stdout: 'orders\n',
+  })
+  expect(warnings).toEqual([expect.stringContaining('use withCopyFilesToContainer')])
 })
 
 it('requires TLS and the SCRAM user on its secure listener', async () => {
