@@ -10,6 +10,9 @@ const JKS_MAGIC = 'feedfeed'
 const PEM_BLOCK = /-----BEGIN ([A-Z0-9 ]+)-----(.*?)-----END \1-----/gs
 /** The headers of a key that is encrypted in OpenSSL's traditional format. */
 const PEM_HEADER = /(?:Proc-Type|DEK-Info): *\S+/g
+const CLIENT_AUTH = '1.3.6.1.5.5.7.3.2'
+/** The trust settings that OpenSSL reads after a certificate: in DER, a list with anyExtendedKeyUsage. */
+const TRUSTED_FOR_ANY_USAGE = Buffer.from('300830060604551d2500', 'hex')
 
 /** The contents of a key store or trust store, as PEM blocks. Keys may be encrypted. */
 export interface StoreContents {
@@ -71,6 +74,19 @@ export function keyPairOf(
     return { key: key.export({ type: 'pkcs8', format: 'pem' }).toString(), cert: chain.join('') }
   }
   return null
+}
+
+/**
+ * Returns a trust store's certificate as a listener needs it. Java ignores the extended key usage of
+ * a trusted CA, but OpenSSL applies it to clients unless the CA has explicit trust settings.
+ */
+export function asClientAuthority(pem: string): string {
+  const { ca: isAuthority, keyUsage, raw } = new X509Certificate(pem)
+  const usages: readonly string[] | undefined = keyUsage
+  if (!isAuthority || usages === undefined || usages.includes(CLIENT_AUTH)) return pem
+
+  const der = Buffer.concat([raw, TRUSTED_FOR_ANY_USAGE])
+  return pemBlock('TRUSTED CERTIFICATE', der.toString('base64'))
 }
 
 function parseJks(bytes: Buffer, passwords: StorePasswords): StoreContents {

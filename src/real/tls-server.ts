@@ -1,6 +1,7 @@
 import type { Server, ServerOpts, Socket } from 'node:net'
+import type { TLSSocket } from 'node:tls'
 import type { ListenAddress } from '../ports/network.ts'
-import { clientCertificateProblem, serverTls } from './tls-settings.ts'
+import { clientCertificateProblem, describeInvalidCertificate, serverTls } from './tls-settings.ts'
 
 export interface TlsServer {
   readonly server: Server
@@ -40,7 +41,13 @@ export function createTlsServer(
       if (handshaking.get(name) === socket) handshaking.delete(name)
     })
   })
-  server.on('tlsClientError', (error: Error & { reason?: string }, socket: Socket) => {
+  server.on('tlsClientError', (error: Error & { reason?: string }, socket: TLSSocket) => {
+    // Node destroys the socket for an invalid certificate, and only its TCP socket keeps the address.
+    if (socket.authorizationError) {
+      const { _parent: tcp } = socket as { readonly _parent?: Socket }
+      return reportFailure(tcp ?? socket, describeInvalidCertificate(socket))
+    }
+
     // Only OpenSSL errors have a reason. The others are clients that hung up, such as port probes.
     if (error.reason === undefined) return
     const hint = error.reason === 'wrong version number' ? ' (the client is not using TLS)' : ''

@@ -4,7 +4,14 @@ import type { Socket } from 'node:net'
 import type { ConnectionOptions, SecureContextOptions, TlsOptions, TLSSocket } from 'node:tls'
 import { ConfigError, messageOf } from '../base/errors.ts'
 import { withPrefix } from '../base/with-prefix.ts'
-import { keyPairOf, parsePem, parseStore, storeFormat, type StoreContents } from './key-stores.ts'
+import {
+  asClientAuthority,
+  keyPairOf,
+  parsePem,
+  parseStore,
+  storeFormat,
+  type StoreContents,
+} from './key-stores.ts'
 import { protocolOptions } from './tls-protocols.ts'
 
 type Properties = Readonly<Record<string, string>>
@@ -42,9 +49,11 @@ export function serverTls(properties: Properties, prefix: string): TlsOptions {
       'a TLS listener requires a private key: set ssl.keystore.location, or ssl.keystore.key and ssl.keystore.certificate.chain',
     )
   }
+
+  const { ca } = trustOptions(settings)
   return {
     ...keys,
-    ...trustOptions(settings),
+    ...(ca && { ca: ca.map(asClientAuthority) }),
     ...protocolOptions(settings, 'server'),
     requestCert: clientAuth === 'required' || clientAuth === 'requested',
     rejectUnauthorized: clientAuth === 'required',
@@ -58,7 +67,11 @@ export function serverTls(properties: Properties, prefix: string): TlsOptions {
 export function clientCertificateProblem(socket: Socket): string | null {
   const tls = socket as Partial<TLSSocket>
   const isInvalid = tls.authorized === false && tls.getPeerX509Certificate?.() !== undefined
-  return isInvalid ? `invalid client certificate (${String(tls.authorizationError)})` : null
+  return isInvalid ? describeInvalidCertificate(tls) : null
+}
+
+export function describeInvalidCertificate({ authorizationError }: Partial<TLSSocket>): string {
+  return `invalid client certificate (${String(authorizationError)})`
 }
 
 /**
@@ -162,7 +175,7 @@ function keyPair(
   throw storeError(source, 'does not contain a private key with a matching certificate')
 }
 
-function trustOptions(settings: Properties, readFile?: ReadFile): SecureContextOptions {
+function trustOptions(settings: Properties, readFile?: ReadFile): { ca?: string[] } {
   const inline = settings['ssl.truststore.certificates']
   if (inline !== undefined)
     return trusted({ setting: 'ssl.truststore.certificates' }, () => parsePem(inline))
@@ -174,7 +187,7 @@ function trustOptions(settings: Properties, readFile?: ReadFile): SecureContextO
   return trusted(source, () => parseStore(bytes, { store }))
 }
 
-function trusted(source: StoreSource, parse: () => StoreContents): SecureContextOptions {
+function trusted(source: StoreSource, parse: () => StoreContents): { ca: string[] } {
   // Node would skip a corrupt certificate without an error.
   const ca = decode(source, 'ssl.truststore.password', () =>
     parse().certificates.map((pem) => new X509Certificate(pem).toString()),
