@@ -2,7 +2,8 @@
 // Behaviour: returns the live brokers, and topics by name or ID; null (in v0, an empty list)
 //   selects every topic. As in KRaft, the controller ID is that of a live broker. Missing topics
 //   are created if both the request and the broker allow it. The response waits while this broker
-//   is still creating or deleting the logs of a requested topic.
+//   is still creating or deleting the logs of a requested topic. As in Redpanda, it can also wait
+//   for the topics that it creates (kafkette.auto.create.topics.wait.ms).
 // Added: v1 controller ID, rack, internal flag; v2 cluster ID; v4 auto-creation flag; v5 offline
 //   replicas; v7 leader epoch; v8 authorized operations; v10 topic IDs; v12 lookup by ID; v13
 //   top-level error.
@@ -26,7 +27,7 @@ import {
   DENIED,
 } from './authorization/access.ts'
 import { checkedByHandler } from './authorization/rules.ts'
-import type { HandlerOf, RequestContext } from './request-context.ts'
+import type { HandlerOf, NodeServices, RequestContext } from './request-context.ts'
 import { partitionHealth } from './shared/partition-health.ts'
 
 type Response = Input<MetadataResponse>
@@ -35,6 +36,7 @@ type MetadataTopics = NonNullable<MetadataRequest['topics']>
 type PartitionResponse = NonNullable<TopicResponse['partitions']>[number]
 
 const BY_ID_VERSION = 12
+const CREATION_CHECK_MS = 5
 
 export const metadataHandler: HandlerOf<typeof metadataApi> = {
   api: metadataApi,
@@ -50,15 +52,57 @@ export const metadataHandler: HandlerOf<typeof metadataApi> = {
       respond(rejection)
       return
     }
+
+    const { clock, config, replicas } = context.services
     const { topicsById } = context.services.image()
     const names = (request.topics ?? []).map(
       ({ name, topicId }) => topicsById.get(topicId)?.name ?? name ?? '',
     )
     // Clients, and the fixture, take a leader in the response to mean that the topic is usable.
-    context.services.replicas.whenLogsMatchMetadata(names, () => {
-      respond(describeCluster(context, request))
+    replicas.whenLogsMatchMetadata(names, () => {
+      const response = describeCluster(context, request)
+      const waitMs = config.int('kafkette.auto.create.topics.wait.ms')
+      const created = waitMs > 0 && createsTopics(context, request) ? missingNames(response) : []
+      if (created.length === 0) return respond(response)
+
+      whenTopicsExist(context.services, created, clock.monoMs() + waitMs, () =>
+        replicas.whenLogsMatchMetadata(names, () => respond(describeCluster(context, request))),
+      )
     })
   },
+}
+
+function createsTopics(
+  { apiVersion, services }: RequestContext,
+  request: MetadataRequest,
+): boolean {
+  const isRequested = apiVersion < 4 || request.allowAutoTopicCreation
+  return isRequested && services.config.boolean('auto.create.topics.enable')
+}
+
+function missingNames({ topics = [] }: Response): readonly string[] {
+  const missing = topics.filter(
+    ({ errorCode }) =>
+      errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION ||
+      errorCode === ErrorCode.LEADER_NOT_AVAILABLE,
+  )
+  return missing.map(({ name }) => name ?? '')
+}
+
+/** Also calls `done` at the deadline, because the controller may reject a topic. */
+function whenTopicsExist(
+  services: NodeServices,
+  names: readonly string[],
+  deadlineMs: number,
+  done: () => void,
+): void {
+  const { clock, image } = services
+  const missing = names.filter((name) => !image().topicsByName.has(name))
+  if (missing.length === 0 || clock.monoMs() >= deadlineMs) return done()
+
+  clock.after(CREATION_CHECK_MS, 'metadata.topic-creation', () =>
+    whenTopicsExist(services, missing, deadlineMs, done),
+  )
 }
 
 function describeCluster(context: RequestContext, request: MetadataRequest): Response {
@@ -168,10 +212,8 @@ function describeMissingTopic(
   name: string,
 ): TopicResponse {
   const topic = { name, topicId: ZERO_UUID, isInternal: isInternalTopic(name) }
-  const { services, apiVersion } = context
-  const isCreating =
-    (apiVersion < 4 || request.allowAutoTopicCreation) &&
-    services.config.boolean('auto.create.topics.enable')
+  const { services } = context
+  const isCreating = createsTopics(context, request)
   if (isCreating && !authorize(context, 'CREATE', 'TOPIC', name, 'CREATE')) {
     return { ...topic, errorCode: DENIED.TOPIC }
   }

@@ -26,6 +26,8 @@ const OWN_KEYS: readonly ConfigKey[] = [
   setting(RELEASE_SETTING, 'string', null, INTERNAL),
   setting(OLDEST_RELEASE_SETTING, 'string', null, INTERNAL),
   setting(ZOOKEEPER_MODE_SETTING, 'boolean', false, INTERNAL),
+  // How long a Metadata request waits for the topics that it auto-creates. Kafka does not wait.
+  setting('kafkette.auto.create.topics.wait.ms', 'int', 0, { ...INTERNAL, valid: '[0,...]' }),
   // A provider's restrictions, as JSON.
   setting('kafkette.policy', 'string', null, INTERNAL),
   // The initial broker logger levels, such as "root=WARN,kafka.log=DEBUG".

@@ -62,7 +62,7 @@ export const SETTING_TABLE: readonly SettingRow[] = [
       group.streams.min.session.timeout.ms group.streams.num.standby.replicas
       group.streams.session.timeout.ms inter.broker.listener.name internal.metadata.log.segment.bytes
       kafkette.log.dir.names kafkette.log.levels kafkette.log.slice.bytes kafkette.protocol.version
-      kafkette.oldest.protocol.version kafkette.policy kafkette.zookeeper.mode
+      kafkette.auto.create.topics.wait.ms kafkette.oldest.protocol.version kafkette.policy kafkette.zookeeper.mode
       kafkette.provided.settings kafkette.quota.exempt.client.ids kafkette.quota.exempt.listeners
       leader.imbalance.check.interval.seconds leader.replication.throttled.rate
       listener.security.protocol.map listeners log.cleaner.backoff.ms
