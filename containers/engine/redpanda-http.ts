@@ -1,6 +1,7 @@
 // Serves Redpanda's admin API or HTTP Proxy on a published port, as far as a script's curl gets them.
 import { findRejectionReason } from '../../src/base/request-guard.ts'
 import { createHttpServer, listenHttp } from '../../src/real/http-server.ts'
+import { serverTls } from '../../src/real/tls-settings.ts'
 import { LOOPBACK } from '../network/port-forwarder.ts'
 import type { Container } from './container.ts'
 import type { EngineContext } from './engine-context.ts'
@@ -16,7 +17,11 @@ export async function serveRedpandaHttp(
   port: number,
 ): Promise<number> {
   const { signal } = container
-  const app = await createHttpServer({ forceCloseConnections: true })
+  const tls = container.servers.find(({ broker }) => broker !== null)?.broker?.httpTls?.get(port)
+  const app = await createHttpServer({
+    forceCloseConnections: true,
+    https: tls === undefined ? null : serverTls(tls, ''),
+  })
 
   app.all('/*', async ({ method, url, headers, body }, reply) => {
     const stranger = findRejectionReason(GUARD, headers)

@@ -5,6 +5,7 @@ import type { Draft } from './draft.ts'
 import { loginConfig } from './jaas.ts'
 import { settingPrefix } from './listeners.ts'
 import { isTrue, textOf, type Endpoint, type RedpandaConfig } from './redpanda-config.ts'
+import type { Properties } from './service.ts'
 import { STANDARD_AUTHORIZER } from './zookeeper-mode.ts'
 
 const SCRAM = ['SCRAM-SHA-256', 'SCRAM-SHA-512']
@@ -27,13 +28,7 @@ export function secureListeners(
     draft.properties['authorizer.class.name'] = STANDARD_AUTHORIZER
     draft.properties['super.users'] = superUsers.join(';')
   } else if (superUsers.length > 0) draft.ignore(['redpanda.superusers'], 'authorization is off')
-  const stores = config
-    .takeEndpoints('redpanda.kafka_api_tls')
-    .filter((each) => isTrue(each['enabled']))
-  const unused = stores.find((store) => !endpoints.map(listenerName).includes(listenerName(store)))
-  if (unused !== undefined) {
-    throw weakenedSecurity(`kafka_api_tls names the unknown listener ${listenerName(unused)}`)
-  }
+  const stores = takeTls(draft, config, 'redpanda.kafka_api_tls', endpoints)
   const mechanisms = config.takeList('redpanda.sasl_mechanisms')
   addBootstrapUser(draft)
   const protocols = endpoints.map((endpoint) => {
@@ -42,8 +37,9 @@ export function secureListeners(
     if (method !== 'sasl' && method !== 'none') {
       throw weakenedSecurity(`The authentication method ${method} is not supported`)
     }
-    const store = stores.find((each) => listenerName(each) === name)
-    if (store !== undefined) addTls(draft, name, store)
+    const store = stores.get(name)
+    for (const [setting, value] of Object.entries(store ?? {}))
+      draft.setDefaults({ [`${settingPrefix(name)}${setting}`]: value })
     const transport = store === undefined ? 'PLAINTEXT' : 'SSL'
     if (method === 'none' && !(isSaslOn && authorizes === undefined)) return `${name}:${transport}`
     addSasl(draft, name, mechanisms)
@@ -81,25 +77,41 @@ function addSasl(draft: Draft, listener: string, mechanisms: readonly string[]):
   draft.properties[setting] = loginConfig('PLAIN', Object.fromEntries(users))
 }
 
-function addTls(draft: Draft, listener: string, store: Endpoint): void {
+/** Returns the `ssl.*` properties of the endpoints with TLS, by listener name. Throws `ConfigError`. */
+export function takeTls(
+  draft: Draft,
+  config: RedpandaConfig,
+  property: string,
+  endpoints: readonly Endpoint[],
+): ReadonlyMap<string, Properties> {
+  const names = endpoints.map(listenerName)
+  const stores = config.takeEndpoints(property).filter((each) => isTrue(each['enabled']))
+
+  const unused = stores.map(listenerName).find((name) => !names.includes(name))
+  if (unused !== undefined)
+    throw weakenedSecurity(`${property} names the unknown listener ${unused}`)
+
+  return new Map(stores.map((store) => [listenerName(store), readTls(draft, property, store)]))
+}
+
+function readTls(draft: Draft, property: string, store: Endpoint): Properties {
   const read = (field: string): string => {
     const text = draft.service.readFile(textOf(store[field]))
     if (text !== null) return text
     throw new ConfigError(
-      `kafka_api_tls: ${field} of listener ${listener} must name a mounted file`,
+      `${property}: ${field} of listener ${listenerName(store)} must name a mounted file`,
     )
   }
   if (textOf(store['crl_file']) !== '') throw weakenedSecurity('crl_file is not supported')
-  const prefix = settingPrefix(listener)
-  draft.setDefaults({
-    [`${prefix}ssl.keystore.type`]: 'PEM',
-    [`${prefix}ssl.keystore.key`]: read('key_file'),
-    [`${prefix}ssl.keystore.certificate.chain`]: read('cert_file'),
-  })
-  if (!isTrue(store['require_client_auth'])) return
-  draft.setDefaults({
-    [`${prefix}ssl.client.auth`]: 'required',
-    [`${prefix}ssl.truststore.type`]: 'PEM',
-    [`${prefix}ssl.truststore.certificates`]: read('truststore_file'),
-  })
+
+  return {
+    'ssl.keystore.type': 'PEM',
+    'ssl.keystore.key': read('key_file'),
+    'ssl.keystore.certificate.chain': read('cert_file'),
+    ...(isTrue(store['require_client_auth']) && {
+      'ssl.client.auth': 'required',
+      'ssl.truststore.type': 'PEM',
+      'ssl.truststore.certificates': read('truststore_file'),
+    }),
+  }
 }

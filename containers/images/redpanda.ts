@@ -1,4 +1,5 @@
 // Translates Redpanda's configuration into that of a Kafka broker and a schema registry.
+import { isDeepStrictEqual } from 'node:util'
 import type { PropertyEntry } from '../../src/base/properties-text.ts'
 import { weakenedSecurity } from '../../src/base/restrictions.ts'
 import { rejectUnread } from './broker-image.ts'
@@ -11,7 +12,7 @@ import {
   textOf,
   type Endpoint,
 } from './redpanda-config.ts'
-import { listenerName, secureListeners } from './redpanda-security.ts'
+import { listenerName, secureListeners, takeTls } from './redpanda-security.ts'
 import { RELEASE_VARIABLE, selectRelease } from './select-release.ts'
 import type { BrokerService, Properties } from './service.ts'
 import { settingsFromVariables } from './variables.ts'
@@ -19,6 +20,7 @@ import { settingsFromVariables } from './variables.ts'
 /** Redpanda's cluster properties that Kafka has under another name. */
 export const REDPANDA_SETTINGS: Properties = {
   auto_create_topics_enabled: 'auto.create.topics.enable',
+  create_topic_timeout_ms: 'kafkette.auto.create.topics.wait.ms',
   default_topic_partitions: 'num.partitions',
   default_topic_replications: 'default.replication.factor',
   delete_retention_ms: 'log.retention.ms',
@@ -39,6 +41,8 @@ export const REDPANDA_SETTINGS: Properties = {
   retention_bytes: 'log.retention.bytes',
   transaction_max_timeout_ms: 'transaction.max.timeout.ms',
 }
+/** Redpanda's response to a Metadata request already has the topics that the request created. */
+const DEFAULTS = { 'kafkette.auto.create.topics.wait.ms': '2000' }
 const DEVELOPER_DEFAULTS = {
   'auto.create.topics.enable': 'true',
   'offsets.topic.num.partitions': '3',
@@ -51,6 +55,11 @@ const UNNEEDED =
 export const REDPANDA_SECURITY: RegExp =
   /^(?!.*(cloud_storage|iceberg)_).*(sasl|tls|auth|acl|oidc|superuser)/
 const RPC_PORT = '33145'
+/** The admin API and the HTTP Proxy. */
+const HTTP_APIS = [
+  { addresses: 'redpanda.admin', tls: 'redpanda.admin_api_tls', port: '9644' },
+  { addresses: 'pandaproxy.pandaproxy_api', tls: 'pandaproxy.pandaproxy_api_tls', port: '8082' },
+] as const
 
 /** Throws `ConfigError`. */
 export function translateRedpanda(
@@ -66,8 +75,10 @@ export function translateRedpanda(
   // The image's own redpanda.yaml turns developer mode on.
   const isDeveloper = config.takeFlag('redpanda.developer_mode') ?? !config.hasFile
   draft.setDefaults(isDeveloper ? DEVELOPER_DEFAULTS : { 'auto.create.topics.enable': 'false' })
+  draft.setDefaults(DEFAULTS)
   secureListeners(draft, config, addListeners(draft, config))
   const registry = registryOf(draft, config)
+  const httpTls = httpTlsOf(draft, config)
   const addresses = rpcAddresses(draft, config)
   ignoreRest(draft, config)
   Object.assign(draft.properties, Object.fromEntries(overrides))
@@ -83,6 +94,7 @@ export function translateRedpanda(
     users: draft.users,
     topics: {},
     registry,
+    httpTls,
     membership: { style: 'redpanda', addresses, hostname: draft.service.hostname },
     notes: draft.notes,
   }
@@ -115,14 +127,41 @@ function registryOf(draft: Draft, config: RedpandaConfig): Properties | null {
   if (given.some((each) => !/^(|none)$/.test(textOf(each['authentication_method'])))) {
     throw weakenedSecurity("Authentication for Redpanda's schema registry is not supported")
   }
-  const tls = config.takeEndpoints('schema_registry.schema_registry_api_tls')
-  if (tls.some((each) => isTrue(each['enabled']))) {
-    throw weakenedSecurity("TLS for Redpanda's schema registry is not supported")
+
+  const endpoints: readonly Endpoint[] = given.length > 0 ? given : [{}]
+  const stores = takeTls(draft, config, 'schema_registry.schema_registry_api_tls', endpoints)
+  const [tls, ...others] = stores.values()
+  if (others.some((each) => !isDeepStrictEqual(each, tls))) {
+    throw weakenedSecurity("Different TLS settings for the registry's listeners are not supported")
   }
-  const listeners = (given.length > 0 ? given : [{}]).map(
-    (each: Endpoint) => `http://${hostOf(each)}:${textOf(each['port']) || '8081'}`,
-  )
-  return { listeners: listeners.join(','), 'host.name': draft.service.hostname }
+
+  const listeners = endpoints.map((each) => {
+    const scheme = stores.has(listenerName(each)) ? 'https' : 'http'
+    return `${scheme}://${hostOf(each)}:${textOf(each['port']) || '8081'}`
+  })
+  return {
+    ...tls,
+    // Unlike a broker's, the registry's setting is a boolean.
+    ...(tls?.['ssl.client.auth'] !== undefined && { 'ssl.client.auth': 'true' }),
+    listeners: listeners.join(','),
+    'host.name': draft.service.hostname,
+  }
+}
+
+function httpTlsOf(draft: Draft, config: RedpandaConfig): ReadonlyMap<number, Properties> {
+  const byPort = new Map<number, Properties>()
+
+  for (const api of HTTP_APIS.filter(({ tls }) => config.values.has(tls))) {
+    const given = config.takeEndpoints(api.addresses)
+    const endpoints: readonly Endpoint[] = given.length > 0 ? given : [{}]
+    const stores = takeTls(draft, config, api.tls, endpoints)
+
+    for (const each of endpoints) {
+      const tls = stores.get(listenerName(each))
+      if (tls !== undefined) byPort.set(Number(textOf(each['port']) || api.port), tls)
+    }
+  }
+  return byPort
 }
 
 /** This node's RPC addresses and those of its seeds. */

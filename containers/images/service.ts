@@ -77,6 +77,8 @@ export interface BrokerService {
   readonly topics: TopicsOption
   /** The properties of a schema registry in the same container, as in Redpanda. */
   readonly registry: Properties | null
+  /** The `ssl.*` properties of Redpanda's admin API and HTTP Proxy, by port. */
+  readonly httpTls?: ReadonlyMap<number, Properties>
   /** Null if the properties describe a KRaft node. */
   readonly membership: Membership | null
   readonly notes: readonly Note[]

@@ -264,6 +264,7 @@ it.each<Given>([
   redpanda('--set redpanda.oidc_discovery_url=https://a'),
   redpanda('--set redpanda.enable_sasl=true --set redpanda.sasl_mechanisms=["GSSAPI"]'),
   redpanda('--set redpanda.kafka_api_tls[0].enabled=true --kafka-addr a://0.0.0.0:1'),
+  redpanda('--set schema_registry.schema_registry_api_tls={"name":"a","enabled":true}'),
   {
     image: REDPANDA,
     command: ['sh', '-c', 'redpanda start & rpk cluster config set enable_sasl 1'],
