@@ -7,7 +7,8 @@ import { formClusters, isMember } from '../images/clusters.ts'
 import { namedBrokerImage } from '../images/identify.ts'
 import type { Service as Translation } from '../images/index.ts'
 import { CONNECT_READY_LINE, nodeReadyLines, REGISTRY_READY_LINE } from '../images/ready-lines.ts'
-import type { ContainerSpec } from '../model/container-spec.ts'
+import { reachableText } from '../init/reachable-text.ts'
+import { commandLineOf, type ContainerSpec } from '../model/container-spec.ts'
 import { hasRole, idOf } from '../servers/kafka-clusters.ts'
 import { planContainers, type Plan } from '../servers/plan.ts'
 import { RunningProject } from '../servers/running-project.ts'
@@ -36,7 +37,9 @@ export async function launchServers(
   form: FormClusters = (translations) => joinCluster(container, context, translations),
 ): Promise<RunningProject> {
   const { signal, log } = container
-  const plan = await planLaunch(container, context, spec, form)
+  const plan = await planLaunch(container, context, spec, form).catch((error: unknown) => {
+    throw error instanceof ConfigError ? withStoreAdvice(error, container, spec) : error
+  })
   signal.throwIfAborted()
 
   for (const { level, text } of plan.servers.flatMap(({ notes }) => notes)) {
@@ -98,6 +101,17 @@ function readyLinesOf(server: Server): string[] {
   const isRedpanda = namedBrokerImage(server.service.image) === 'redpanda'
   const origin = server.zookeeper.length > 0 ? 'zookeeper' : null
   return nodeReadyLines(idOf(server), hasRole(server, 'broker'), isRedpanda ? 'redpanda' : origin)
+}
+
+/** The shell continues without these programs, because the server may not need their files. */
+function withStoreAdvice(error: ConfigError, container: Container, spec: ContainerSpec): Error {
+  const script = reachableText(spec, commandLineOf(container.spec.startup)).shell
+  const programs = new Set(script.match(/\b(keytool|openssl)(?=\s)/g))
+  if (programs.size === 0) return error
+
+  return new ConfigError(
+    `${error.message}. The command uses ${[...programs].join(' and ')}, which Kafkette cannot run; create the key stores before the container starts, and copy or mount them`,
+  )
 }
 
 /** A broker waits for its ZooKeeper, as Kafka does. */
