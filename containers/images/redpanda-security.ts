@@ -84,10 +84,10 @@ export function takeTls(
   property: string,
   endpoints: readonly Endpoint[],
 ): ReadonlyMap<string, Properties> {
-  const names = endpoints.map(listenerName)
+  const names = new Set(endpoints.map(listenerName))
   const stores = config.takeEndpoints(property).filter((each) => isTrue(each['enabled']))
 
-  const unused = stores.map(listenerName).find((name) => !names.includes(name))
+  const unused = stores.map(listenerName).find((name) => !names.has(name))
   if (unused !== undefined)
     throw weakenedSecurity(`${property} names the unknown listener ${unused}`)
 

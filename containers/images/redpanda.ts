@@ -5,13 +5,7 @@ import { weakenedSecurity } from '../../src/base/restrictions.ts'
 import { rejectUnread } from './broker-image.ts'
 import { checkCommand } from './command.ts'
 import type { Draft } from './draft.ts'
-import {
-  isTrue,
-  RedpandaConfig,
-  scriptedProperties,
-  textOf,
-  type Endpoint,
-} from './redpanda-config.ts'
+import { RedpandaConfig, scriptedProperties, textOf, type Endpoint } from './redpanda-config.ts'
 import { listenerName, secureListeners, takeTls } from './redpanda-security.ts'
 import { RELEASE_VARIABLE, selectRelease } from './select-release.ts'
 import type { BrokerService, Properties } from './service.ts'
