@@ -12,8 +12,6 @@ import type { Note, ReleaseChoice } from './service.ts'
 const OLDEST_RELEASE = present(RELEASE_NAMES[0], 'the oldest release')
 /** The image is no longer maintained, so `latest` does not move. */
 const LAST_WURSTMEISTER_RELEASE = '2.8'
-/** The last release before KIP-896. */
-const REDPANDA_RELEASE = '3.9'
 
 /** Strimzi's tags, such as `0.45.0-kafka-3.9.0`, say which of their numbers is Kafka's. */
 const LABELLED_VERSION = /(?:^|-)kafka-(\d+(?:\.\d+){1,2})/
@@ -64,8 +62,7 @@ export function releaseOfImage(image: string | null): ReleaseChoice {
   if (labelled !== undefined) return fromKafkaVersion(labelled)
 
   if (family === null) return useDefault("the image's version numbering is unknown")
-  if (family === 'redpanda')
-    return use(REDPANDA_RELEASE, 'Redpanda serves the old API versions that Kafka 4.0 removed')
+  if (family === 'redpanda') return useDefault('Redpanda corresponds to no Kafka release')
   if (tag === undefined && digest !== undefined) return useDefault('a digest names no version')
   return fromTag(family, tag ?? 'latest')
 }

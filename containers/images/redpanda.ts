@@ -72,7 +72,8 @@ export function translateRedpanda(
   draft.setDefaults(DEFAULTS)
   secureListeners(draft, config, addListeners(draft, config))
   const registry = registryOf(draft, config)
-  const httpTls = httpTlsOf(draft, config)
+  // Only a container of the Docker API publishes these ports, so a Compose file need not mount the keys.
+  const httpTls = draft.service.isLaunch === true ? httpTlsOf(draft, config) : undefined
   const addresses = rpcAddresses(draft, config)
   ignoreRest(draft, config)
   Object.assign(draft.properties, Object.fromEntries(overrides))

@@ -5,23 +5,18 @@ import { get, type RequestOptions } from 'node:https'
 import { expect, it } from 'vitest'
 import { generateCertificates } from '../../../fixture/security/certificates.ts'
 import { metadataApi } from '../../../src/wire/messages/03-metadata.ts'
-import { deleteTopicsApi } from '../../../src/wire/messages/20-delete-topics.ts'
 import { ask } from '../../support/client/raw-client.ts'
 import { hostConfig, startDocker } from '../../support/compose/docker-client.ts'
 
 const IMAGE = 'redpandadata/redpanda:v24.1.1'
 
-it('returns a topic from the Metadata request that creates it, and serves DeleteTopics v0', async () => {
+it('returns a topic from the Metadata request that creates it', async () => {
   const { run, portOf } = await startDocker()
   await run('panda', IMAGE, {}, { Cmd: ['redpanda', 'start'], ...hostConfig('', [9092]) })
   const broker = { host: '127.0.0.1', port: await portOf('panda', 9092) }
 
   expect(await ask(broker, metadataApi, 1, { topics: [{ name: 't' }] })).toMatchObject({
     topics: [{ errorCode: 0, partitions: [{ errorCode: 0 }] }],
-  })
-  const deletion = { topicNames: ['t'], timeoutMs: 30_000 }
-  expect(await ask(broker, deleteTopicsApi, 0, deletion)).toMatchObject({
-    responses: [{ errorCode: 0 }],
   })
 })
 

@@ -28,15 +28,12 @@ it.each([
   expect(releaseOfImage(image)).toMatchObject({ name, level: 'info' })
 })
 
-it('runs Redpanda as the last release with the API versions that KIP-896 removed', () => {
-  expect(releaseOfImage('redpandadata/redpanda:v23.2.1')).toMatchObject({ name: '3.9' })
-})
-
 it.each([
   ['apache/kafka', '"latest" names no version'],
   ['confluentinc/cp-kafka:latest-ubi8', 'names no version'],
   ['apache/kafka:3f2a1c9', 'names no version'],
   ['wurstmeister/kafka@sha256:2d4b', 'digest'],
+  ['redpandadata/redpanda:v23.2.1', 'Redpanda'],
   ['shop/kafka:2.1.0', 'numbering is unknown'],
   [null, 'numbering is unknown'],
 ])('does not guess the release of %s', (image, text) => {
