@@ -24,9 +24,9 @@ export function findHostTool(
   const paths = args.map((arg) => arg.replace(/^--[\w.-]+=/, ''))
   if (tool === undefined || !paths.some((path) => isHostFile(path) && !isCopied(path))) return null
 
-  const ownHosts = [...LOCAL_HOSTS, hostname, ...aliases]
+  const ownHosts = new Set([...LOCAL_HOSTS, hostname, ...aliases])
   const translate = (address: string, host: string, port: string): string =>
-    ownHosts.includes(host) ? `localhost:${toHostPort(Number(port))}` : address
+    ownHosts.has(host) ? `localhost:${toHostPort(Number(port))}` : address
   return [tool, ...args.map((arg) => arg.replaceAll(ADDRESS, translate))]
 }
 

@@ -22,7 +22,7 @@ it.each([
   expect(zookeeperUsers(args.split(' '))).toBeNull()
 })
 
-function storage(args: string, warn = (_: string) => {}) {
+function storage(args: string, warn: (text: string) => void = () => {}) {
   const call = { args: args.split(' '), shell: { options: { warn } } }
   return runStorage(call as unknown as Call, () => SUCCESS)
 }
