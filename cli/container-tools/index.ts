@@ -5,6 +5,7 @@ import { KAFKA_TOOLS } from './kafka-tools.ts'
 import { kcat } from '../../containers/programs/kafka/kcat.ts'
 import { rpk } from '../../containers/programs/rpk/rpk.ts'
 import { confluentHelper } from './confluent-helpers.ts'
+import { metadataShell, zookeeperShell } from './metadata-shells.ts'
 import {
   dockerize,
   netcat,
@@ -16,6 +17,8 @@ import {
 /** The programs that an init script can call, by base name without `.sh`. */
 export const PROGRAMS: Readonly<Record<string, Program>> = {
   ...KAFKA_TOOLS,
+  'zookeeper-shell': zookeeperShell,
+  'kafka-metadata-shell': metadataShell,
   rpk,
   kcat,
   kafkacat: kcat,

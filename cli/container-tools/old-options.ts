@@ -83,7 +83,7 @@ function isOption(word: string, name: string): boolean {
 }
 
 /** Null for a tag such as `latest`, since the script may have been written for any release. */
-function pinnedRelease(image: string | null): ReleaseName | null {
+export function pinnedRelease(image: string | null): ReleaseName | null {
   // All of Confluent's images with one tag have the same tools.
   const broker = image?.replace(/\bconfluentinc\/cp-[\w-]+/, 'confluentinc/cp-kafka') ?? null
   const { name } = releaseOfImage(broker)

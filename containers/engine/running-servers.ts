@@ -99,6 +99,14 @@ export class RunningServers implements ServerAccess {
     return { users: owner.users, hasStarted }
   }
 
+  ownSuperUser(): SuperUser | null {
+    const {
+      project,
+      servers: [server],
+    } = this.#own
+    return server === undefined ? null : (project?.superUserOf(server) ?? null)
+  }
+
   awaitMetadata(): Promise<unknown> {
     return Promise.all(this.#projects().map((project) => project.awaitMetadata()))
   }

@@ -10,6 +10,7 @@ import {
   type Program,
   type ProgramCall,
   type ProgramResult,
+  type SuperUser,
 } from '../model/program.ts'
 import {
   joinOutputs,
@@ -49,6 +50,8 @@ export interface ServerAccess {
   isWrongLocalhost(address: Address): boolean
   /** Those of a ZooKeeper's cluster or, without an address, of the container's own. Null if there is none. */
   initialUsers(zookeeper: Address | null): InitialUsers | null
+  /** Null unless the container's own broker is running. */
+  ownSuperUser?(): SuperUser | null
   /** Resolves when every running broker has the latest metadata. */
   awaitMetadata(): Promise<unknown>
 }
@@ -107,7 +110,7 @@ export class ProgramCalls {
 
     this.count += 1
     this.closedAddress = null
-    const { change, failure, ...output } = await this.#callWithServers(program, call)
+    const { change, failure, ...output } = await this.#callWithServers(name, program, call)
     if (change === undefined || shell.signal.aborted) return output
 
     // Scripts rely on the seconds that the next tool's JVM takes to start.
@@ -140,7 +143,11 @@ export class ProgramCalls {
   }
 
   /** A call that needs a server that is not running may be abandoned, and repeated after its start. */
-  async #callWithServers(program: Program, call: Call): Promise<Output & ProgramResult> {
+  async #callWithServers(
+    programName: string,
+    program: Program,
+    call: Call,
+  ): Promise<Output & ProgramResult> {
     const { servers } = this.#run
     const { warn } = call.shell.options
     const abandoned = new AbortController()
@@ -155,6 +162,7 @@ export class ProgramCalls {
     let isFirstAddress = true
     const result = await program({
       ...this.#shellAccess(call, outputs, signal),
+      skip: (problem) => call.shell.skip(programName, call, problem).exitCode,
       resolve: (address, options) => {
         const name = `${address.host}:${address.port}`
         // The later addresses of a call are the ones that the brokers advertise.
@@ -180,14 +188,14 @@ export class ProgramCalls {
 
     await prepare()
     this.closedAddress = null
-    return this.#callWithServers(program, call)
+    return this.#callWithServers(programName, program, call)
   }
 
   #shellAccess(
     call: Call,
     outputs: Partial<Output>[],
     signal: AbortSignal,
-  ): Omit<ProgramCall, 'resolve'> {
+  ): Omit<ProgramCall, 'resolve' | 'skip'> {
     const { args, env, cwd, stdin, shell } = call
     let outputBytes = 0
     const write = (output: Partial<Output>): void => {
@@ -204,6 +212,7 @@ export class ProgramCalls {
       signal,
       image: this.#run.service.image,
       serversMayStart: this.#run.servers.mayStartLater,
+      ownSuperUser: () => this.#run.servers.ownSuperUser?.() ?? null,
       isLive: call.write !== undefined,
       stdout: (stdout) => write({ stdout }),
       stderr: (stderr) => write({ stderr }),

@@ -52,10 +52,14 @@ export interface ProgramCall {
   readonly writeFile: (path: string, data: Buffer) => Promise<void>
   /** A client that `retries` also waits for a server that its container has yet to launch. */
   readonly resolve: (address: Address, options?: { readonly retries: boolean }) => Destination
+  /** For a program that would read the data of the container's own broker. Null unless that is running. */
+  readonly ownSuperUser?: () => SuperUser | null
   /** Waits as the script's `sleep` does. */
   readonly sleep: (delayMs: number) => Promise<void>
   /** Runs a command in the script's shell, with this call's output. Returns its exit code. */
   readonly exec: (words: readonly string[]) => Promise<number>
+  /** Continues as for a program that the shell lacks. Throws `UnsupportedCall` if the script uses the result. */
+  readonly skip: (problem: string) => number
   /** Tells the user that the call's effect differs from the real program's. The script sees nothing. */
   readonly warn: (message: string) => void
   /** Aborts when the script has reached a limit, or the project stops. */

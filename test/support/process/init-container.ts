@@ -65,6 +65,9 @@ export class InitContainer {
         commands.push(words)
         return Promise.resolve(0)
       },
+      skip: (problem) => {
+        throw new Error(problem)
+      },
       warn: (message) => void warnings.push(message),
       signal: new AbortController().signal,
       ...overrides,

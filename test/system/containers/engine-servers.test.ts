@@ -108,6 +108,26 @@ it('forms a KRaft cluster of containers that start one by one, and kills and pau
   expect(await exec('node2', 'nc -z localhost 9092')).toMatchObject({ exitCode: 0 })
 }, 180_000)
 
+it('lists the brokers with kafka-metadata-shell, in the releases whose tree has /brokers', async () => {
+  const { run, exec } = await startDocker()
+  const env = {
+    KAFKA_NODE_ID: 7,
+    KAFKA_PROCESS_ROLES: 'broker,controller',
+    KAFKA_LISTENERS: 'PLAINTEXT://:9092,CONTROLLER://:9093',
+    KAFKA_CONTROLLER_LISTENER_NAMES: 'CONTROLLER',
+    KAFKA_CONTROLLER_QUORUM_VOTERS: '7@localhost:9093',
+  }
+  await run('old', 'confluentinc/cp-kafka:7.4.0', env)
+  await run('new', CONFLUENT, {}, { Cmd: ['sleep', 'infinity'] })
+
+  const list = 'kafka-metadata-shell --snapshot /data/__cluster_metadata-0/0.log ls /brokers'
+  await expect.poll(() => exec('old', list)).toEqual({ exitCode: 0, output: '7\n' })
+  expect(await exec('new', list)).toMatchObject({
+    exitCode: 125,
+    output: expect.stringContaining('3.5 or later'),
+  })
+})
+
 it('runs ZooKeeper, its brokers and Connect on a network that others cannot reach', async () => {
   const { call, run, exec, portOf, inspect, printed } = await startDocker()
   await call('POST /networks/create', { Name: 'shop' })
@@ -127,6 +147,15 @@ it('runs ZooKeeper, its brokers and Connect on a network that others cannot reac
     'kafka-topics --zookeeper localhost:2181 --create --topic orders --replica-assignment 1001:1002'
   expect(await exec('zk', `cub kafka-ready -b two:9092 2 50 && ${create}`)).toMatchObject({
     exitCode: 0,
+  })
+
+  expect(await exec('zk', 'zookeeper-shell zk:2181 ls /brokers/ids | tail -n 1')).toEqual({
+    exitCode: 0,
+    output: '[1001, 1002]\n',
+  })
+  expect(await exec('zk', 'zookeeper-shell zk:2181 deleteall /brokers; echo next')).toMatchObject({
+    exitCode: 125,
+    output: expect.stringMatching(/continuing without it.*next/s),
   })
 
   await call('POST /containers/one/stop')
