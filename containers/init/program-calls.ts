@@ -13,13 +13,13 @@ import {
 } from '../model/program.ts'
 import {
   joinOutputs,
+  MAX_OUTPUT_BYTES,
   SUCCESS,
   type Call,
   type Output,
   type ShellCommand,
   type ShellCommands,
 } from '../shell/command.ts'
-import { MAX_OUTPUT_BYTES } from '../shell/shell.ts'
 import { toolPaths } from './image-commands.ts'
 import { runStorage, zookeeperUsers } from './initial-users.ts'
 import { locate, type ScriptReport } from './script-report.ts'

@@ -1,5 +1,5 @@
 // Bash's `printf`. The interpreter's has 32-bit conversions and doubles, and counts characters for bytes.
-import { UnsupportedCall } from '../model/program.ts'
+import { reject } from './library-utilities.ts'
 
 const ESCAPE = String.raw`\\(?:[0-7]{1,3}|x[\da-fA-F]{1,2}|u[\da-fA-F]{1,4}|U[\da-fA-F]{1,8}|[abeEfnrtv\\"'?])`
 const DIRECTIVE = new RegExp(
@@ -43,7 +43,7 @@ export function formatAll(format: string, args: readonly string[]): Buffer {
 
     const size = Number(width === '*' ? next() : width)
     const digits = precision === undefined ? -1 : Number(precision === '*' ? next() : precision)
-    if (!(Math.abs(size) + digits < MAX_WIDTH)) reject(text)
+    if (!(Math.abs(size) + digits < MAX_WIDTH)) reject('printf', text)
 
     const [prefix, body] = convert(type, next(), flags, digits)
     if (flags.includes('-') || size < 0) return (prefix + body).padEnd(Math.abs(size))
@@ -84,11 +84,11 @@ function convert(type: string, arg: string, flags: string, precision: number): [
     return [minus || plus, formatDecimal(type, magnitude, precision < 0 ? 6 : precision)]
   if (/[FEG]/.test(type))
     return [minus || plus, convert(type.toLowerCase(), magnitude, '', precision)[1].toUpperCase()]
-  if (!(type in RADIXES)) reject(`%${type}`)
-  if (!/^(0[0-7]*|0x[\da-f]+|[1-9]\d*)$/i.test(magnitude)) reject(`the integer "${arg}"`)
+  if (!(type in RADIXES)) reject('printf', `%${type}`)
+  if (!/^(0[0-7]*|0x[\da-f]+|[1-9]\d*)$/i.test(magnitude)) reject('printf', `the integer "${arg}"`)
 
   const value = BigInt(magnitude.replace(/^0(?=\d)/, '0o')) * (minus === '' ? 1n : -1n)
-  if (value !== BigInt.asIntN(64, value)) reject(`the integer "${arg}"`)
+  if (value !== BigInt.asIntN(64, value)) reject('printf', `the integer "${arg}"`)
 
   const isSigned = /[di]/.test(type)
   const unsigned = isSigned && value < 0n ? -value : BigInt.asUintN(64, value)
@@ -116,7 +116,7 @@ function quote(text: string): string {
 function formatDecimal(type: string, text: string, precision: number): string {
   const [, whole, fraction = '', exponent = '0'] =
     /^(?=\.?\d)(\d*)\.?(\d*)(?:e([-+]?\d\d?))?$/i.exec(text) ?? []
-  if (whole === undefined || precision > 20) reject(`the number "${text}"`)
+  if (whole === undefined || precision > 20) reject('printf', `the number "${text}"`)
 
   // The number is `significand / 2 ** shift`. The factor keeps both operands whole.
   const numerator = BigInt(whole + fraction) * 10n ** BigInt(100 + Number(exponent))
@@ -145,8 +145,4 @@ function formatDecimal(type: string, text: string, precision: number): string {
   const power = Number(scientific.split('e')[1])
   const shortest = power < -4 || power > decimals ? scientific : round(decimals - power, 'standard')
   return shortest.replace(/(?:\.0*|(\.\d*?[1-9])0*)(?=e|$)/, '$1')
-}
-
-function reject(feature: string): never {
-  throw new UnsupportedCall(`Kafkette's printf does not support ${feature}`)
 }

@@ -47,8 +47,6 @@ import { ScriptFiles } from './script-files.ts'
 import type { Script, Statement } from './syntax-tree.ts'
 import { UTILITIES } from './utilities.ts'
 
-export { MAX_OUTPUT_BYTES }
-
 const MAX_STEPS = 100_000
 /** The corrections add groups and tests, which do not count. */
 const STEP = /^bash:cmd:(?!Group|ConditionalCommand)/
