@@ -1,17 +1,23 @@
 // Makes each of Bash's arithmetic constructs use `evaluate`.
 import { UnsupportedCall } from '../model/program.ts'
 import { ArithmeticError, attributesOf, checkSyntax, evaluate } from './arithmetic.ts'
-import { assign, computedPart, expand, type Computation, type Stop } from './computed-word.ts'
-import { sourceOf } from './parser.ts'
+import {
+  assign,
+  computedPart,
+  expand,
+  withOwnStatus,
+  type Computation,
+  type Stop,
+} from './computed-word.ts'
+import { sourceOf, type Subscripted } from './parser.ts'
 import {
   assignment,
   setVariables,
   differs,
-  findNodes,
   group,
   literal,
+  orEmpty,
   parameter,
-  simpleCommand,
   statement,
   textOf,
   word,
@@ -22,27 +28,15 @@ import {
   type WordPart,
 } from './syntax-tree.ts'
 
-type Condition = NodeOf<'ConditionalCommand'>['expression']
-
-export const COMPARISONS: Readonly<Record<string, string>> = {
-  '-eq': '==',
-  '-ne': '!=',
-  '-lt': '<',
-  '-le': '<=',
-  '-gt': '>',
-  '-ge': '>=',
-}
-const STATUS_VARIABLE = '__substitution_status'
-
-let loopCount = 0
+let variableCount = 0
 
 export function correctArithmetic(node: Node, stop: Stop): Node {
   if (node.type === 'ArithmeticExpansion') return expansion(sourceOf(node.expression), stop)
+  if ('parts' in node) return { ...node, parts: computeIndexes(node.parts, stop) }
+  if (node.type === 'SimpleCommand') return computeTargets(node, stop)
   if (node.type === 'CStyleFor') return loop(node, stop)
   if (node.type === 'ArithmeticCommand')
     return { ...test([sourceOf(node.expression)], stop), redirections: node.redirections }
-  if (node.type === 'ConditionalCommand')
-    return { ...node, expression: compareNumbers(node.expression, stop) }
   return node
 }
 
@@ -51,51 +45,93 @@ export function test(sources: readonly Word[], stop: Stop): NodeOf<'ConditionalC
   return differs(word(testedValue(sources, stop)), '0')
 }
 
-/** The value for `declare -i`, or for a variable that it may have declared. The interpreter parses it again. */
-export function integerValue(name: string | null, value: Word, stop: Stop): WordPart {
+function expansion(source: Word, stop: Stop): WordPart {
   return computedPart(
     function* () {
-      const text = yield* expand(...value.parts)
-      if (name !== null && !(yield* attributesOf(name)).includes('i')) return text
-
-      const result = yield* evaluate(text)
-      if (
-        !Number.isSafeInteger(
-          Math.abs(Number(result)) + Math.abs(Number(yield* evaluate(name ?? ''))),
-        )
-      )
-        throw new UnsupportedCall(`declare -i does not support the value ${result}`)
-      return String(result)
-    },
-    stop,
-    value,
-  )
-}
-
-function expansion(source: Word, stop: Stop): WordPart {
-  const hasCommand = findNodes(source, 'CommandSubstitution').length > 0
-  const value = computedPart(
-    function* () {
-      const [text = '', status = ''] = (yield* expand(
-        ...source.parts,
-        literal('\0'),
-        parameter('?'),
-      )).split('\0')
-      if (hasCommand) yield* assign(STATUS_VARIABLE, status)
-      return String(yield* evaluate(text))
+      return String(yield* evaluate(yield* expand(...source.parts)))
     },
     stop,
     source,
   )
-  if (!hasCommand) return value
+}
 
-  // An assignment has the exit code of its last substitution.
-  const statements = [statement(simpleCommand('exit', word(parameter(STATUS_VARIABLE))))]
-  const body = { type: 'Script', statements } as const
-  return {
-    type: 'DoubleQuoted',
-    parts: [value, { type: 'CommandSubstitution', body, legacy: false }],
+/** Precedes each part that has a subscript or an offset with a part that computes it. */
+function computeIndexes(parts: readonly WordPart[], stop: Stop): WordPart[] {
+  return parts.flatMap((part) => {
+    if (part.type !== 'ParameterExpansion') return part
+
+    const { subscript, operation } = part as typeof part & Subscripted
+    const setups: WordPart[] = []
+    if (subscript !== undefined) {
+      const [reference, setup] = computeSubscript(part.parameter, sourceOf(subscript), stop)
+      part.parameter = reference
+      setups.push(setup)
+    }
+
+    for (const bound of operation?.type === 'Substring'
+      ? [operation.offset, operation.length]
+      : []) {
+      if (bound === null || /^\s*([1-9]\d{0,14}|0)?\s*$/.test(bound.originalText ?? '')) continue
+
+      const isOffset = operation?.type === 'Substring' && bound === operation.offset
+      const name = newVariable()
+      bound.expression = { type: 'ArithVariable', name }
+      setups.push(computeBound(name, sourceOf(bound), isOffset ? part.parameter : '', stop))
+    }
+    return [...setups, part]
+  })
+}
+
+/** Returns a reference whose subscript is a variable, and the part that sets that variable. */
+function computeSubscript(reference: string, source: Word, stop: Stop): [string, WordPart] {
+  const [array = ''] = reference.split('[')
+  const variable = newVariable()
+  const key = source.parts.map((part) =>
+    part.type === 'Literal' ? literal(part.value.replaceAll('"', '')) : part,
+  )
+
+  function* compute(): Computation<string> {
+    const text = yield* expand(...key)
+    const index = (yield* attributesOf(array)).includes('A') ? null : yield* evaluate(text)
+    if (index !== null && !Number.isSafeInteger(Number(index)))
+      throw new UnsupportedCall(`the index ${index} is too large`)
+    // The interpreter expands a key twice.
+    if (/\$[\w{(]/.test(text)) throw new UnsupportedCall(`the key ${text} has a dollar sign`)
+
+    yield* assign(variable, String(index ?? text))
+    return ''
   }
+  return [`${array}[$${variable}]`, computedPart(compute, stop, source)]
+}
+
+/** An offset before the start of `target` gives an empty result. */
+function computeBound(variable: string, source: Word, target: string, stop: Stop): WordPart {
+  function* compute(): Computation<string> {
+    const value = yield* evaluate(yield* expand(...source.parts))
+    const isChecked = value < 0n && /^\w+(\[[^@*]+\])?$/.test(target)
+    const length = isChecked ? Array.from(yield* expand(orEmpty(target))).length : Infinity
+
+    yield* assign(variable, String(-value > length ? length : value))
+    return ''
+  }
+  return computedPart(compute, stop, source)
+}
+
+/** Bash expands the value before the subscript. */
+function computeTargets(node: NodeOf<'SimpleCommand'>, stop: Stop): Command {
+  for (const each of node.assignments) {
+    const { subscript } = each as Subscripted
+    if (subscript === undefined || each.value === null) continue
+
+    const [name, setup] = computeSubscript(each.name, sourceOf(subscript), stop)
+    Object.assign(each, { name, value: word(...each.value.parts, setup) })
+  }
+  return node
+}
+
+function newVariable(): string {
+  variableCount += 1
+  return `__number${variableCount}`
 }
 
 function testedValue(sources: readonly Word[], stop: Stop): WordPart {
@@ -121,20 +157,6 @@ function testedValue(sources: readonly Word[], stop: Stop): WordPart {
   )
 }
 
-function compareNumbers(condition: Condition, stop: Stop): Condition {
-  const compare = (inner: Condition): Condition => compareNumbers(inner, stop)
-  if (condition.type === 'CondNot') return { ...condition, operand: compare(condition.operand) }
-  if (condition.type === 'CondGroup') return compare(condition.expression)
-  if (condition.type === 'CondAnd' || condition.type === 'CondOr')
-    return { ...condition, left: compare(condition.left), right: compare(condition.right) }
-  if (condition.type !== 'CondBinary' || !(condition.operator in COMPARISONS)) return condition
-
-  // The sign makes an empty operand count as 0.
-  const { left, operator, right } = condition
-  const source = word('(', ...left.parts, `+0) ${COMPARISONS[operator]} (`, ...right.parts, '+0)')
-  return test([source], stop).expression
-}
-
 /** The update becomes a part of the condition, so that `continue` reaches it. */
 function loop(
   { init, condition, update, body, redirections }: NodeOf<'CStyleFor'>,
@@ -143,8 +165,7 @@ function loop(
   const valueOf = (part: typeof init): WordPart =>
     part === null ? literal('1') : expansion(sourceOf(part), stop)
 
-  loopCount += 1
-  const hasStarted = `__loop${loopCount}`
+  const hasStarted = newVariable()
   const check = word(
     parameter(hasStarted, {
       type: 'UseAlternative',
@@ -161,5 +182,5 @@ function loop(
     body,
     redirections: [],
   }
-  return { ...group(start, repeat), redirections }
+  return { ...group(withOwnStatus(start), repeat), redirections }
 }

@@ -62,6 +62,11 @@ export function* evaluate(text: string, depth = 0): Computation<bigint> {
   return yield* new Parser(text, depth).parse()()
 }
 
+/** The corrections run commands of their own, so `Hooks` keeps a copy of `PIPESTATUS`. */
+export function renameStatuses(text: string): string {
+  return text.replaceAll(/\bPIPESTATUS\b/g, '__$&')
+}
+
 /** Throws `ArithmeticError`. */
 export function checkSyntax(text: string): void {
   new Parser(text, 0).parse()
@@ -75,7 +80,7 @@ class Parser {
   constructor(text: string, depth: number) {
     this.#text = text
     this.#depth = depth
-    this.#tokens = text.replaceAll('"', '').match(TOKEN) ?? ['0']
+    this.#tokens = renameStatuses(text).replaceAll('"', '').match(TOKEN) ?? ['0']
   }
 
   parse(): Operand {
@@ -142,7 +147,8 @@ class Parser {
       const old = operator === '' ? 0n : yield* read(name, key, depth)
       const value = apply(old, operator, yield* operand())
 
-      if ((yield* attributesOf(name)).includes('r'))
+      const marker = yield* expand(orEmpty(markerOf(name, 'r')))
+      if (marker !== '' || (yield* attributesOf(name)).includes('r'))
         throw new ArithmeticError(`${name} is read-only`)
       yield* assign(name, String(value), key)
       return value
@@ -164,6 +170,17 @@ export function attributesOf(name: string): Computation<string> {
   return expand(parameter(`${name}[@]`, { type: 'Transform', operator: 'a' }))
 }
 
+/** The variable that is not empty while `name` has one of the attributes in `Attributes`. */
+export function markerOf(name: string, letter: string): string {
+  return `__attribute_${letter}_${name}`
+}
+
+/** Of an indexed array. */
+export function* keysOf(name: string): Computation<string[]> {
+  const keys = yield* expand(parameter('', { type: 'ArrayKeys', array: name, star: false }))
+  return keys.match(/\d+/g) ?? []
+}
+
 /** Separates a variable's name from the key of its element. */
 function* locate(variable: string, depth: number): Computation<readonly [string, string?]> {
   const [, name = variable, subscript] = /^(\w+)\[(.*)\]$/s.exec(variable) ?? []
@@ -173,8 +190,7 @@ function* locate(variable: string, depth: number): Computation<readonly [string,
   const index = yield* evaluate(subscript, depth + 1)
   if (index >= 0n) return [name, String(index)]
 
-  const keys = yield* expand(parameter('', { type: 'ArrayKeys', array: name, star: false }))
-  return [name, String(BigInt(/\d*$/.exec(keys)?.[0] ?? '') + 1n + index)]
+  return [name, String(BigInt((yield* keysOf(name)).at(-1) ?? 0) + 1n + index)]
 }
 
 function* read(name: string, key: string | undefined, depth: number): Computation<bigint> {

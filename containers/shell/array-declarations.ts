@@ -52,8 +52,10 @@ export async function separateArrays(
     .map((arg, index) => (arrays[index] ? word(`${arrays[index]}=()`) : arg))
     .filter((_, index) => !texts[index]?.startsWith('-'))
   const names = operands.map((operand) => word(textOf(operand).split(/[= ]/)[0] ?? ''))
-  // The interpreter would keep a local variable read-only after its function has returned.
+  const scope = options.includes('g') ? [word('-g')] : []
   if (keyword === 'readonly') after.push(simpleCommand('readonly', ...names))
+  else if (options.includes('r'))
+    after.push(simpleCommand('declare', word('-r'), ...scope, ...names))
 
   const flags = (options.match(/[^-r]/g) ?? []).map((letter) => word(`-${letter}`))
   const declaration = simpleCommand(

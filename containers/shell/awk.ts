@@ -2,8 +2,7 @@
 import { posix } from 'node:path'
 import { UnsupportedCall } from '../model/program.ts'
 import { joinOutputs, linesOf, type Call, type Output } from './command.ts'
-import { adaptRegex } from './grep-and-sed.ts'
-import { reject, runUtility } from './library-utilities.ts'
+import { readOperands, reject, runUtility } from './library-utilities.ts'
 
 const AWK_SEPARATOR = /(?<=^-F|^FS=|\bFS *= *")[.|*+?$([](?="|$)/
 const AWK_FORMAT = /(\bs?printf\s*\(?\s*)("(?:\\.|[^"\\])*")/g
@@ -33,6 +32,18 @@ function __round(x, digits, lower) {
   return (x * 2 ^ (digits + 1) % 2) ^ 2 == 1 && lower % 2 == 0 ? lower / 10 ^ digits : x
 }`
 const SYSTEM_MARK = '__system '
+/** A `\<` before a required letter, or a `\>` after a letter. Both are equal to `\b`. */
+const WORD_BOUNDARY = /(?<!\\)\\<(?=\w(?![*?{]))|(?<=(?<!\\)\w)\\>/g
+/** The interpreter accepts these features, but its results differ from the real program's. */
+const WRONG_RESULTS: readonly (readonly [pattern: RegExp, feature: string])[] = [
+  [/(?<!\\)\\[<>]/, '\\< and \\>'],
+  [/\bRS *= *(""|$| )/, 'an empty RS'],
+  [/\b(asorti?|strtonum|patsplit|and|x?or|[lr]shift|typeof|isarray)\(/, "gawk's functions"],
+  [
+    /(sub|match|split) *\(.*(?<!\w)(?<word>\w+)\|(\w+\|)*\k<word>\w+\b(?!\)\$)/,
+    'an alternative that begins with an earlier one',
+  ],
+]
 
 /** The interpreter has no `system()`. Where its result is unused, the commands can run afterwards. */
 export async function awk(call: Call): Promise<Output> {
@@ -52,10 +63,15 @@ export async function awk(call: Call): Promise<Output> {
         ? arg.replace(/^[.|*+?$([]$/, '[$&]')
         : arg.replace(AWK_SEPARATOR, '[$&]'),
     )
-    .map((arg) => arg.replaceAll(AWK_REGEX, (pattern) => adaptRegex(pattern, true)))
+    .map((arg) => arg.replaceAll(AWK_REGEX, sortAlternatives).replaceAll(WORD_BOUNDARY, '\\b'))
     .map(keepAwkBackslashes)
     .map(convertAwkNumbers)
     .map((arg) => arg.replaceAll(/(?<=[{;\n]\s*)system *\(/g, `print "${SYSTEM_MARK}" (`))
+  for (const [pattern, feature] of WRONG_RESULTS) {
+    if (pattern.test(args.join(' '))) reject('awk', feature)
+  }
+
+  const inputs = [...(await readOperands(call)).values()]
   const { exitCode, stdout = '', stderr } = await runUtility('awk', { ...call, args })
 
   const [, unsupported] = String(stdout).split(STOP_MARK)
@@ -64,7 +80,8 @@ export async function awk(call: Call): Promise<Output> {
   // The real programs disagree about large integers. All round a fraction to six digits.
   const [number] =
     /(?<![\w.])(\d(\.\d+)?e(\+(1[5-9]|[2-9]\d)|-\d)|\d+\.\d{12,})\b/.exec(String(stdout)) ?? []
-  if (number !== undefined && !call.stdin.includes(number)) reject('awk', `printing ${number}`)
+  if (number !== undefined && !inputs.some((text) => text.includes(number)))
+    reject('awk', `printing ${number}`)
 
   const outputs: Partial<Output>[] = [{ stderr }]
   for (const line of linesOf(stdout)) {
@@ -74,6 +91,16 @@ export async function awk(call: Call): Promise<Output> {
     )
   }
   return joinOutputs(outputs, exitCode)
+}
+
+/** POSIX takes the longest of the alternatives that match, and the interpreter the first. */
+function sortAlternatives(pattern: string): string {
+  return pattern.replaceAll(/(?<=^|\()\w+(\|\w+)+(?=\)|$)/g, (list) =>
+    list
+      .split('|')
+      .toSorted((a, b) => b.length - a.length)
+      .join('|'),
+  )
 }
 
 /**

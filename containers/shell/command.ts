@@ -38,11 +38,16 @@ export interface ShellProcess extends Pick<Call, 'args' | 'env' | 'cwd' | 'stdin
   readonly flags: readonly string[]
 }
 
+export interface SourcedFile {
+  readonly file: string
+  readonly args: readonly string[]
+}
+
 /** The part of `Shell` that its commands use. */
 export interface CallingShell {
   readonly options: ShellOptions
   readonly files: ScriptFiles
-  readonly at: Location
+  at: Location
   readonly signal: AbortSignal
   readonly coverage: Coverage
   readonly skippedProgram: string | null
@@ -51,7 +56,7 @@ export interface CallingShell {
   idle(options?: { readonly isCertain: boolean }): Output
   spawn(words: readonly string[], call: Call): Promise<Output>
   interpret(process: ShellProcess): Promise<Output>
-  load(text: string, file: string | null, args?: readonly string[]): Promise<Output>
+  load(text: string | null, status: number, source?: SourcedFile): Promise<Output>
   isImageProgram(path: string): boolean
   readScript(path: string): string
 }

@@ -5,6 +5,8 @@ import { runOperands } from './process-commands.ts'
 import { ResultUse } from './result-use.ts'
 import { JOB_VARIABLE } from './rewriter.ts'
 
+/** `$$` */
+const OWN_PID = '1'
 const FIRST_PID = 100
 const TIMED_OUT = 124
 const TERMINATED = 143
@@ -22,6 +24,7 @@ export class Jobs {
     wait: (call) => this.#wait(call),
     timeout: (call) => this.#timeout(call),
     kill: (call) => this.#kill(call),
+    jobs: (call) => this.#list(call),
   }
 
   get isInJob(): boolean {
@@ -78,9 +81,19 @@ export class Jobs {
     return exitCodes.includes(null) ? shell.idle() : { exitCode: exitCodes.at(-1) ?? 0 }
   }
 
+  /** Traps use `kill $(jobs -p)`. */
+  #list({ args }: Call): Output {
+    const running = [...this.#exitCodes.keys()].filter((pid) => this.#exitCodes.get(pid) === null)
+    if (running.length > 0 && !args.join().includes('p'))
+      throw new UnsupportedCall('jobs is supported only with -p')
+    return { exitCode: 0, stdout: running.map((pid) => `${pid}\n`).join('') }
+  }
+
   #kill({ args }: Call): Output {
     const running = args.filter((arg) => this.#exitCodes.get(arg) === null)
     if (args[0] === '-0') return running.length > 0 ? SUCCESS : FAILURE
+
+    if (args.at(-1) === OWN_PID) throw new UnsupportedCall('a script cannot send itself a signal')
 
     for (const pid of running) this.#exitCodes.set(pid, TERMINATED)
     return SUCCESS

@@ -1,6 +1,7 @@
 // Runs the interpreter's own utilities, and stops where they would differ from the real ones.
 import { isUtf8 } from 'node:buffer'
 import { posix } from 'node:path'
+import { Bash } from 'just-bash/browser'
 import { UnsupportedCall } from '../model/program.ts'
 import type { Call, Output, ShellCommand } from './command.ts'
 
@@ -9,78 +10,70 @@ export const UTILITY_MARK = '__utility'
 
 /** The real utility would fail too. Any other error may be a feature that the interpreter lacks. */
 const GENUINE_ERROR = /No such file|File exists|Is a directory/i
-/** A command, the characters in its standard input, and one that it should treat in the same way. */
+/** A command, the characters in its input, and a text that it should treat in the same way. */
 const MISHANDLED_CHARACTERS: readonly (readonly [RegExp, RegExp, string])[] = [
-  [/^awk (?!.*(\\[rs]|:space:|>> *"))/s, /\r/g, '\uE000'],
-  [/^awk (?!.*>> *").*toupper/s, /ß/g, '\uE000'],
-  [
-    /^(grep( -\S+)* -[a-zA-Z]*w|(awk|e?grep|sed) .*(\\[wWb]|:(alpha|alnum):))/s,
-    /(?![\0-\x7f])\p{L}/gu,
-    'Q',
-  ],
-  [/^sed .*s(\W)[^/]*[*?]\1[^/]+\1g/, /[^\0-\x7f]/g, '\uE000\uE000'],
+  [/^awk (?!.*(\\[rs]|:space:))/s, /\r/g, '\uE000'],
+  [/^awk .*toupper/s, /ß/g, '\uE000'],
+  [/^awk .*(\\[wWb]|:(alpha|alnum):)/s, /(?![\0-\x7f])\p{L}/gu, 'Q'],
   [/^fold /, /[^\0-\x7f]|\r/g, '\uE000\uE000'],
 ]
-/** As in `or|order`. POSIX takes the longest alternative, and the interpreter the first. */
-const PREFIX_FIRST = String.raw`(?<!\w)(?<word>\w+)\\?\|(\w+\\?\|)*\k<word>\w+\b(?!\\?\)\$)`
-const PREFIX_FEATURE = 'an alternative that begins with an earlier one'
-/** The interpreter accepts these features, but its results differ from the real utility's. */
-const WRONG_RESULTS: readonly (readonly [program: string, pattern: RegExp, feature: string])[] = [
-  ['awk', /(?<!\\)\\[<>]/, '\\< and \\>'],
-  ['awk', /\bRS *= *(""|$| )/, 'an empty RS'],
-  ['awk', /\b(asorti?|strtonum|patsplit|and|x?or|[lr]shift|typeof|isarray)\(/, "gawk's functions"],
-  ['awk', new RegExp(`(sub|match|split) *\\(.*${PREFIX_FIRST}`), PREFIX_FEATURE],
-  ['grep', new RegExp(`(?<!\\S)-[a-zA-Z]*o.*${PREFIX_FIRST}`), PREFIX_FEATURE],
-  ['grep', /^(?=(.* )?-[a-zA-Z]*o)(.* )?-[ABC] ?\d/, '-o with context lines'],
-  ['grep', /^(?=(.* )?-[a-zA-Z]*c)(.* )?-[a-zA-Z]*[mo](?![a-z]{3})/, '-c with -m or -o'],
-  ['grep', /^(?!(.* )?-[a-zA-Z]*[FP]).*(?<!\\)\\[<>d]/, '\\<, \\> and \\d'],
-  [
-    'grep',
-    /^(-\S+ )*-[a-zA-Z]*w[a-zA-Z]*( -\S+)* (?![-\w]|\[[-\w]+\]\+?( |$))|^(-\S+ )*-[a-zA-Z]*w.*([^-\w+\]]|\\w)$/,
-    '-w with this pattern',
-  ],
-  ['od', /(?<!\S)-tx1|^(?!.*-A ?n)/, '-tx1 or offsets'],
-  ['sed', new RegExp(`(?<![a-z])s\\W.*${PREFIX_FIRST}`), PREFIX_FEATURE],
-  ['sed', /(?<!\\)\\[ULul](?=[&\\])/, '\\U and \\L'],
-  ['sed', /,(\d+|\$|\/[^/]*\/) *c[ \\]/, 'c with a range'],
-  ['sed', /(?<![a-z])s(\W).*\1.*\1([2-9]g|g[2-9])/, 'g with a number'],
-  [
-    'sed',
-    /(?<![a-z])s(\W).*[*?]\1.*\1[2-9]/,
-    'a number after a pattern that may match an empty text',
-  ],
-  ['sed', /(?<!\\)\\[<>]|(?<![a-z])s(\W)(\*|.*\1[^/]*\\x[\da-f]{2})/, 'this escape or pattern'],
-]
+/** The interpreter decodes an output again if all of its characters could be bytes. This one cannot. */
+export const TEXT_MARK = '\uE001'
+const FINAL_MARK = new RegExp(`${TEXT_MARK}$`)
 
 /** Stops the script if the result may differ from the real utility's. */
 export async function runUtility(name: string, call: Call): Promise<Output> {
-  const output = await execute(name, call)
   const command = `${name} ${call.args.join(' ')}`
 
   // A character does no harm if the result is the same with one that the interpreter handles.
   for (const [pattern, characters, substitute] of MISHANDLED_CHARACTERS) {
-    const replace = (text: unknown): string => String(text).replaceAll(characters, substitute)
-    const [character] = (pattern.test(command) && String(call.stdin).match(characters)) || []
+    const inputs = pattern.test(command) ? await readOperands(call) : new Map<string, string>()
+    const [character] = [...inputs.values()].join('').match(characters) ?? []
     if (character === undefined) continue
 
-    const other = await execute(name, { ...call, stdin: Buffer.from(replace(call.stdin)) })
-    if (other.exitCode !== output.exitCode || replace(other.stdout) !== replace(output.stdout))
+    const replace = (text: string): string => text.replaceAll(characters, substitute)
+    const replaced = new Map([...inputs].map(([path, text]) => [path, replace(text)]))
+    if (replace(await tryOut(name, call, inputs)) !== replace(await tryOut(name, call, replaced)))
       reject(name, `the character ${JSON.stringify(character)} in this input`)
   }
-  return output
+  return execute(name, call)
+}
+
+/** The standard input, and the files that the arguments name, by absolute path. */
+export async function readOperands(call: Call): Promise<Map<string, string>> {
+  const { files } = call.shell
+  const inputs = new Map([['/dev/stdin', String(call.stdin)]])
+  for (const path of call.args.map((arg) => posix.resolve(call.cwd, arg))) {
+    if (!inputs.has(path) && files.has(path) && (await files.stat(path)).isFile)
+      inputs.set(path, String(files.read(path)))
+  }
+  return inputs
+}
+
+/** Runs a utility on a file system of its own. Returns its exit code, output and files. */
+async function tryOut(
+  name: string,
+  { args, env, cwd }: Call,
+  inputs: ReadonlyMap<string, string>,
+): Promise<string> {
+  const bash = new Bash({ files: Object.fromEntries(inputs), env, cwd, defenseInDepth: false })
+  const existing = new Set(bash.fs.getAllPaths())
+  const options = { args: [...args], stdin: inputs.get('/dev/stdin') ?? '' }
+  const { exitCode, stdout } = await bash.exec(`/usr/bin/${name}`, options)
+
+  const written = bash.fs.getAllPaths().filter((path) => !existing.has(path))
+  const contents = await Promise.all(written.map((path) => bash.readFile(path).catch(() => '')))
+  return [exitCode, stdout, ...contents].join('\0')
 }
 
 async function execute(name: string, { args, env, cwd, stdin, context }: Call): Promise<Output> {
-  for (const [program, pattern, feature] of WRONG_RESULTS) {
-    if (program === name && pattern.test(args.join(' '))) reject(name, feature)
-  }
-
   // The interpreter's versions bypass the checks in `ScriptFiles`.
   for (const path of /^(cp|mv|ln|ls|find|stat)$/.test(name) ? args : []) {
     if (!path.startsWith('-')) await context.fs.exists(posix.resolve(cwd, path))
   }
 
-  const result = await context.exec?.(`${UTILITY_MARK}= ${name}`, {
+  const script = `${UTILITY_MARK}= ${name}; status=$?; echo -n ${TEXT_MARK}; exit $status`
+  const result = await context.exec?.(script, {
     args: [...args],
     env: { ...env, PATH: '/usr/bin' },
     replaceEnv: true,
@@ -89,7 +82,8 @@ async function execute(name: string, { args, env, cwd, stdin, context }: Call): 
     stdinKind: 'bytes',
   })
 
-  const { exitCode = 1, stdout = '', stderr = '' } = result ?? {}
+  const { exitCode = 1, stderr = '' } = result ?? {}
+  const stdout = result?.stdout.replace(FINAL_MARK, '') ?? ''
   if (exitCode !== 0 && stderr !== '' && !GENUINE_ERROR.test(stderr)) {
     throw new UnsupportedCall(`Kafkette's ${name} failed: ${stderr.split('\n')[0]}`)
   }

@@ -5,7 +5,6 @@ import { aliases, FAILURE, SUCCESS, type Call, type Output, type ShellCommands }
 import { xargs } from './xargs.ts'
 
 const UNIT_MS: Readonly<Record<string, number>> = { m: 60_000, h: 3_600_000, d: 86_400_000 }
-const TRAP_WITH_EFFECT = /kafka-|\b(rpk|curl|wget|kcat|kafkacat|sh)\b/
 
 export const PROCESS_COMMANDS: ShellCommands = {
   ...aliases('sh bash ash dash', startShell),
@@ -14,22 +13,14 @@ export const PROCESS_COMMANDS: ShellCommands = {
   env,
   sleep,
   xargs,
-  trap: ({ args: [action = '', ...signals], shell }) => {
-    const runsAtExit = signals.some((signal) => /^(EXIT|ERR|0)$/i.test(signal))
-    if (runsAtExit && TRAP_WITH_EFFECT.test(shell.coverage.withDefinitions(action))) {
-      shell.coverage.traps.push(action)
-      shell.options.warn('Kafkette does not run traps')
-    }
-    return SUCCESS
-  },
-  __eval: ({ args, shell }) => shell.load(args.join(' '), null),
-  __source: async ({ args: [name = '', ...args], cwd, shell }) => {
+  __eval: ({ args, context, shell }) => shell.load(args.join(' '), Number(context.env.get('?'))),
+  __source: async ({ args: [name = '', ...args], context, cwd, shell }) => {
     const file = posix.resolve(cwd, name)
     const isAbsent = shell.files.isKnownAbsent(file) && !(await shell.files.exists(file))
     if (isAbsent)
-      return { ...(await shell.load('false', null)), stderr: `bash: ${name}: no such file\n` }
+      return { ...(await shell.load('false', 0)), stderr: `bash: ${name}: no such file\n` }
 
-    return shell.load(shell.readScript(file), file, args)
+    return shell.load(shell.readScript(file), Number(context.env.get('?')), { file, args })
   },
   __idle: ({ shell }) => shell.idle(),
   __repeat: ({ shell }) => {

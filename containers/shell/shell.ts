@@ -26,11 +26,12 @@ import {
   type ShellCommand,
   type ShellOptions,
   type ShellProcess,
+  type SourcedFile,
 } from './command.ts'
 import { exitAtUnsetVariables } from './corrections.ts'
 import type { Coverage } from './coverage.ts'
 import { Jobs } from './jobs.ts'
-import { UTILITY_MARK } from './library-utilities.ts'
+import { TEXT_MARK, UTILITY_MARK } from './library-utilities.ts'
 import { parseScript } from './parser.ts'
 import { PROCESS_COMMANDS } from './process-commands.ts'
 import type { Location } from './location.ts'
@@ -44,7 +45,15 @@ import {
 } from './rewriter.ts'
 import { ResultUse } from './result-use.ts'
 import { ScriptFiles } from './script-files.ts'
-import type { Script, Statement } from './syntax-tree.ts'
+import {
+  simpleCommand,
+  statement,
+  tested,
+  word,
+  type Script,
+  type Statement,
+} from './syntax-tree.ts'
+import { ERRTRACE_VARIABLE, Traps } from './traps.ts'
 import { UTILITIES } from './utilities.ts'
 
 const MAX_STEPS = 100_000
@@ -54,6 +63,7 @@ const MAX_DEPTH = 32
 const EXECUTION_LIMITS = {
   maxOutputSize: MAX_OUTPUT_BYTES,
   maxStringLength: MAX_OUTPUT_BYTES,
+  maxAwkIterations: 1_000_000,
   // `MAX_STEPS` applies instead, to all processes together.
   maxCommandCount: 10 * MAX_STEPS,
 }
@@ -62,6 +72,10 @@ const LIMIT_EXIT_CODE = 126
 /** The name of a limit that an idle script exceeds on purpose. */
 const IDLE_LIMIT = '__idle'
 const INTERPRETER_ERROR = /(?<=^bash: )(?!__idle).*|^\w+: unbound variable/gm
+/** These commands also run in a job that is suspended. */
+const BOOKKEEPING = /^__(job|test|trap)/
+const INTERNAL_VARIABLE = /^__($|location$|use|trap_|attribute_|function_|number\d|PIPESTATUS)/
+const UNRUN_TRAP = 'Kafkette could not run this trap at the end of its subshell'
 const PATH = '/usr/local/bin:/usr/bin:/bin'
 const SHEBANG = /^#! *(?:\S*\/env +(?:-S +)?)?(.*)/
 /** Projects mount copies of Kafka's launchers and of wait-for-it, which are built in. */
@@ -106,6 +120,7 @@ export class Shell implements CallingShell {
     (at) => (this.at = at),
     (reason) => this.stop(reason),
   )
+  readonly #traps = new Traps()
   #depth = 0
   #ended = new AbortController()
   #stopped = new AbortController()
@@ -123,6 +138,7 @@ export class Shell implements CallingShell {
         ...UTILITIES,
         ...PROCESS_COMMANDS,
         ...this.jobs.commands,
+        ...this.#traps.commands,
         ...options.commands,
       }),
     )
@@ -169,6 +185,12 @@ export class Shell implements CallingShell {
       cwd: posix.resolve(files.workingDirectory, cwd),
       stdin,
     })
+
+    for (const { action, at } of this.#traps.pending) {
+      this.coverage.traps.push(action)
+      this.#outcome ??= { kind: 'stopped', at, reason: UNRUN_TRAP, concernsSecurity: false }
+    }
+    this.#traps.pending.clear()
     return (
       this.#outcome ?? { kind: 'exited', at: this.at, exitCode, stdout: String(stdout), stderr }
     )
@@ -195,7 +217,7 @@ export class Shell implements CallingShell {
     this.#step()
     this.#rewriter.loaded = []
     if (this.signal.aborted) return FAILURE
-    if (name === undefined || (this.jobs.isSuspended && !name.startsWith('__job'))) return SUCCESS
+    if (name === undefined || (this.jobs.isSuspended && !BOOKKEEPING.test(name))) return SUCCESS
 
     const command = this.#findCommand(name)
     const path = this.#findFile(name, call)
@@ -238,11 +260,17 @@ export class Shell implements CallingShell {
       .replaceAll('\r\n', '\n')
   }
 
-  /** Loads the text of `eval`, or with `file`, that of `source`. The calling process runs it next. */
-  async load(text: string, file: string | null, args: readonly string[] = []): Promise<Output> {
-    const script = await this.#compile(text, file)
-    this.#rewriter.loaded =
-      file === null ? script.statements : this.#rewriter.asSourced(script, args)
+  /** Loads the text of `eval`, `source` or a trap. The calling process runs it next, with `status` as `$?`. */
+  async load(text: string | null, status: number, source?: SourcedFile): Promise<Output> {
+    const restore = tested(simpleCommand('__return', word(String(status))))
+    if (text === null) {
+      this.#rewriter.loaded = [restore]
+      return SUCCESS
+    }
+
+    const script = await this.#compile(text, source?.file ?? null)
+    const own = source ? this.#rewriter.asSourced(script, source.args) : script.statements
+    this.#rewriter.loaded = script.statements.length > 0 ? [restore, ...own] : []
     return SUCCESS
   }
 
@@ -253,17 +281,17 @@ export class Shell implements CallingShell {
     }
 
     const setup = `set ${[...process.flags, '--', ...process.args].map(quote).join(' ')}`
-    const scripts = [
-      await this.#parse(setup, null),
-      await this.#compile(process.text, process.file, process.flags),
-    ]
+    const { statements } = await this.#parse(setup, null)
+    const script = await this.#compile(process.text, process.file, process.flags)
+
+    const hasErrtrace = process.flags.some((flag) => /^(-E|errtrace)$/.test(flag))
+    const env = { ...process.env, ...(hasErrtrace && { [ERRTRACE_VARIABLE]: 'true' }) }
 
     this.#depth += 1
     try {
-      return await this.#execute(
-        scripts.flatMap(({ statements }) => statements),
-        process,
-      )
+      const mark = statement(simpleCommand('/usr/bin/echo', word('-n'), word(TEXT_MARK)))
+      const main = [mark, ...statements, ...this.#rewriter.withExitTrap(script)]
+      return await this.#execute(main, { ...process, env })
     } finally {
       this.#depth -= 1
     }
@@ -313,7 +341,7 @@ export class Shell implements CallingShell {
     for (const error of stderr.match(INTERPRETER_ERROR) ?? []) {
       if (this.#outcome?.kind !== 'stopped') this.errors.add(error)
     }
-    return { exitCode, stdout, stderr }
+    return { exitCode, stdout: stdout.replace(TEXT_MARK, ''), stderr }
   }
 
   /** Only `RUN` is ever called. The others are registered so that `command -v` finds them. */
@@ -348,9 +376,7 @@ export class Shell implements CallingShell {
     const write = isStreamed ? this.#process.write : undefined
 
     const env = Object.fromEntries(
-      Object.entries(context.exportedEnv ?? {}).filter(
-        ([name]) => name !== LOCATION_VARIABLE && !name.startsWith(USE_VARIABLE),
-      ),
+      Object.entries(context.exportedEnv ?? {}).filter(([name]) => !INTERNAL_VARIABLE.test(name)),
     )
     const stdin = Buffer.from(context.stdin as unknown as string, 'latin1')
     // Lets this process handle signals and serve its sockets.

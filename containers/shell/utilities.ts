@@ -4,12 +4,10 @@ import { posix } from 'node:path'
 import { parseArgs } from 'node:util'
 import { messageOf } from '../../src/base/errors.ts'
 import { UnsupportedCall } from '../model/program.ts'
-import { COMPARISONS } from './arithmetic-uses.ts'
 import { compute } from './arithmetic.ts'
 import { awk } from './awk.ts'
 import {
   aliases,
-  FAILURE,
   linesOf,
   readInputs,
   SUCCESS,
@@ -18,17 +16,17 @@ import {
   type ShellCommand,
   type ShellCommands,
 } from './command.ts'
-import { grep, sed } from './grep-and-sed.ts'
+import { testCommand } from './conditions.ts'
+import { grep } from './grep.ts'
 import { jq } from './jq.ts'
 import { edited, reject, runUtility } from './library-utilities.ts'
 import { formatAll } from './printf.ts'
 import { ResultUse } from './result-use.ts'
+import { sed } from './sed.ts'
 import { sort } from './sort.ts'
 
-const NAMES = `column comm cp diff egrep false fgrep find fold join ln ls md5sum mkdir mktemp
-  mv od printenv pwd readlink rev rm rmdir sha1sum sha256sum stat tee test touch true which`.split(
-  /\s+/,
-)
+const NAMES = `column comm cp diff false find fold join ln ls md5sum mkdir mktemp
+  mv printenv pwd readlink rev rm rmdir sha1sum sha256sum stat tee touch true which`.split(/\s+/)
 /** A script runs as root, so that it takes the branch that installs its tools. */
 const SYSTEM_FACTS: Readonly<Record<string, string>> = {
   id: 'uid=0(root) gid=0(root) groups=0(root)',
@@ -46,15 +44,14 @@ const COMMANDS: ShellCommands = {
   ...Object.fromEntries(NAMES.map((name) => [name, (call: Call) => runUtility(name, call)])),
   // There are no permissions, resource limits or terminal.
   ...aliases('chmod chown chgrp umask ulimit sync disown clear tput', () => SUCCESS),
-  dos2unix: (call) => runUtility('sed', { ...call, args: ['-i', 's/\r$//', ...call.args] }),
+  dos2unix: (call) => sed({ ...call, args: ['-i', 's/\r$//', ...call.args] }),
   realpath: (call) => runUtility('readlink', { ...call, args: ['-f', ...call.args] }),
   hostname: ({ shell }) => ({ exitCode: 0, stdout: `${shell.options.service.hostname}\n` }),
   ...Object.fromEntries(
     ['id', 'uname', 'whoami'].map((name) => [name, (call: Call) => describeSystem(name, call)]),
   ),
   uuidgen: () => ({ exitCode: 0, stdout: `${randomUUID()}\n` }),
-  __compare_large: ({ args: [a = '', operator = '', b = ''] }) =>
-    compute(BigInt(a), COMPARISONS[operator] ?? operator, BigInt(b)) === 1n ? SUCCESS : FAILURE,
+  ...aliases('test __test', testCommand),
   // These differ from GNU's in their padding, or at the ends of their input.
   uniq: edited('uniq', (text, { args }) =>
     args.some((arg) => /^-[a-z]*c|^--count/.test(arg))
@@ -92,6 +89,9 @@ const COMMANDS: ShellCommands = {
   sort,
   tr,
   grep,
+  egrep: (call) => grep({ ...call, args: ['-E', ...call.args] }),
+  fgrep: (call) => grep({ ...call, args: ['-F', ...call.args] }),
+  od,
   jq: (call) => jq(call),
   awk,
   cut,
@@ -228,6 +228,24 @@ function base64(call: Call): Output | Promise<Output> {
   const [text = ''] = option === '-d' || option === '--decode' ? readInputs(call, paths) : ['?']
   if (!/^[a-z\d+/\n]*=*\n*$/i.test(text)) return runUtility('base64', call)
   return { exitCode: 0, stdout: Buffer.from(text, 'base64') }
+}
+
+/** The interpreter's prints other offsets, and takes `-tx1` for another format. */
+function od(call: Call): Output | Promise<Output> {
+  const options = call.args.join(' ')
+  const [, path] = /^-A ?n -t ?x1(?: ([^-]\S*))?$/.exec(options) ?? [null, null]
+  if (path === null) {
+    const isWrong = /(?<!\S)-tx1|^(?!.*-A ?n)/.test(options)
+    return isWrong ? reject('od', options || 'offsets') : runUtility('od', call)
+  }
+
+  const input = Buffer.from(readInputs(call, [path ?? '-']).join(''), 'latin1')
+  const rows = input.toString('hex').match(/.{1,32}/g) ?? []
+  const lines = rows.map((row, index) => {
+    if (row !== rows[index - 1]) return `${row.replaceAll(/../g, ' $&')}\n`
+    return row === rows[index - 2] ? '' : '*\n'
+  })
+  return bytes(lines.join(''))
 }
 
 function tail(call: Call): Output | Promise<Output> {

@@ -86,6 +86,8 @@ function arithmetic(c: Choices): string {
     [ "§x" ${comparison} ]; echo §?
     [[ §x ${comparison} ]]; echo §?
     for ((i = x / 2; i < x / 2 + 3; i++)); do echo §i; done
+    [ ! "§x" ${comparison} ${c.word('-a -o')} "§y" -gt 0 ]; echo §?
+    v=abcdef; echo §{n[(x % 3 + 3) % 3]} §{v:x & 3:y & 3}
     expr ${integer(c)} ${c.word(raw`+ - \* / % \> =`)} ${c.integer(1, 2000)}
     z=§(( §(echo a | grep -c ${c.word('a b')}) + 1 )); echo §? §z`)
   return `${setup}; ${use}; echo §x §y §{n[@]}`
@@ -123,7 +125,7 @@ function expansion(c: Choices): string {
   return c.line(`
     §{v}
     §{#v}
-    §{${c.word('v u')}${c.word(':- - :+ + :=')}${c.of(['d', '"a b"', '§p', '§{w:-x}', '', "'q'"])}}
+    §{${c.word('v u')}${c.word(':- - :+ + :=')}${c.of(['d', '"a b"', '§p', '§{w:-x}', '', "'q'", "''"])}}
     §{v${c.word('# ## % %%')}${pattern(c)}}
     §{v${c.word('# ## % %%')}${pattern(c)}}
     §{v${c.word('/ // /# /%')}${pattern(c).replace('/', '')}/${replacement}}
@@ -231,6 +233,7 @@ function control(c: Choices): string {
     [[ §v ${c.word('== !=')} ${pattern(c)}* ]]
     [[ §v ${c.word('< >')} ${c.word('a P orders')} ]]
     [[ §v =~ ${c.word(raw`^[a-z]+§ ([a-z]+)[.:]([a-z0-9]+) [0-9]{2,} ^(a|or|ord) \. "a*"`)} ]] && echo "§{BASH_REMATCH[@]}"
+    { p='^(o|or|[a-z]+)'; [[ §v =~ §p ]]; } && echo "§{BASH_REMATCH[1]}"
     [ -n "§v" -a "§v" != orders ]
     ! echo "§v" | grep -q o`)
   return `v=${text(c)}; ${c.line(raw`
@@ -255,6 +258,28 @@ function control(c: Choices): string {
     V="§v" bash -c 'echo "§V|§1"' sh "§v"
     echo "§v" > f.txt; echo more ${c.word('> >>')} f.txt; cat f.txt; echo "§(< f.txt)"
     { echo out; echo err >&2; } ${c.of(['2>&1', '2>/dev/null', '2>&1 >/dev/null'])} | cat`)}`
+}
+
+function traps(c: Choices): string {
+  const command = (): string =>
+    c.line(raw`
+      ${c.word('true false')}
+      (exit ${c.integer(0, 3)})
+      ${c.word('f false')} ${c.word('&& || |')} ${c.word('true false f')}
+      ${c.of(['f', '! f', 'w=§(f)', '(f)', 'if f; then false; fi'])}
+      ${c.of(['((0))', '[[ a == b ]]', '[ 1 -gt 2 ]', 'read -r w < /dev/null'])}
+      for i in 1 2; do f; done
+      echo "§? §{PIPESTATUS[*]}"
+      ${c.of(['exit 5', ': §{none:?}', 'trap - EXIT', "(trap 'echo inner' EXIT; false)"])}`)
+  const options = c.of([':', ':', 'set -e', 'set -E', 'set -Eeo pipefail'])
+  const body = c.of(['false; echo in', 'return 2', 'echo in', 'exit 6'])
+  const handlers = c.repeat(1, 2, () =>
+    c.line(raw`
+      trap 'echo "error §?"' ERR
+      trap 'echo "exit §?"${c.of(['', '; exit 9', '; false'])}' EXIT`),
+  )
+  const script = [options, `f() { ${body}; }`, ...handlers, ...c.repeat(1, 3, command)]
+  return `(${script.join('; ')}); echo §?`
 }
 
 function hereDocument(c: Choices): string {
@@ -282,5 +307,6 @@ export const LANGUAGE: Readonly<Record<string, (c: Choices) => string>> = {
   quoting,
   printf,
   control,
+  traps,
   hereDocument,
 }

@@ -49,7 +49,9 @@ function sed(c: Choices): string {
       () => address() + substitute(),
       () => address() + c.word('d p d ='),
       () =>
-        c.word(raw`2q y/abc/xyz/ s|/|_|g s#o#0# N;s/\n/,/ :a;N;§!ba;s/\n/,/g 1!G;h;§!d n;d 2{p;p}`),
+        c.word(
+          raw`2q y/abc/xyz/ s|/|_|g s#o#0# N;s/\n/,/ :a;N;§!ba;s/\n/,/g 1!G;h;§!d n;d 2{p;p} H;§!d;x §!N;P;D`,
+        ),
     ])()
   const script = c.of([
     () => quote(command()),
