@@ -61,7 +61,7 @@ export class Attributes {
       const hasText =
         optionsOf(node, '-').includes('u') ||
         node.redirections.some((each) => each.operator === '<&')
-      return group(node, convert(targets, !hasText, stop))
+      return { ...group(), body: [list(';', node, convert(targets, !hasText, stop))] }
     }
 
     // The interpreter's `local` ignores these options too.

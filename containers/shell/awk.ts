@@ -17,6 +17,7 @@ const AWK_SPLIT = new RegExp(String.raw`\bsplit\((\$?\w+)(?:${AWK_ARGUMENT})+\)`
 const AWK_TEXT_COMPARISON = /(?<=(?:^|[(&|])\s*)(\$\w+) *([<>]=?|[=!]=) *"(?=[-\d.]+")/g
 /** The functions print it before a feature that is not supported. */
 const STOP_MARK = '__stop '
+const EMPTY_MATCH = 'gsub with a pattern that matches an empty text'
 const AWK_FUNCTIONS = `
 function __int(x, isUnsigned) {
   x += 0
@@ -24,6 +25,7 @@ function __int(x, isUnsigned) {
   if (x > 2 ^ 53 || -x > 2 ^ 53) print "${STOP_MARK}an integer over 2 ^ 53"
   return x - x % 1
 }
+function __empty(isWrong) { if (isWrong) print "${STOP_MARK}${EMPTY_MATCH}"; return "" }
 function __count(fields, text) { return text == "" ? 0 : fields }
 function __round(x, digits, lower) {
   x += 0
@@ -65,6 +67,7 @@ export async function awk(call: Call): Promise<Output> {
     )
     .map((arg) => arg.replaceAll(AWK_REGEX, sortAlternatives).replaceAll(WORD_BOUNDARY, '\\b'))
     .map(keepAwkBackslashes)
+    .map(guardEmptyMatches)
     .map(convertAwkNumbers)
     .map((arg) => arg.replaceAll(/(?<=[{;\n]\s*)system *\(/g, `print "${SYSTEM_MARK}" (`))
   for (const [pattern, feature] of WRONG_RESULTS) {
@@ -91,6 +94,18 @@ export async function awk(call: Call): Promise<Output> {
     )
   }
   return joinOutputs(outputs, exitCode)
+}
+
+/** The interpreter also replaces the empty match that follows a longer one. */
+function guardEmptyMatches(program: string): string {
+  return program.replaceAll(AWK_REPLACEMENT, (text, start: string, _, replacement, at: number) => {
+    const [, quote, atom] = /^gsub\s*\(\s*(.)(\\?.|\[[^\]]*\]+|\(.*\))[*?].\s*,/.exec(start) ?? []
+    if (atom === undefined || replacement === '""') return text
+
+    const ending = /^\s*(?:,\s*([$\w]+)\s*)?\)/.exec(program.slice(at + text.length))
+    if (ending === null) reject('awk', EMPTY_MATCH)
+    return `${text} __empty(${ending[1] ?? '$0'} ~ ${quote}${atom}${quote})`
+  })
 }
 
 /** POSIX takes the longest of the alternatives that match, and the interpreter the first. */
@@ -133,17 +148,11 @@ function convertAwkNumbers(program: string): string {
         list.replaceAll(new RegExp(AWK_ARGUMENT, 'g'), (arg) => convert(arg, conversions.shift()))
       )
     })
-  return /__(int|round|count)\(/.test(converted) ? converted + AWK_FUNCTIONS : converted
+  return /__(int|round|count|empty)\(/.test(converted) ? converted + AWK_FUNCTIONS : converted
 }
 
 /** The interpreter unescapes formats and replacements twice. This gives the results of BusyBox. */
 function keepAwkBackslashes(program: string): string {
-  for (const [, start = '', , text] of program.matchAll(AWK_REPLACEMENT)) {
-    // The interpreter also replaces the empty match that follows a longer one.
-    if (text !== '""' && /^gsub\s*\(\s*.(\\?.|\[[^\]]*\]+|\(.*\))[*?].\s*,/.test(start))
-      reject('awk', 'gsub with a pattern that matches an empty text')
-  }
-
   const rest = program.replaceAll(AWK_FORMAT, '').replaceAll(AWK_REPLACEMENT, '')
   if (/printf|sub\s*\(/.test(rest) && rest.includes('\\\\'))
     throw new UnsupportedCall(

@@ -13,6 +13,8 @@ import {
   parameter,
   quoted,
   simpleCommand,
+  statement,
+  subshell,
   substitution,
   word,
   type NodeOf,
@@ -71,6 +73,9 @@ function isMishandled({ parts }: Word): boolean {
 
   const isSplit = ({ type }: WordPart): boolean => /^(Parameter|Command)/.test(type)
   const isQuoted = ({ type }: WordPart): boolean => /Quoted|Escaped/.test(type)
+  const isWildcard = (part: WordPart): boolean => part.type === 'Glob' && part.pattern.length === 1
+  if (parts.some(isWildcard) && parts.some(isQuoted)) return true
+
   return parts.some(
     (part) =>
       isSplit(part) &&
@@ -143,11 +148,17 @@ function* elementsOf(list: NodeOf<'ParameterExpansion'>): Computation<string[]> 
   return elements
 }
 
-/** The fields that the interpreter makes of a word. */
+/** The fields that the interpreter makes of a word. It would damage a pattern that matches no file. */
 function* listOf(...parts: readonly WordPart[]): Computation<string[]> {
   const status = yield* expand(parameter('?'))
   const print = simpleCommand('/usr/bin/printf', word(`%s${TEXT_MARK}`), word('_'), word(...parts))
-  const text = yield* expand(substitution(print, simpleCommand('exit', word(status))))
+  const commands = [
+    simpleCommand('shopt', word('-s'), word('nullglob')),
+    print,
+    simpleCommand('exit', word(status)),
+  ]
+
+  const text = yield* expand(substitution(subshell(...commands.map(statement))))
   return text.split(TEXT_MARK).slice(1, -1)
 }
 
@@ -185,5 +196,9 @@ function* expandPaths(field: readonly Segment[]): Computation<string[]> {
       index % 2 === 0 ? { type: 'SingleQuoted', value } : { type: 'Glob', pattern: value },
     ),
   )
-  return findNodes(parts, 'Glob').length > 0 ? yield* listOf(...parts) : [text]
+  if (findNodes(parts, 'Glob').length === 0) return [text]
+
+  const options = yield* expand(parameter('SHELLOPTS'), parameter('BASHOPTS'))
+  const paths = options.includes('noglob') ? [] : yield* listOf(...parts)
+  return paths.length > 0 || options.includes('nullglob') ? paths : [text]
 }

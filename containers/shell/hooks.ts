@@ -29,6 +29,7 @@ import {
   HANDLING_VARIABLE,
   OUTER_VARIABLE,
   PROCESS_VARIABLE,
+  STATUS_VARIABLE,
   TRAP_VARIABLES,
 } from './traps.ts'
 
@@ -53,6 +54,15 @@ const PROBE = word(
     ),
   ),
   parameter('?'),
+)
+
+/** In the EXIT trap, `exit` ignores the commands of the action. */
+const LAST_STATUS = word(
+  parameter(STATUS_VARIABLE, {
+    type: 'DefaultValue',
+    word: word(parameter('?')),
+    checkEmpty: false,
+  }),
 )
 
 export class Hooks {
@@ -105,7 +115,7 @@ export class Hooks {
       statement(simpleCommand('shopt', word(option), word('lastpipe')))
     const body = { ...group(), body: [lastPipe('-u'), ...statements] }
     const piped = { ...pipeline(body), commands: [simpleCommand('/usr/bin/cat'), body] }
-    return [lastPipe('-s'), list(';', piped, load('__trap_exit', word(parameter('?'))))]
+    return [lastPipe('-s'), list(';', piped, load('__trap_exit', word(parameter('?')), word('1')))]
   }
 
   #maySetTrap(tree: unknown): boolean {
@@ -122,7 +132,12 @@ export class Hooks {
         ? this.#stage(command, given.commands[index], load)
         : command,
     )
-    const result = statement({ ...node, commands, negated: false })
+
+    // If a correction has made a list of the command, `set -e` must not apply before the trap runs.
+    const [only] = commands
+    const isList = second === undefined && only?.type === 'Group' && only.body.length === 1
+    const inner = isList && only.redirections.length === 0 ? only.body[0] : undefined
+    const result = inner ?? statement({ ...node, commands, negated: false })
 
     if (this.#readsStatuses) {
       const statuses = quoted(parameter(second === undefined ? '?' : 'PIPESTATUS[@]'))
@@ -184,6 +199,9 @@ function hookBuiltin(node: Command, given: NodeOf<'SimpleCommand'>, load: Loader
 
   // The action sees the local variables of the function that exits.
   return text.startsWith('exit ')
-    ? group(load('__trap_exit', ...node.args), simpleCommand('exit'))
+    ? group(
+        load('__trap_exit', ...(node.args.length > 0 ? node.args : [LAST_STATUS]), PROBE),
+        simpleCommand('exit'),
+      )
     : node
 }

@@ -15,7 +15,6 @@ const MISHANDLED_CHARACTERS: readonly (readonly [RegExp, RegExp, string])[] = [
   [/^awk (?!.*(\\[rs]|:space:))/s, /\r/g, '\uE000'],
   [/^awk .*toupper/s, /ß/g, '\uE000'],
   [/^awk .*(\\[wWb]|:(alpha|alnum):)/s, /(?![\0-\x7f])\p{L}/gu, 'Q'],
-  [/^fold /, /[^\0-\x7f]|\r/g, '\uE000\uE000'],
 ]
 /** The interpreter decodes an output again if all of its characters could be bytes. This one cannot. */
 export const TEXT_MARK = '\uE001'

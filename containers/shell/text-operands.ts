@@ -1,4 +1,4 @@
-// The command line and the input files of grep and sed.
+// The command line and the input files of the text utilities.
 import { isUtf8 } from 'node:buffer'
 import { parseArgs } from 'node:util'
 import { messageOf } from '../../src/base/errors.ts'

@@ -18,7 +18,7 @@ export const HANDLING_VARIABLE = '__trap_handling'
 /** Replaces `$BASH_COMMAND`. Empty if the text of the command is unknown. */
 export const COMMAND_VARIABLE = '__trap_command'
 /** The exit code with which the EXIT trap began. */
-const STATUS_VARIABLE = '__trap_status'
+export const STATUS_VARIABLE = '__trap_status'
 
 type Condition = keyof typeof TRAP_VARIABLES
 
@@ -26,6 +26,8 @@ interface Trap {
   readonly action: string
   readonly at: Location
   readonly process: string
+  /** The variables at an `exit` that could not run the action itself, including local ones. */
+  variables?: ReadonlyMap<string, string>
 }
 
 export class Traps {
@@ -64,7 +66,7 @@ export class Traps {
       if (name === 'ERR') context.env.set(TRAP_VARIABLES.ERR, index)
       if (name !== 'EXIT' && name !== '0') continue
 
-      this.#takeExitTrap(call)
+      this.#removeExitTrap(call)
       context.env.set(TRAP_VARIABLES.EXIT, index)
       if (isSet) this.pending.add(trap)
     }
@@ -92,15 +94,26 @@ export class Traps {
     return this.#run(call, action, shell.at, Number(status))
   }
 
+  /** The arguments are the exit code, if any, and a probe as for `#onError`. */
   #onExit(call: Call): Promise<Output> {
     const { args, context, shell } = call
-    const [given = context.env.get(STATUS_VARIABLE) ?? context.env.get('?') ?? '0'] = args
+    const { env } = context
+    const [given = '0'] = args.slice(0, -1)
     const status = /^[-+]?\d+$/.test(given) ? Number(BigInt.asUintN(8, BigInt(given))) : 2
 
-    const trap = this.#takeExitTrap(call)
-    if (trap === undefined) return shell.load(null, status)
+    const trap = this.#find('EXIT', call)
+    if (trap?.process !== processOf(call)) return shell.load(null, status)
 
-    context.env.set(STATUS_VARIABLE, String(status))
+    // A condition would hide the failures of the action, so it waits until the script has left it.
+    const checksFailures = env.get('SHELLOPTS')?.includes('errexit') || env.get(TRAP_VARIABLES.ERR)
+    if (args.at(-1) === '0' && checksFailures) {
+      trap.variables = new Map(env)
+      return shell.load(null, status)
+    }
+
+    for (const [name, value] of trap.variables ?? []) env.set(name, value)
+    this.#removeExitTrap(call)
+    env.set(STATUS_VARIABLE, String(status))
     const action = trap.action.replaceAll(/\$LINENO\b|\$\{LINENO\}/g, '1')
     return this.#run(call, action, trap.at, status)
   }
@@ -112,14 +125,11 @@ export class Traps {
     return shell.load(`${action}\n__trap_end ${status} ${cause}`, status)
   }
 
-  /** A subshell does not inherit it. */
-  #takeExitTrap(call: Call): Trap | undefined {
+  /** A subshell removes only its own copy of the variable. */
+  #removeExitTrap(call: Call): void {
     const trap = this.#find('EXIT', call)
-    if (trap?.process !== processOf(call)) return undefined
-
+    if (trap?.process === processOf(call)) this.pending.delete(trap)
     call.context.env.delete(TRAP_VARIABLES.EXIT)
-    this.pending.delete(trap)
-    return trap
   }
 
   #find(condition: Condition, { context }: Call): Trap | undefined {

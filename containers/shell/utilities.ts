@@ -16,7 +16,7 @@ import {
   type ShellCommand,
   type ShellCommands,
 } from './command.ts'
-import { testCommand } from './conditions.ts'
+import { fold } from './fold.ts'
 import { grep } from './grep.ts'
 import { jq } from './jq.ts'
 import { edited, reject, runUtility } from './library-utilities.ts'
@@ -24,8 +24,9 @@ import { formatAll } from './printf.ts'
 import { ResultUse } from './result-use.ts'
 import { sed } from './sed.ts'
 import { sort } from './sort.ts'
+import { testCommand } from './test-command.ts'
 
-const NAMES = `column comm cp diff false find fold join ln ls md5sum mkdir mktemp
+const NAMES = `column comm cp diff false find join ln ls md5sum mkdir mktemp
   mv printenv pwd readlink rev rm rmdir sha1sum sha256sum stat tee touch true which`.split(/\s+/)
 /** A script runs as root, so that it takes the branch that installs its tools. */
 const SYSTEM_FACTS: Readonly<Record<string, string>> = {
@@ -96,6 +97,7 @@ const COMMANDS: ShellCommands = {
   awk,
   cut,
   envsubst,
+  fold,
   head,
   sed,
   tail,

@@ -55,7 +55,8 @@ function splitInput(text: string, delimiter: string | undefined, isWholeLine: bo
     return (items.at(-1) === '' ? items.slice(0, -1) : items).map((item) => [item])
   }
 
-  return text
+  // A line that ends with a blank continues on the next line.
+  return (isWholeLine ? text : text.replaceAll(/(?<=[ \t])\n/g, ''))
     .split('\n')
     .filter((line) => line.trim() !== '')
     .map((line) => (isWholeLine ? [line.trimStart()] : [...(line.match(ITEM) ?? [])]))

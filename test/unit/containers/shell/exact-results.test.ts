@@ -158,6 +158,16 @@ it.each<[string, string, string]>([
   ],
   ['nested repetitions at once', `printf %040d 0 | grep -cE '^(0+)+x'`, '0'],
   ['a word boundary in awk', raw`echo ba a | awk '{ sub(/\<a/, "x"); print }'`, 'ba x'],
+  [
+    'a negation in a list',
+    '[ ! -d /tmp -o 1 -eq 1 ]; echo $?; [ ! \\( a -a "" \\) ]; echo $?',
+    '0\n0',
+  ],
+  ['a backslash beside a pattern', raw`v='*.none'; printf %s '\a'$v`, raw`\a*.none`],
+  ['only empty matches in awk', `echo b | awk '{ gsub(/a*/, "x"); print }'`, 'xbx'],
+  ['spaces beside a pattern', `v='*.none'; printf '<%s>' $v'a b' 'c d'*`, '<*.nonea b><c d*>'],
+  ['a continued line in xargs', raw`printf 'a \nb\nc\n' | xargs -L1`, 'a b\nc'],
+  ['columns in fold', raw`printf 'ab\rcd ef' | fold -sw4`, 'ab\rcd \nef'],
   ['bytes in od', 'printf ab | od -An -tx1', ' 61 62'],
 ])('computes %s', async (_, script, expected) => {
   const outcome = await runShell(script)

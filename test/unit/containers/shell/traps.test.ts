@@ -38,6 +38,14 @@ it.each<[string, string, string[], number]>([
     ['1', '2'],
     2,
   ],
+  ['runs ERR after [[ ]]', `set -eu; trap 't $?' ERR; v=; [[ -n $v ]]`, ['1'], 1],
+  ['runs ERR after read', `set -e; trap 't $?' ERR; read v < /dev/null`, ['1'], 1],
+  [
+    'applies set -e to EXIT after an exit in a condition',
+    `set -e; trap 't $? $v; false; t no' EXIT; f() { local v=a; exit 6; }; f || :`,
+    ['6 a'],
+    1,
+  ],
   ['skips ERR for the call that set it', `f() { trap 't a' ERR; return 2; }; f`, [], 2],
   [
     'runs ERR before EXIT',

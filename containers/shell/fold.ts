@@ -1,0 +1,34 @@
+// GNU's fold, which counts bytes. The interpreter's counts characters, even a carriage return.
+import { linesOf, readInputs, type Call, type Output } from './command.ts'
+import { parseOptions } from './text-operands.ts'
+
+export function fold(call: Call): Output {
+  const args = call.args.map((arg) => arg.replace(/^-(\d+)$/, '-w$1'))
+  const { options, positionals } = parseOptions('fold', args, 'b:bytes s:spaces w:width=')
+  const width = Number(options.get('w')?.at(-1) ?? 80)
+  const advance = options.has('b') ? (column: number): number => column + 1 : columnAfter
+
+  let output = ''
+  for (const line of readInputs(call, positionals).flatMap(linesOf)) {
+    let row = ''
+    let column = 0
+    for (const byte of line) {
+      while (byte !== '\n' && row !== '' && advance(column, byte) > width) {
+        const [start = row] = (options.has('s') && /^.*[ \t]/s.exec(row)) || []
+        output += `${start}\n`
+        row = row.slice(start.length)
+        column = row.split('').reduce(advance, 0)
+      }
+      row += byte
+      column = advance(column, byte)
+    }
+    output += row
+  }
+  return { exitCode: 0, stdout: Buffer.from(output, 'latin1') }
+}
+
+function columnAfter(column: number, byte: string): number {
+  if (byte === '\r') return 0
+  if (byte === '\b') return Math.max(column - 1, 0)
+  return byte === '\t' ? column + 8 - (column % 8) : column + 1
+}
