@@ -50,7 +50,7 @@ export class Attributes {
 
   correct(node: Node, stop: Stop): Node {
     if (node.type === 'For' && this.#names.has(node.variable))
-      return { ...node, body: [tested(convert([node.variable], false, stop)), ...node.body] }
+      return { ...node, body: [tested(convert([node.variable], stop)), ...node.body] }
     if (node.type !== 'SimpleCommand') return node
 
     const keyword = literalOf(node.name) ?? ''
@@ -61,7 +61,12 @@ export class Attributes {
       const hasText =
         optionsOf(node, '-').includes('u') ||
         node.redirections.some((each) => each.operator === '<&')
-      return { ...group(), body: [list(';', node, convert(targets, !hasText, stop))] }
+      const hasCount = keyword === 'read' && /[nN]/.test(optionsOf(node, '-'))
+      const decoder = hasCount ? rejectMultibyte : decode
+      return {
+        ...group(),
+        body: [list(';', node, convert(targets, stop, hasText ? keep : decoder))],
+      }
     }
 
     // The interpreter's `local` ignores these options too.
@@ -70,7 +75,7 @@ export class Attributes {
     if (names.length === 0) return node
 
     const [, target = ''] = /^printf -v (\w+) /.exec(textOf(node.args)) ?? []
-    if (names.includes(target)) return group(node, convert([target], false, stop))
+    if (names.includes(target)) return group(node, convert([target], stop))
     if (keyword === 'unset') return unset(node, names, stop)
     if (/^(export|readonly)$/.test(keyword) || DECLARATION.test(keyword))
       return declare(node, names, stop)
@@ -96,7 +101,7 @@ export class Attributes {
       }
       Object.assign(each, { append: false, value: word(computedPart(compute, stop, value)) })
     }
-    return arrays.length > 0 ? group(node, convert(arrays, false, stop)) : node
+    return arrays.length > 0 ? group(node, convert(arrays, stop)) : node
   }
 }
 
@@ -177,11 +182,8 @@ function* apply(name: string, letters: string, text: string, old: string): Compu
   return old + (letters.includes('u') ? text.replaceAll(/[^ß]/gu, (c) => c.toUpperCase()) : text)
 }
 
-/**
- * Applies the attributes after a command has set the variables, and keeps its success or failure.
- * With `hasBytes`, the command has made a character of each byte, as `read` does.
- */
-function convert(names: readonly string[], hasBytes: boolean, stop: Stop): Command {
+/** Applies the attributes after a command has set the variables, and keeps its success or failure. */
+function convert(names: readonly string[], stop: Stop, toText = keep): Command {
   const status = computedPart(function* () {
     for (const name of names) {
       const letters = yield* lettersOf(name)
@@ -190,11 +192,7 @@ function convert(names: readonly string[], hasBytes: boolean, stop: Stop): Comma
       const isArray = (yield* attributesOf(name)).includes('a')
       for (const key of isArray ? yield* keysOf(name) : [undefined]) {
         const text = yield* expand(orEmpty(key === undefined ? name : `${name}[${key}]`))
-        yield* assign(
-          name,
-          yield* apply(name, letters, hasBytes ? decode(name, text) : text, ''),
-          key,
-        )
+        yield* assign(name, yield* apply(name, letters, toText(name, text), ''), key)
       }
     }
     return yield* expand(parameter('?'))
@@ -202,6 +200,16 @@ function convert(names: readonly string[], hasBytes: boolean, stop: Stop): Comma
   return differs(word(status), '[1-9]*')
 }
 
+function keep(_name: string, text: string): string {
+  return text
+}
+
+function rejectMultibyte(_name: string, text: string): string {
+  if (/[^\0-\x7f]/.test(text)) throw new UnsupportedCall('read -n supports only ASCII')
+  return text
+}
+
+/** `read` and `mapfile` make a character of each byte. */
 function decode(name: string, text: string): string {
   const bytes = Buffer.from(text, 'latin1')
   if (isUtf8(bytes)) return String(bytes)

@@ -255,13 +255,19 @@ class Editor {
     let result = ''
     let position: number | null = null
 
-    for (const { start, end, groups } of this.#use(regex).findAll(text)) {
+    const search = this.#use(regex)
+    for (const { start, end, groups } of search.findAll(text)) {
       skipped -= 1
-      if (skipped >= 0) continue
+      if (skipped < 0) {
+        result += text.slice(position ?? 0, start) + expandReplacement(replacement, groups)
+        position = end
+        if (!flags.includes('g')) break
+      }
 
-      result += text.slice(position ?? 0, start) + expandReplacement(replacement, groups)
-      position = end
-      if (!flags.includes('g')) break
+      // Some versions of GNU's sed continue in the middle of the character, where the pattern may match.
+      const isAtRisk = start === end && text.charCodeAt(end) > 0x7f && replacement !== ''
+      if (isAtRisk && search.find('\0\0', 1)?.start === 1)
+        reject('sed', 'an empty match before a character outside ASCII')
     }
     if (position === null) return
 

@@ -200,6 +200,8 @@ it.each([
   ['echo a | sed l', 'the script at "l"'],
   ["echo a | sed ':a;ba'", '100,000 branches'],
   [raw`printf '\xff\n' | sed s/a/b/`, 'not UTF-8'],
+  ['read -n 3 a <<< 日本語', 'only ASCII'],
+  ['echo ö | sed s/e*/x/g', 'an empty match'],
   ['kill $$', 'signal'],
 ])('stops at %s', async (line, reason) => {
   expect(await runShell(`:\n${line}\nt later`)).toMatchObject({
