@@ -76,11 +76,14 @@ function isMishandled({ parts }: Word): boolean {
   const isWildcard = (part: WordPart): boolean => part.type === 'Glob' && part.pattern.length === 1
   if (parts.some(isWildcard) && parts.some(isQuoted)) return true
 
+  const hasQuotedWord = (part: WordPart): boolean => {
+    const operation = part.type === 'ParameterExpansion' ? part.operation : null
+    return (
+      operation !== null && 'word' in operation && operation.word?.parts.some(isQuoted) === true
+    )
+  }
   return parts.some(
-    (part) =>
-      isSplit(part) &&
-      !isComputed(part) &&
-      (parts.length > 1 || alternativeOf(part)?.parts.some(isQuoted)),
+    (part) => isSplit(part) && !isComputed(part) && (parts.length > 1 || hasQuotedWord(part)),
   )
 }
 

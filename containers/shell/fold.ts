@@ -6,14 +6,15 @@ export function fold(call: Call): Output {
   const args = call.args.map((arg) => arg.replace(/^-(\d+)$/, '-w$1'))
   const { options, positionals } = parseOptions('fold', args, 'b:bytes s:spaces w:width=')
   const width = Number(options.get('w')?.at(-1) ?? 80)
-  const advance = options.has('b') ? (column: number): number => column + 1 : columnAfter
+  const advance = (column: number, byte: string): number =>
+    options.has('b') && byte !== '\n' ? column + 1 : columnAfter(column, byte)
 
   let output = ''
   for (const line of readInputs(call, positionals).flatMap(linesOf)) {
     let row = ''
     let column = 0
     for (const byte of line) {
-      while (byte !== '\n' && row !== '' && advance(column, byte) > width) {
+      while (row !== '' && advance(column, byte) > width) {
         const [start = row] = (options.has('s') && /^.*[ \t]/s.exec(row)) || []
         output += `${start}\n`
         row = row.slice(start.length)
@@ -28,7 +29,7 @@ export function fold(call: Call): Output {
 }
 
 function columnAfter(column: number, byte: string): number {
-  if (byte === '\r') return 0
+  if (byte === '\r' || byte === '\n') return 0
   if (byte === '\b') return Math.max(column - 1, 0)
   return byte === '\t' ? column + 8 - (column % 8) : column + 1
 }

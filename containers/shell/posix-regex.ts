@@ -117,7 +117,8 @@ export class PosixRegex {
     this.#groupCount += 1
 
     const branches: Piece[][] = [[]]
-    while (this.#tokens.length > 0 && (this.#tokens[0] !== ')' || slot === 0)) {
+    const closing = slot === 0 ? null : ')'
+    while (this.#tokens.length > 0 && this.#tokens[0] !== closing) {
       const token = this.#tokens.shift() ?? ''
       if (token === '|') branches.push([])
       else branches.at(-1)?.push(this.#repeated(this.#atom(token)))

@@ -137,19 +137,13 @@ class Editor {
     return next
   }
 
+  /** Returns nothing if the next instruction follows. */
   #execute(instruction: Instruction): Step | undefined {
     const { name, argument, target } = instruction
     const { separator, isQuiet } = this.#options
     const pattern = this.#pattern
-    const hold = this.#hold
 
     switch (name) {
-      case '=':
-        return this.#write(`${this.#lineNumber}\n`)
-      case 'a':
-      case 'r':
-        this.#appended += name === 'a' ? `${argument}\n` : this.#options.readFile(argument)
-        return undefined
       case 'b':
         return target
       case 'c':
@@ -162,55 +156,56 @@ class Editor {
         this.#setText(pattern.text.slice(pattern.text.indexOf(separator) + 1))
         this.#flush()
         return 0
-      case 'g':
-      case 'G':
-        this.#pattern = name === 'g' ? hold : this.#join(pattern, hold)
-        return undefined
-      case 'h':
-      case 'H':
-        this.#hold = name === 'h' ? pattern : this.#join(hold, pattern)
-        return undefined
-      case 'i':
-        return this.#write(`${argument}\n`)
       case 'n':
       case 'N':
         if (this.#isAtEnd()) return 'print'
         if (name === 'n' && !isQuiet) this.#print(pattern)
         this.#pattern = name === 'n' ? this.#readLine() : this.#join(pattern, this.#readLine())
         return undefined
-      case 'p':
-        return this.#print(pattern)
-      case 'P':
-        if (!pattern.text.includes(separator)) return this.#print(pattern)
-        return this.#write(pattern.text.slice(0, pattern.text.indexOf(separator) + 1))
       case 'q':
       case 'Q':
         this.exitCode = Number(argument)
         if (name === 'Q') this.#appended = ''
         return name === 'q' ? 'print' : 'delete'
-      case 's':
-        return this.#substitute(instruction)
       case 't':
       case 'T': {
         const branches = this.#hasReplaced === (name === 't')
         this.#hasReplaced = false
         return branches ? target : undefined
       }
-      case 'w':
-        if (!this.written.has(argument)) return this.#print(pattern)
-        this.written.set(argument, this.written.get(argument) + this.#format(pattern))
-        return undefined
-      case 'x':
-        this.#pattern = hold
-        this.#hold = pattern
-        return undefined
-      case 'y':
-        return this.#setText(transliterate(pattern.text, instruction))
-      case 'z':
-        return this.#setText('')
       default:
+        this.#changeSpaces(instruction)
+        this.#emit(instruction)
         return undefined
     }
+  }
+
+  #changeSpaces(instruction: Instruction): void {
+    const { name } = instruction
+    const pattern = this.#pattern
+    const hold = this.#hold
+
+    if (name === 'g' || name === 'x') this.#pattern = hold
+    if (name === 'h' || name === 'x') this.#hold = pattern
+    if (name === 'G') this.#pattern = this.#join(pattern, hold)
+    if (name === 'H') this.#hold = this.#join(hold, pattern)
+    if (name === 's') this.#substitute(instruction)
+    if (name === 'y') this.#setText(transliterate(pattern.text, instruction))
+    if (name === 'z') this.#setText('')
+  }
+
+  #emit({ name, argument }: Instruction): void {
+    const pattern = this.#pattern
+    if (name === '=') this.#write(`${this.#lineNumber}\n`)
+    if (name === 'i') this.#write(`${argument}\n`)
+    if (name === 'a') this.#appended += `${argument}\n`
+    if (name === 'r') this.#appended += this.#options.readFile(argument)
+    if (!'pPw'.includes(name)) return
+
+    const file = this.written.get(argument)
+    const end = name === 'P' ? pattern.text.indexOf(this.#options.separator) : -1
+    if (file !== undefined) this.written.set(argument, file + this.#format(pattern))
+    else this.#print(end < 0 ? pattern : { text: pattern.text.slice(0, end), hasBreak: true })
   }
 
   #selects(instruction: Instruction): boolean {
@@ -249,7 +244,7 @@ class Editor {
     return distance === 0 || (distance > 0 && distance % address.step === 0)
   }
 
-  #substitute({ regex = null, replacement = '', argument: flags }: Instruction): undefined {
+  #substitute({ regex = null, replacement = '', argument: flags }: Instruction): void {
     const { text } = this.#pattern
     let skipped = Number(/\d+/.exec(flags)?.[0] ?? 1) - 1
     let result = ''
@@ -292,7 +287,7 @@ class Editor {
     return this.#lines[this.#lineNumber - 1] ?? this.#pattern
   }
 
-  #setText(text: string): undefined {
+  #setText(text: string): void {
     this.#pattern = { ...this.#pattern, text }
   }
 
@@ -304,12 +299,12 @@ class Editor {
     return hasBreak ? text + this.#options.separator : text
   }
 
-  #print(space: Space): undefined {
+  #print(space: Space): void {
     this.#write(this.#format(space))
     this.#lacksBreak = !space.hasBreak
   }
 
-  #write(text: string): undefined {
+  #write(text: string): void {
     this.#output += this.#lacksBreak ? this.#options.separator + text : text
     this.#lacksBreak = false
   }

@@ -50,7 +50,7 @@ function sed(c: Choices): string {
       () => address() + c.word('d p d ='),
       () =>
         c.word(
-          raw`2q y/abc/xyz/ s|/|_|g s#o#0# N;s/\n/,/ :a;N;§!ba;s/\n/,/g 1!G;h;§!d n;d 2{p;p} H;§!d;x §!N;P;D`,
+          raw`2q y/abc/xyz/ s|/|_|g s#o#0# N;s/\n/,/ :a;N;§!ba;s/\n/,/g 1!G;h;§!d n;d 2{p;p} H;§!d;x`,
         ),
     ])()
   const script = c.of([
@@ -58,6 +58,8 @@ function sed(c: Choices): string {
     () => quote(command()),
     () => `-e ${quote(command())} -e ${quote(command())}`,
     () => quote(`${address()}${c.word('a i c')} new line`),
+    // After a command that adds a line break, it would never end.
+    () => quote(c.of([command(), '§!N;P;D'])),
   ])()
   return `sed ${isExtended ? '-E ' : ''}${c.of(['', '', '', '-n '])}${script}`
 }

@@ -96,6 +96,7 @@ it.each<[string, string, string]>([
   ['texts in awk', `echo 07 | awk '$1 != "7" { print split($2, parts, ":") }'`, '0'],
   ['a quoted empty default', `printf '<%s>' \${u:-''} \${u:-a" "b c}`, '<><a b><c>'],
   ['separators between parts', `v=' a '; printf '<%s>' x=$v$v"" ""$(true)`, '<x=><a><a><><>'],
+  ['an assigned default', `printf '<%s>' \${u:="a b"}`, '<a><b>'],
   ['other separators', `IFS=', '; v='a , b,,'; printf '<%s>' $v$v`, '<a><b><><a><b><>'],
   ['paths from a split word', 'cd /tmp; touch a.x b.x; v="*.x c"; echo ./$v', './a.x ./b.x c'],
   ['the case of a list', `a=(x 'y z'); printf '<%s>' "\${a[@]^^}"`, '<X><Y Z>'],
