@@ -147,7 +147,9 @@ function testedValue(sources: readonly Word[], stop: Stop): WordPart {
         if (!(error instanceof ArithmeticError)) throw error
 
         // Only a value may be at fault. An invalid expression may be one that the library misread.
-        for (const source of sources) checkSyntax(textOf(source).replaceAll(/\$[\w#?]+/g, 'value'))
+        const outline = (part: WordPart): string =>
+          /Literal|Glob/.test(part.type) ? textOf(part) : 'value'
+        for (const { parts } of sources) checkSyntax(parts.map(outline).join(''))
         return '0'
       }
       return String(value)

@@ -1,4 +1,5 @@
 // Adds the commands that run traps and record `PIPESTATUS`, to the scripts that may need them.
+import { correct } from './corrections.ts'
 import {
   assignment,
   findNodes,
@@ -96,7 +97,10 @@ export class Hooks {
 
   /** `node` is the rewritten form of `given`. */
   add(node: Node, given: Node, load: Loader): Node {
-    if (node.type === 'Pipeline') return this.#pipeline(node, given as Pipeline, load)
+    if (node.type === 'Pipeline') {
+      const hooked = this.#pipeline(node, given as Pipeline, load)
+      return this.#hasTraps && hooked.negated ? negate(hooked) : hooked
+    }
     if (!this.#hasTraps) return node
 
     if (given.type === 'SimpleCommand') return hookBuiltin(node as Command, given, load)
@@ -144,7 +148,7 @@ export class Hooks {
       result.operators.push(';')
       result.pipelines.push(pipeline(simpleCommand('__save_statuses', word(statuses))))
     }
-    if (this.#hasTraps) {
+    if (this.#hasTraps && !node.negated) {
       const earlier = this.#maySetTrap(given) ? this.#noteEarlierTrap(commands) : []
       result.operators.push('||')
       result.pipelines.push(pipeline(load('__trap_error', word(parameter('?')), PROBE, ...earlier)))
@@ -178,6 +182,18 @@ export class Hooks {
     command.assignments.push(assignment(TRAP_VARIABLES.EXIT, ''))
     return command
   }
+}
+
+/** In Bash, `! f` hides the failures inside `f` from the ERR trap only under `set -e`. */
+function negate(node: Pipeline): Pipeline {
+  const item = (pattern: string, body: Statement): NodeOf<'Case'>['items'][0] => ({
+    type: 'CaseItem',
+    patterns: [word({ type: 'Glob', pattern })],
+    body: [body],
+    terminator: ';;',
+  })
+  const items = [item('*e*', correct(statement(node)) as Statement), item('*', statement(node))]
+  return pipeline({ type: 'Case', word: word(parameter('-')), items, redirections: [] })
 }
 
 /** Leaves out the end of a trap, and `$(< path)`, which the interpreter must recognize. */

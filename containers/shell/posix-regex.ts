@@ -83,6 +83,14 @@ export class PosixRegex {
     this.#start = whole({ kind: 'end' })
   }
 
+  /** GNU's matcher works on bytes unless the expression needs the properties of characters. */
+  get mayMatchInsideCharacters(): boolean {
+    const needsCharacters = /\[\^|\[[^\]]*(:\]|.-[^\]])|\\[bBsSwW<>]/.test(this.#source)
+    return (
+      !needsCharacters && this.#options.ignoresCase !== true && this.find('\0\0', 1)?.start === 1
+    )
+  }
+
   /** The first match that starts at or after `from`. It visits each choice once per position. */
   find(text: string, from = 0): Match | null {
     const visited = new Map<State, Set<number>>()

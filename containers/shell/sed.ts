@@ -259,9 +259,8 @@ class Editor {
         if (!flags.includes('g')) break
       }
 
-      // Some versions of GNU's sed continue in the middle of the character, where the pattern may match.
-      const isAtRisk = start === end && text.charCodeAt(end) > 0x7f && replacement !== ''
-      if (isAtRisk && search.find('\0\0', 1)?.start === 1)
+      // After an empty match, some versions of GNU's sed continue in the middle of a character.
+      if (text.charCodeAt(end) > 0x7f && replacement !== '' && search.mayMatchInsideCharacters)
         reject('sed', 'an empty match before a character outside ASCII')
     }
     if (position === null) return

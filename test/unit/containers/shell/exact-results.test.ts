@@ -97,6 +97,8 @@ it.each<[string, string, string]>([
   ['a quoted empty default', `printf '<%s>' \${u:-''} \${u:-a" "b c}`, '<><a b><c>'],
   ['separators between parts', `v=' a '; printf '<%s>' x=$v$v"" ""$(true)`, '<x=><a><a><><>'],
   ['an assigned default', `printf '<%s>' \${u:="a b"}`, '<a><b>'],
+  ['an empty operand of let', 'let "z = $(true) * 2"; echo $?', '1'],
+  ['empty matches of a range', `echo größe | sed 's/[a-z]*/_/g'`, '_ö_ß_'],
   ['other separators', `IFS=', '; v='a , b,,'; printf '<%s>' $v$v`, '<a><b><><a><b><>'],
   ['paths from a split word', 'cd /tmp; touch a.x b.x; v="*.x c"; echo ./$v', './a.x ./b.x c'],
   ['the case of a list', `a=(x 'y z'); printf '<%s>' "\${a[@]^^}"`, '<X><Y Z>'],

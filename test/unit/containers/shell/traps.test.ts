@@ -39,6 +39,12 @@ it.each<[string, string, string[], number]>([
     2,
   ],
   ['runs ERR after [[ ]]', `set -eu; trap 't $?' ERR; v=; [[ -n $v ]]`, ['1'], 1],
+  [
+    'runs ERR in a negated function, unless set -e is on',
+    `set -E; trap 't $?' ERR; f() { (exit 2); :; }; ! f; set -e; ! f; ! :; t end`,
+    ['2', 'end'],
+    0,
+  ],
   ['runs ERR after read', `set -e; trap 't $?' ERR; read v < /dev/null`, ['1'], 1],
   [
     'applies set -e to EXIT after an exit in a condition',
