@@ -3,7 +3,7 @@ import { beforeAll, expect, it } from 'vitest'
 import { CORE } from '../../support/tiers/core-tests.ts'
 import { compareScript, generateScript, runBash, type Comparison } from './compare.ts'
 
-const SEED = Number(process.env['SHELL_SEED'] ?? 1)
+const SEED = Number(process.env['SHELL_SEED'] ?? 945_370)
 /** A shell that stopped at every script would have no differences either. */
 const MAX_STOPPED_SHARE = 0.12
 
