@@ -2,8 +2,7 @@
 import { posix } from 'node:path'
 import { UnsupportedCall } from '../model/program.ts'
 import { joinOutputs, linesOf, type Call, type Output } from './command.ts'
-import { adaptRegex } from './grep-and-sed.ts'
-import { reject, runUtility } from './library-utilities.ts'
+import { readOperands, reject, runUtility } from './library-utilities.ts'
 
 const AWK_SEPARATOR = /(?<=^-F|^FS=|\bFS *= *")[.|*+?$([](?="|$)/
 const AWK_FORMAT = /(\bs?printf\s*\(?\s*)("(?:\\.|[^"\\])*")/g
@@ -18,6 +17,7 @@ const AWK_SPLIT = new RegExp(String.raw`\bsplit\((\$?\w+)(?:${AWK_ARGUMENT})+\)`
 const AWK_TEXT_COMPARISON = /(?<=(?:^|[(&|])\s*)(\$\w+) *([<>]=?|[=!]=) *"(?=[-\d.]+")/g
 /** The functions print it before a feature that is not supported. */
 const STOP_MARK = '__stop '
+const EMPTY_MATCH = 'gsub with a pattern that matches an empty text'
 const AWK_FUNCTIONS = `
 function __int(x, isUnsigned) {
   x += 0
@@ -25,6 +25,7 @@ function __int(x, isUnsigned) {
   if (x > 2 ^ 53 || -x > 2 ^ 53) print "${STOP_MARK}an integer over 2 ^ 53"
   return x - x % 1
 }
+function __empty(isWrong) { if (isWrong) print "${STOP_MARK}${EMPTY_MATCH}"; return "" }
 function __count(fields, text) { return text == "" ? 0 : fields }
 function __round(x, digits, lower) {
   x += 0
@@ -33,6 +34,18 @@ function __round(x, digits, lower) {
   return (x * 2 ^ (digits + 1) % 2) ^ 2 == 1 && lower % 2 == 0 ? lower / 10 ^ digits : x
 }`
 const SYSTEM_MARK = '__system '
+/** A `\<` before a required letter, or a `\>` after a letter. Both are equal to `\b`. */
+const WORD_BOUNDARY = /(?<!\\)\\<(?=\w(?![*?{]))|(?<=(?<!\\)\w)\\>/g
+/** The interpreter accepts these features, but its results differ from the real program's. */
+const WRONG_RESULTS: readonly (readonly [pattern: RegExp, feature: string])[] = [
+  [/(?<!\\)\\[<>]/, '\\< and \\>'],
+  [/\bRS *= *(""|$| )/, 'an empty RS'],
+  [/\b(asorti?|strtonum|patsplit|and|x?or|[lr]shift|typeof|isarray)\(/, "gawk's functions"],
+  [
+    /(sub|match|split) *\(.*(?<!\w)(?<word>\w+)\|(\w+\|)*\k<word>\w+\b(?!\)\$)/,
+    'an alternative that begins with an earlier one',
+  ],
+]
 
 /** The interpreter has no `system()`. Where its result is unused, the commands can run afterwards. */
 export async function awk(call: Call): Promise<Output> {
@@ -52,10 +65,16 @@ export async function awk(call: Call): Promise<Output> {
         ? arg.replace(/^[.|*+?$([]$/, '[$&]')
         : arg.replace(AWK_SEPARATOR, '[$&]'),
     )
-    .map((arg) => arg.replaceAll(AWK_REGEX, (pattern) => adaptRegex(pattern, true)))
+    .map((arg) => arg.replaceAll(AWK_REGEX, sortAlternatives).replaceAll(WORD_BOUNDARY, '\\b'))
     .map(keepAwkBackslashes)
+    .map(guardEmptyMatches)
     .map(convertAwkNumbers)
     .map((arg) => arg.replaceAll(/(?<=[{;\n]\s*)system *\(/g, `print "${SYSTEM_MARK}" (`))
+  for (const [pattern, feature] of WRONG_RESULTS) {
+    if (pattern.test(args.join(' '))) reject('awk', feature)
+  }
+
+  const inputs = [...(await readOperands(call)).values()]
   const { exitCode, stdout = '', stderr } = await runUtility('awk', { ...call, args })
 
   const [, unsupported] = String(stdout).split(STOP_MARK)
@@ -64,7 +83,8 @@ export async function awk(call: Call): Promise<Output> {
   // The real programs disagree about large integers. All round a fraction to six digits.
   const [number] =
     /(?<![\w.])(\d(\.\d+)?e(\+(1[5-9]|[2-9]\d)|-\d)|\d+\.\d{12,})\b/.exec(String(stdout)) ?? []
-  if (number !== undefined && !call.stdin.includes(number)) reject('awk', `printing ${number}`)
+  if (number !== undefined && !inputs.some((text) => text.includes(number)))
+    reject('awk', `printing ${number}`)
 
   const outputs: Partial<Output>[] = [{ stderr }]
   for (const line of linesOf(stdout)) {
@@ -74,6 +94,28 @@ export async function awk(call: Call): Promise<Output> {
     )
   }
   return joinOutputs(outputs, exitCode)
+}
+
+/** The interpreter also replaces the empty match that follows a longer one. */
+function guardEmptyMatches(program: string): string {
+  return program.replaceAll(AWK_REPLACEMENT, (text, start: string, _, replacement, at: number) => {
+    const [, quote, atom] = /^gsub\s*\(\s*(.)(\\?.|\[[^\]]*\]+|\(.*\))[*?].\s*,/.exec(start) ?? []
+    if (atom === undefined || replacement === '""') return text
+
+    const ending = /^\s*(?:,\s*([$\w]+)\s*)?\)/.exec(program.slice(at + text.length))
+    if (ending === null) reject('awk', EMPTY_MATCH)
+    return `${text} __empty(${ending[1] ?? '$0'} ~ ${quote}${atom}${quote})`
+  })
+}
+
+/** POSIX takes the longest of the alternatives that match, and the interpreter the first. */
+function sortAlternatives(pattern: string): string {
+  return pattern.replaceAll(/(?<=^|\()\w+(\|\w+)+(?=\)|$)/g, (list) =>
+    list
+      .split('|')
+      .toSorted((a, b) => b.length - a.length)
+      .join('|'),
+  )
 }
 
 /**
@@ -106,17 +148,11 @@ function convertAwkNumbers(program: string): string {
         list.replaceAll(new RegExp(AWK_ARGUMENT, 'g'), (arg) => convert(arg, conversions.shift()))
       )
     })
-  return /__(int|round|count)\(/.test(converted) ? converted + AWK_FUNCTIONS : converted
+  return /__(int|round|count|empty)\(/.test(converted) ? converted + AWK_FUNCTIONS : converted
 }
 
 /** The interpreter unescapes formats and replacements twice. This gives the results of BusyBox. */
 function keepAwkBackslashes(program: string): string {
-  for (const [, start = '', , text] of program.matchAll(AWK_REPLACEMENT)) {
-    // The interpreter also replaces the empty match that follows a longer one.
-    if (text !== '""' && /^gsub\s*\(\s*.(\\?.|\[[^\]]*\]+|\(.*\))[*?].\s*,/.test(start))
-      reject('awk', 'gsub with a pattern that matches an empty text')
-  }
-
   const rest = program.replaceAll(AWK_FORMAT, '').replaceAll(AWK_REPLACEMENT, '')
   if (/printf|sub\s*\(/.test(rest) && rest.includes('\\\\'))
     throw new UnsupportedCall(
