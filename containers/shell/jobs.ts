@@ -91,7 +91,7 @@ export class Jobs {
 
   #kill({ args }: Call): Output {
     const running = args.filter((arg) => this.#exitCodes.get(arg) === null)
-    if (args[0] === '-0') return running.length > 0 ? SUCCESS : FAILURE
+    if (args[0] === '-0') return running.length > 0 || args.includes(OWN_PID) ? SUCCESS : FAILURE
 
     if (args.at(-1) === OWN_PID) throw new UnsupportedCall('a script cannot send itself a signal')
 

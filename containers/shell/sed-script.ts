@@ -61,7 +61,7 @@ export class SedParser {
     const first = this.#address()
     const last = this.#take(/^\s*,\s*/) === undefined ? undefined : this.#address()
     const isNegated = this.#take(/^\s*!/) !== undefined
-    const name = this.#take(/^\s*([{}=:abcdDgGhHinNpPqQrstTwxyz])/) ?? this.#reject()
+    const name = this.#take(/^\s*([{}=:abcdDFgGhHilnNpPqQrRstTwxyz])/) ?? this.#reject()
 
     const instruction = { first, last, isNegated, name, ...this.#operands(name) }
     if (!/[{:]/.test(name) && !/^[ \t]*([;\n}#]|$)/.test(this.#rest)) this.#reject()
@@ -90,7 +90,7 @@ export class SedParser {
       const text = this.#take(/^[ \t]*(?:\\\n|\\(?![\\]))?((?:\\[^]|[^\n])*)/) ?? ''
       return { argument: unescape(text).replaceAll(/\\(.)/gs, '$1') }
     }
-    if ('rw'.includes(name)) return { argument: this.#take(/^ *(.+)/) ?? this.#reject() }
+    if ('rRw'.includes(name)) return { argument: this.#take(/^ *(.+)/) ?? this.#reject() }
     if (':btT'.includes(name)) return { argument: this.#take(/^[ \t]*([^\s;}]*)/) ?? '' }
     if ('qQ'.includes(name)) return { argument: this.#take(/^ *(\d*)/) ?? '' }
     if (!'sy'.includes(name)) return { argument: '' }

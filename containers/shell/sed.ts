@@ -1,6 +1,6 @@
 // GNU's sed. The interpreter's differs in its patterns, its hold space and its line breaks.
 import { posix } from 'node:path'
-import { MAX_OUTPUT_BYTES, type Call, type Output } from './command.ts'
+import { linesOf, MAX_OUTPUT_BYTES, type Call, type Output } from './command.ts'
 import { reject } from './library-utilities.ts'
 import type { PosixRegex } from './posix-regex.ts'
 import { SedParser, type Address, type Instruction } from './sed-script.ts'
@@ -20,6 +20,9 @@ const OPTIONS = `n:quiet silent E:regexp-extended r:r s:separate u:unbuffered z:
 /** Without reading a line. */
 const MAX_JUMPS = 100_000
 const UNREADABLE_INPUT = 2
+/** The width at which `l` wraps, without its backslash. */
+const LIST_WIDTH = 69
+const LIST_ESCAPES = '\\\x07\b\f\n\r\t\v'
 
 export async function sed(call: Call): Promise<Output> {
   const args = call.args.flatMap((arg) => {
@@ -49,7 +52,7 @@ export async function sed(call: Call): Promise<Output> {
     const texts = batch.flatMap((path) => operands.read(path) ?? [])
     if (texts.length === 0 || editor.exitCode !== null) continue
 
-    const edited = operands.checkOutput(editor.edit(texts))
+    const edited = operands.checkOutput(editor.edit(texts, batch))
     if (suffix) await write(batch.join() + suffix, texts.join())
     if (suffix === undefined) stdout += edited
     else await write(batch.join(), edited)
@@ -75,6 +78,9 @@ class Editor {
   readonly #options: EditorOptions
   /** The line at which each range began, or null after it has ended. */
   readonly #ranges = new Map<Instruction, number | null>()
+  /** The lines that `R` has yet to read, by path. */
+  readonly #unread = new Map<string, string[]>()
+  #paths: readonly string[] = []
   #lines: readonly Space[] = []
   #lineNumber = 0
   #pattern: Space = { text: '', hasBreak: true }
@@ -96,7 +102,8 @@ class Editor {
   }
 
   /** Treats the texts as one stream. */
-  edit(texts: readonly string[]): string {
+  edit(texts: readonly string[], paths: readonly string[]): string {
+    this.#paths = paths
     this.#lines = texts.flatMap((content) => {
       const pieces = content.split(this.#options.separator)
       const lines = pieces.map((text, index) => ({ text, hasBreak: index < pieces.length - 1 }))
@@ -200,12 +207,22 @@ class Editor {
     if (name === 'i') this.#write(`${argument}\n`)
     if (name === 'a') this.#appended += `${argument}\n`
     if (name === 'r') this.#appended += this.#options.readFile(argument)
+    if (name === 'R') this.#appended += this.#takeLine(argument)
+    if (name === 'l') this.#write(listBytes(pattern.text))
+    if (name === 'F' && this.#paths.length > 1) reject('sed', 'F with several files')
+    if (name === 'F') this.#write(`${this.#paths.join()}\n`)
     if (!'pPw'.includes(name)) return
 
     const file = this.written.get(argument)
     const end = name === 'P' ? pattern.text.indexOf(this.#options.separator) : -1
     if (file !== undefined) this.written.set(argument, file + this.#format(pattern))
     else this.#print(end < 0 ? pattern : { text: pattern.text.slice(0, end), hasBreak: true })
+  }
+
+  #takeLine(path: string): string {
+    const lines = this.#unread.get(path) ?? linesOf(this.#options.readFile(path))
+    this.#unread.set(path, lines)
+    return lines.shift() ?? ''
   }
 
   #selects(instruction: Instruction): boolean {
@@ -312,6 +329,24 @@ class Editor {
     if (this.#appended !== '') this.#write(this.#appended)
     this.#appended = ''
   }
+}
+
+function listBytes(text: string): string {
+  const rows: string[] = []
+  let row = ''
+  for (const byte of Buffer.from(text)) {
+    const character = String.fromCharCode(byte)
+    const letter = '\\abfnrtv'[LIST_ESCAPES.indexOf(character)]
+    const isPlain = letter === undefined && /[ -~]/.test(character)
+    const piece = isPlain ? character : `\\${letter ?? byte.toString(8).padStart(3, '0')}`
+
+    if (row.length + piece.length > LIST_WIDTH) {
+      rows.push(`${row}\\\n`)
+      row = ''
+    }
+    row += piece
+  }
+  return `${rows.join('')}${row}$\n`
 }
 
 function transliterate(text: string, { argument, replacement = '' }: Instruction): string {

@@ -143,6 +143,13 @@ it.each<[string, string, string]>([
   ['escaped bytes', raw`v=$'\xc3\xa9'; echo $v ${'${#v}'}`, 'é 1'],
   ['text from a descriptor', 'exec 3<<< é; read -u 3 a; echo $a', 'é'],
   ['H with an empty hold space', raw`seq 2 | sed -n 'H;$!d;x;s/\n/,/gp'`, ',1,2'],
+  [
+    'l in sed',
+    raw`printf 'a\tö\\%066d\n' 0 | sed -n l`,
+    `a\\t\\303\\266\\\\${'0'.repeat(56)}\\\n${'0'.repeat(10)}$`,
+  ],
+  ['F and R in sed', `cd /tmp; seq 2 > a; echo x > b; sed -e F -e 'R b' a`, 'a\n1\nx\na\n2'],
+  ["a test of the script's own process", 'kill -0 $$; echo $?', '0'],
   ['c with a range', `seq 4 | sed '2,3c x'`, '1\nx\n4'],
   [
     'the second of empty matches',
@@ -200,7 +207,7 @@ it.each([
   ["declare -A m; k='a$b'; t ${m[$k]}", 'dollar sign'],
   ['echo a | od', 'offsets'],
   [raw`echo aa | grep '\(a\)\1'`, 'regular expression'],
-  ['echo a | sed l', 'the script at "l"'],
+  ['echo a | sed e', 'the script at "e"'],
   ["echo a | sed ':a;ba'", '100,000 branches'],
   [raw`printf '\xff\n' | sed s/a/b/`, 'not UTF-8'],
   ['read -n 3 a <<< 日本語', 'only ASCII'],
