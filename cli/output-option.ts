@@ -5,8 +5,8 @@ import type { NamedPath, Output, OutputFormat } from '../src/real/output-file.ts
 
 /** The placeholder of a flag whose value is a path. */
 export const PATH_VALUE = /[<[|](file|path|dir|folder)/
-/** Separates the paths in a shell command, a setting, a list or a `sqlite:` URL. */
-const SEPARATOR = /[\s=,;?'"<>|&()]|\b(?:sqlite3?|file):(?:\/\/)?/
+/** Separates the paths in a shell command, a setting, a list or a `sqlite:` URL. A space may too. */
+const SEPARATOR = /[=,;?'"<>|&()]|\b(?:sqlite3?|file):(?:\/\/)?/
 const MAX_PATH_LENGTH = 1024
 
 /** The format of a file, or those of the files in a directory. */
@@ -61,7 +61,8 @@ export function listInputs(command: Command, words: readonly string[]): readonly
 
 /** A word without a dot or slash is more likely a topic or a program. */
 function pathsIn(text: string): readonly string[] {
-  const words = new Set([text, text.replace(/^.*?(sqlite:|=)/, ''), ...text.split(SEPARATOR)])
+  const parts = text.split(SEPARATOR).flatMap((part) => [part, ...part.split(/\s/)])
+  const words = new Set([text, text.replace(/^.*?(sqlite:|=)/, ''), ...parts])
   return [...words].filter((word) => /[./\\]/.test(word) && word.length <= MAX_PATH_LENGTH)
 }
 

@@ -96,6 +96,16 @@ it.each([
     expect(readFileSync(join(folder, name), 'utf8')).toBe(text)
 })
 
+it.each([
+  ['a URL', (path: string) => ['--env', `DB=jdbc:sqlite:${path}?mode=rwc`, '--', 'app']],
+  ['a shell command', (path: string) => ['--', 'sh', '-c', `app --db "${path}" --once`]],
+])('finds a path with a space in %s', async (_, argumentsFor) => {
+  const path = join(projectFolder(FILES), 'new orders.db')
+  const { stderr } = await runKafkette('chaos', '--html', path, ...argumentsFor(path))
+
+  expect(stderr).toContain('would overwrite')
+})
+
 it.each(['report.xml', 'absent.xml'])('follows a symbolic link to %s', (name) => {
   skipWithout('symbolic links')
   const folder = projectFolder(FILES)
