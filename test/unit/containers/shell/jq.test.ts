@@ -1,4 +1,3 @@
-import { fileURLToPath } from 'node:url'
 import { expect, it } from 'vitest'
 import { jq } from '../../../../containers/shell/jq.ts'
 import { LONG } from '../../../support/tiers/long-tests.ts'
@@ -16,7 +15,8 @@ it('has the real exit codes', async () => {
 })
 
 it('cannot read a file of the host', async () => {
-  expect(await runShell(`jq -R . '${fileURLToPath(import.meta.url)}'`)).toMatchObject({
+  // A checkout in /tmp would not do, because a container is known to have no files there.
+  expect(await runShell('jq -R . /etc/hosts')).toMatchObject({
     kind: 'stopped',
     reason: expect.stringContaining('not in its mounts'),
   })
