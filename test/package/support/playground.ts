@@ -77,7 +77,11 @@ export async function readTrace(page: Page) {
   await page.keyboard.press('Escape')
   const atMs = await playheadMs(page)
   await expect.poll(() => Number(queryOf(page.url()).get('at'))).toBeCloseTo(atMs, 4)
-  return { hash, url: page.url() }
+
+  // An action on a paused run changes the link but not the playhead, and the page writes it a moment
+  // later. Leaving the window writes it at once.
+  const url = await page.evaluate<string>("dispatchEvent(new Event('blur')), location.href")
+  return { hash, url }
 }
 
 /** Repeats the page's link in Node, expects the page's trace hash, and returns Node's state. */
