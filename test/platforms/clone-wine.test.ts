@@ -30,7 +30,8 @@ const LIMITS = [
   },
   {
     feature: 'lmdb',
-    result: { code: 'SIGKILL', output: 'started\n' },
+    // Opening a store usually hangs, but can also crash.
+    result: { code: expect.toSatisfy((code) => code !== 0), output: 'started\n' },
     tests: [
       { file: 'test/smoke/streams.test.ts', name: /state store/ },
       { file: 'test/unit/platform/streams/dsl/golden.test.ts', name: /on LMDB/ },
