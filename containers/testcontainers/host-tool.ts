@@ -1,6 +1,7 @@
 // Deprecated: `exec` of one Kafka tool with a file of this machine. Release 0.3 ran every tool that way.
 import { statSync } from 'node:fs'
 import { isAbsolute } from 'node:path'
+import { attempt } from '../../src/base/attempt.ts'
 import type { ContainerDefinition } from './container-definition.ts'
 
 const TOOL = /^(?:.*\/)?kafka-([a-z0-9-]+)(?:\.sh)?$/
@@ -31,11 +32,7 @@ export function findHostTool(
 }
 
 function isHostFile(path: string): boolean {
-  try {
-    return isAbsolute(path) && statSync(path).isFile()
-  } catch {
-    return false
-  }
+  return isAbsolute(path) && attempt(() => statSync(path).isFile()) === true
 }
 
 function withoutShell(words: readonly string[]): readonly string[] {
