@@ -11,6 +11,7 @@ import {
   MAX_JOBS,
   MAX_KEYS,
   MAX_PARTS,
+  MAX_RETRIES,
   MAX_SAMPLE,
   MAX_SEED,
 } from '../../scenarios/chaos/limits.ts'
@@ -125,6 +126,10 @@ function sourceOptions(): readonly Option[] {
       'a header of those requests; may be repeated',
     ).argParser(addHeader),
     new Option('--workload-body <text>', 'the body of those requests (default: {"id":{id}})'),
+    new Option(
+      '--workload-retries <count>',
+      'repeat a request that gets no response, 408, 429 or 5xx, as your callers do (default: 0)',
+    ).argParser(integer(0, MAX_RETRIES)),
   ]
 }
 
@@ -258,6 +263,10 @@ function faultOptions(): readonly Option[] {
       addNames(text, earlier).map((name) => parseChoice(name, untested)),
     ),
     new Option(
+      '--accept <causes>',
+      'report the violations that have these causes, but do not fail for them',
+    ).argParser(addNames),
+    new Option(
       '--schedule <version>',
       'version of the fault schedule: 1, 2, 3, or 1,2 for both of those (default: 3)',
     ).argParser(parseSchedule),
@@ -269,6 +278,10 @@ function simulationOptions(): readonly Option[] {
     new Option(
       '--simulate',
       'run a Node service on virtual time, and try a fault at each of its crash points',
+    ),
+    new Option(
+      '--quick',
+      'try only the single faults that differ in fault and effect, and say what that leaves out',
     ),
     new Option(
       '--budget <time>',

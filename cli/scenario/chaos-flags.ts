@@ -28,6 +28,7 @@ export interface ChaosFlags extends RunFlags, AppFlags {
   readonly workloadMethod?: string
   readonly workloadHeader?: Readonly<Record<string, string>>
   readonly workloadBody?: string
+  readonly workloadRetries?: number
   readonly output?: readonly string[]
   readonly sink?: string
   readonly sinkSql?: string
@@ -61,7 +62,9 @@ export interface ChaosFlags extends RunFlags, AppFlags {
   readonly skipFaults?: readonly FaultKind[]
   readonly outage?: number
   readonly allowUntested?: Scenario['allowUntested']
+  readonly accept?: Scenario['accept']
   readonly simulate?: boolean
+  readonly quick?: boolean
   readonly budget?: number
   readonly pairs?: number
   readonly sample?: number
@@ -73,6 +76,7 @@ type Name = keyof ChaosFlags
 
 /** The flags that steer the search of a simulation, which a replay does not have. */
 export const SEARCH_FLAGS: readonly Name[] = [
+  'quick',
   'budget',
   'pairs',
   'sample',
@@ -101,7 +105,7 @@ const REQUIRED_BY: readonly (readonly [Name, readonly Name[]])[] = [
       'valueSchema',
     ],
   ],
-  ['workloadHttp', ['workloadMethod', 'workloadHeader', 'workloadBody']],
+  ['workloadHttp', ['workloadMethod', 'workloadHeader', 'workloadBody', 'workloadRetries']],
   ['compose', ['skip', 'composePartial', 'composeDigest']],
   ['sinkSql', ['database']],
   ['database', ['sinkSql']],
@@ -117,7 +121,7 @@ const REQUIRED_BY: readonly (readonly [Name, readonly Name[]])[] = [
       'allowFollowers',
     ],
   ],
-  ['simulate', ['budget', 'pairs', 'sample', 'jobs', 'replay']],
+  ['simulate', ['quick', 'budget', 'pairs', 'sample', 'jobs', 'replay']],
 ]
 
 const CONFLICTS: readonly (readonly [Name, readonly Name[]])[] = [
@@ -270,7 +274,7 @@ function argumentsOf(name: Name, value: string | number | object): readonly stri
   if (typeof value !== 'object')
     return [`${value}${['timeout', 'outage', 'budget'].includes(name) ? 'ms' : ''}`]
   if (Array.isArray(value)) {
-    return ['faults', 'skipFaults', 'allowUntested', 'inputCompression'].includes(name)
+    return ['faults', 'skipFaults', 'allowUntested', 'accept', 'inputCompression'].includes(name)
       ? [value.join()]
       : (value as string[])
   }

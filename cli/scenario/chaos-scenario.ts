@@ -31,6 +31,7 @@ export function chaosScenario(
     dependencies: dependenciesOf(flags, variables),
     baseline: flags.baseline ?? true,
     allowUntested: flags.allowUntested,
+    accept: flags.accept,
     ignoreTopics: flags.ignoreTopic,
     faults: faultsOf(flags),
     expect: expectationsOf(flags),
@@ -53,6 +54,7 @@ export function workloadOf(flags: ChaosFlags): Workload | undefined {
     method: flags.workloadMethod,
     headers: flags.workloadHeader,
     body: flags.workloadBody,
+    retries: flags.workloadRetries,
   }
 }
 

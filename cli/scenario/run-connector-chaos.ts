@@ -47,6 +47,7 @@ export async function runConnectorChaos(flags: ChaosFlags): Promise<void> {
     allowFollowers: flags.allowFollowers,
     proxies: flags.proxy,
     allowUntested: flags.allowUntested,
+    accept: flags.accept,
     ignoreTopics: flags.ignoreTopic,
     faults: connectorFaults({ kinds: flags.faults, skip: flags.skipFaults, outage }),
     expect: comparisonOf(flags),

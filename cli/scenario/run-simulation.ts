@@ -11,9 +11,9 @@ export async function runSimulation(
   command: readonly string[],
 ): Promise<void> {
   const { faults: _, ...scenario } = given
-  const { seed, runs, budget, pairs, sample, jobs, replay, shrink } = flags
+  const { seed, runs, quick, budget, pairs, sample, jobs, replay, shrink } = flags
   const { faults: kinds, skipFaults: skip, outage, duplicateInput, transactionalInput } = flags
-  const search = { seed, runs, budget, pairs, sample, jobs, replay, shrink }
+  const search = { seed, runs, quick, budget, pairs, sample, jobs, replay, shrink }
   const faults = { kinds, skip, outage, duplicateInput, transactionalInput }
 
   const rerun = (ofSeed: number, value: string | null): string => {

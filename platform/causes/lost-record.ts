@@ -18,6 +18,8 @@ export interface Loss extends RecordRequests {
   readonly destination: 'topic' | 'sink'
   /** The places that lack its output. */
   readonly missing: readonly string[]
+  /** Whether a request for it has failed, although one of its other outputs was written. */
+  readonly isPartOfFailure?: boolean
   readonly events: Events
   /** The events and the names of the faults between its delivery and its commit. */
   readonly meanwhile: Events
@@ -48,6 +50,7 @@ export const isSink: When = ({ destination }) => destination === 'sink'
 const isSinkTask: When = (loss) => isConnector(loss) && isSink(loss)
 const isDirectWrite: When = (loss) => isSink(loss) && !wasSent(loss)
 const wasAccepted: When = ({ input }) => input.partition < 0
+const isPartOfFailure: When = (loss) => loss.isPartOfFailure === true
 const wasReset: When = ({ reset }) => reset !== undefined
 const wasFetched: When = ({ fetches }) => fetches.length > 0
 const wasSent: When = ({ produces }) => produces.length > 0
@@ -213,6 +216,7 @@ export const LOST_RECORD: readonly RecordRule<Loss>[] = [
   { cause: SOURCE_ACK, or: [SOURCE_AHEAD], needs: [isConnector], refutedBy: [seemedWritten] },
 
   { cause: 'offset-reset', needs: [wasReset], refutedBy: [wasWritten] },
+  { cause: 'dual-write', needs: [isPartOfFailure], refutedBy: [wasWritten, wasFetched] },
   { cause: 'offsets-outside-transaction', needs: [wasInTransaction, hadPlainCommit] },
   { cause: IGNORED, needs: [wasInTransaction, wasRejected] },
   { cause: 'unknown', needs: [wasInTransaction] },

@@ -55,6 +55,7 @@ export type Cause =
   | 'connector-config'
   | 'task-failed'
   | 'fetch-loop'
+  | 'dual-write'
   | 'unknown'
 
 /** The causes that fit the evidence, starting with the most likely. */

@@ -92,6 +92,7 @@ const isStuckInLookup: When = (stall) =>
 
 export interface StallRule extends Rule<Stall, Cause> {
   readonly pointsAtLibrary?: true
+  readonly defect?: 'kafkajs-heartbeat-hang'
   readonly remedy?: string
 }
 
@@ -99,6 +100,7 @@ export const STALLED_APPLICATION: readonly StallRule[] = [
   {
     cause: 'consumer-stopped',
     needs: [isSilent, hangsInHeartbeat],
+    defect: 'kafkajs-heartbeat-hang',
     pointsAtLibrary: true,
     remedy:
       'The requests match a defect of kafkajs 2.2.4: if a connection closes during a Heartbeat request, the consumer can hang without a CRASH event. Exit the process when its HEARTBEAT events stop.',

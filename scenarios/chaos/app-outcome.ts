@@ -80,6 +80,7 @@ export function reportResults(
       .map((each) => ({ ...redactMissed(each), description: redact(each.description) })),
     ...(coverage.length > 0 && { coverage }),
     ...(untested.length > 0 && { untested: untested.map(redact) }),
+    ...(rest.longestDelayMs !== undefined && { longestDelayMs: rest.longestDelayMs }),
     ...(warnings.length > 0 && { warnings: warnings.map(redact) }),
     ...(rules.hasRequests && { observed: mergeUse(results.map(({ observed }) => observed)) }),
     ...(figures !== undefined && { figures }),

@@ -77,6 +77,7 @@ export function rulesOf(scenario: Scenario, plan: InputPlan): Rules {
       isInline(scenario) && !deliveriesOf(scenario).some((each) => isRemote(each, scenario)),
     allowUntested,
     ignoreTopics,
+    accept: scenario.accept,
   }
 }
 

@@ -6,6 +6,8 @@ export const IDS_PER_RUN = 2 * MAX_RECORDS
 export const MAX_INSTANCES = 10
 export const MAX_PARTS = 8
 export const MAX_KEYS = 300
+/** The retries of one request of a workload. */
+export const MAX_RETRIES = 20
 /** The inputs during which a simulation injects faults, and the processes of its search. */
 export const MAX_SAMPLE = 1000
 export const MAX_JOBS = 64

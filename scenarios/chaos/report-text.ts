@@ -11,6 +11,7 @@ import type {
   ShrunkSchedule,
   TimelineEntry,
   Violation,
+  ViolationGroup,
 } from './report.ts'
 import { formatMs } from './format-ms.ts'
 
@@ -43,16 +44,16 @@ export function formatRun(run: RunReport): string {
   const fired = faults.filter(({ firedMs }) => firedMs !== null).length
   // The kinds say more than the count, which includes a fault that only a bug can trigger.
   const count = run.coverage === undefined ? `${fired} of ${faults.length}` : fired
-  const untested = (run.untested ?? []).map((text) => `  Not tested: ${text}`)
+  const simulated = search?.isQuick === true ? 'simulated, in the quick mode' : 'simulated'
   const summary = [
-    `Seed ${seed}: ${verdict} in ${formatMs(tookMs)}; ${(search ?? replay) ? 'simulated' : `${countOf(count, 'fault')} fired`}`,
+    `Seed ${seed}: ${verdict} in ${formatMs(tookMs)}; ${(search ?? replay) ? simulated : `${countOf(count, 'fault')} fired`}`,
     ...(run.releases ? [`  Brokers: Kafka ${run.releases.join(', ')}`] : []),
     ...(search ? describeSearch(search) : []),
     ...(crashes > 0 ? [`  The application crashed and was restarted ${times(crashes)}`] : []),
     ...(run.observed?.clients ?? []).map((client) => `  Client: ${describeClient(client)}`),
     ...(run.baseline ?? []).map((text) => `  Baseline: ${text}`),
     ...(verdict === 'pass' || verdict === 'inconclusive'
-      ? [...describeCoverage(run), ...untested]
+      ? [...describeCoverage(run), ...describeUntested(run)]
       : []),
     ...(run.warnings ?? []).map((text) => `  Warning: ${text}`),
     ...checks.map(
@@ -71,6 +72,7 @@ export function formatRun(run: RunReport): string {
         ? [describeShrunk(shrunk, faults.length)]
         : []),
     ...((violation ?? replay) ? [`Rerun: ${run.rerun}`] : []),
+    ...describeGroups(run),
   ]
   // The application's output may contain colours and cursor movements.
   return stripVTControlCharacters(sections.join('\n\n'))
@@ -81,6 +83,29 @@ export function formatControl(control: NegativeControlReport, seed: number): str
   const heading = `${isDetected ? 'ok  ' : 'FAIL'} Negative control "${name}", seed ${seed}`
   const lines = [heading, description, stripVTControlCharacters(detail)]
   return lines.filter((line) => line !== '').join('\n     ')
+}
+
+/** A violation without its timeline. */
+export function formatGroup({ violation, isAccepted, rerun }: ViolationGroup): string {
+  const { cause, otherCauses = [], defect, line, summary } = violation
+  const name = defect ?? [cause, ...otherCauses].join(' or ')
+  const heading = `${isAccepted ? 'Accepted violation' : 'Violation'}: ${name}`
+
+  const lines = [
+    line === undefined ? heading : `${heading}, at ${line}`,
+    summary.split('\n')[0],
+    `Rerun: ${rerun}`,
+  ]
+  return stripVTControlCharacters(lines.join('\n  '))
+}
+
+/** The first violation that is not accepted has been described in full. */
+function describeGroups({ violations = [], search }: RunReport): readonly string[] {
+  const described = search && violations.find(({ isAccepted }) => !isAccepted)
+
+  return violations
+    .filter((group) => group !== described)
+    .map((group) => `${formatGroup(group)}\n  It occurred in ${countOf(group.runs, 'run')}.`)
 }
 
 export function formatEntry({ atMs, text }: TimelineEntry): string {
@@ -102,19 +127,31 @@ function describeCoverage({ coverage, faults }: RunReport): readonly string[] {
   ]
 }
 
-function describeRemedies({ cause, otherCauses = [], remedy }: Violation): readonly string[] {
+function describeUntested({ untested = [], longestDelayMs }: RunReport): readonly string[] {
+  const late =
+    longestDelayMs === undefined
+      ? []
+      : [`an output that follows its input by more than ${formatMs(longestDelayMs)}`]
+
+  return [...untested, ...late].map((text) => `  Not tested: ${text}`)
+}
+
+function describeRemedies(violation: Violation): readonly string[] {
+  const { cause, otherCauses = [], defect, remedy } = violation
   if (remedy === null) return []
-  if (otherCauses.length === 0) return [`Cause: ${cause}\nRemedy: ${remedy}`]
+  if (otherCauses.length === 0)
+    return [`Cause: ${cause}${defect === undefined ? '' : ` (${defect})`}\nRemedy: ${remedy}`]
+
   const lines = otherCauses.map((other) => `  ${other}: ${REMEDIES[other]}`)
   return [['The evidence fits several causes:', `  ${cause}: ${remedy}`, ...lines].join('\n')]
 }
 
 function describeViolation(violation: Violation): readonly string[] {
-  const { summary, count, timeline } = violation
+  const { summary, count, timeline, lostWrites = [] } = violation
   const others =
     count > 1 ? `\nThe same happened to ${count - 1} other record${count > 2 ? 's' : ''}` : ''
   return [
-    summary + others,
+    [summary + others, ...lostWrites.map((text) => `Lost write: ${text}`)].join('\n'),
     ...(timeline.length > 0 ? [timeline.map(formatEntry).join('\n')] : []),
     ...describeRemedies(violation),
   ]
@@ -137,11 +174,12 @@ function describeShrunk(shrunk: ShrunkSchedule, total: number): string {
 }
 
 function describeSearch(search: SearchReport): readonly string[] {
-  const { records, points, triedPoints, faults, triedFaults, pairs, isComplete } = search
+  const { records, points, triedPoints, faults, triedFaults, pairs, isComplete, isQuick } = search
+  const extent = isQuick === true ? 'quick' : 'complete'
 
   return [
-    `  Sweep: ${isComplete ? 'complete' : 'cut short'}; tried ${triedFaults} of ${faults} single faults, at ${triedPoints} of the ${points} crash points of ${countOf(records, 'record')}`,
-    ...(isComplete ? [`  Pairs of faults: ${pairs}`] : []),
+    `  Sweep: ${isComplete ? extent : 'cut short'}; tried ${triedFaults} of ${faults} single faults, at ${triedPoints} of the ${points} crash points of ${countOf(records, 'record')}`,
+    ...(isComplete && isQuick !== true ? [`  Pairs of faults: ${pairs}`] : []),
   ]
 }
 

@@ -32,6 +32,11 @@ export interface RunReport {
   readonly error: string | null
   /** The reason for the verdict `fail`. */
   readonly violation: Violation | null
+  /**
+   * Every violation by cause and line, in the order of discovery, with the accepted ones. A simulation
+   * has it if it found any, and a run in real time if one was accepted.
+   */
+  readonly violations?: readonly ViolationGroup[]
   /** Present if the violation or the error is a stall or a crash loop. */
   readonly stall?: StallReport
   readonly faults: readonly FaultReport[]
@@ -40,6 +45,8 @@ export interface RunReport {
   readonly checks: readonly CheckReport[]
   /** What a pass does not cover, apart from the kinds in `coverage`, as sentences. */
   readonly untested?: readonly string[]
+  /** The longest time that a process ran after it had input. A later output could not be seen. */
+  readonly longestDelayMs?: number
   /** What the baseline run showed, as sentences. */
   readonly baseline?: readonly string[]
   /** Risks that are not violations, such as `acks=1`. */
@@ -62,6 +69,17 @@ export interface RunReport {
   readonly rerun: string
 }
 
+/** The violations that have the same kind, cause and line. */
+export interface ViolationGroup {
+  /** The first of them. */
+  readonly violation: Violation
+  /** The number of runs that had one. */
+  readonly runs: number
+  /** Whether the scenario accepts its cause. */
+  readonly isAccepted: boolean
+  readonly rerun: string
+}
+
 export interface SearchReport {
   /** The number of inputs during which faults were injected. */
   readonly records: number
@@ -76,8 +94,10 @@ export interface SearchReport {
   readonly triedFaults: number
   /** The runs in which two faults fired. */
   readonly pairs: number
-  /** False if a finding or the time budget ended the sweep. */
+  /** False if an error or the time budget ended the sweep. */
   readonly isComplete: boolean
+  /** Present in the quick mode, whose `faults` are only those that differ in fault and effect. */
+  readonly isQuick?: true
 }
 
 export interface ReplayReport {
@@ -208,9 +228,17 @@ export interface Violation {
   readonly remedy: string | null
   /** True if the evidence points at the client library or a framework. */
   readonly pointsAtLibrary?: boolean
+  /** Names a library's defect whose `cause` can also be a bug of the application. */
+  readonly defect?: 'kafkajs-heartbeat-hang'
+  /** In a simulation: the source line of the write that was lost or wrong, with its callers. */
+  readonly line?: string
+  /** In a simulation: the writes that a lost record lacks, as other records had them. */
+  readonly lostWrites?: readonly string[]
   /** Where a final value went wrong. `suspects` then has the faults of that step. */
   readonly step?: WrongStep
 }
+
+export type AcceptedCause = Exclude<Cause, 'unknown'> | NonNullable<Violation['defect']>
 
 export interface WrongStep {
   /** The position in the seed's full schedule, from 1. Faults that overlap are one step. */
@@ -267,6 +295,7 @@ export type ScenarioStep =
     }
   | { readonly kind: 'app-running' | 'app-exited' | 'checking' | 'shrinking' | 'log' }
   | { readonly kind: 'baseline' | 'waiting' | 'searching' }
+  | { readonly kind: 'violation'; readonly group: ViolationGroup }
 
 /** An `unreplicated` kill first blocks replication, and restores it if it has to try again. */
 export type FaultStep = 'replication-blocked' | 'replication-restored' | 'injected' | 'undone'

@@ -15,11 +15,12 @@ import { ConfigError, KafketteError } from '../../src/base/errors.ts'
 import { NodeClock } from '../../src/real/node-clock.ts'
 import { outcomeOf, reportResults, type RunOutcome } from './app-outcome.ts'
 import type { AppRunOptions } from './app-run.ts'
+import { runPastAccepted } from './run-past-accepted.ts'
 import { divideFaults, isSelfContained, mergeFaults, runParts } from './run-parts.ts'
 import { learnBaseline, type Baseline, type BaselineRun } from './baseline.ts'
 import { judgeFailures } from './verdict/negative-control.ts'
 import { MAX_PARTS, MAX_RUNS, MAX_SEED } from './limits.ts'
-import { formatReport } from './report-text.ts'
+import { formatGroup, formatReport } from './report-text.ts'
 import type {
   NegativeControlReport,
   RunReport,
@@ -302,7 +303,15 @@ async function runSeed(subject: Subject, seed: number, options: RunOptions): Pro
   const { scenario } = subject
   const { only = null, signal, onProgress, viewer, rerun = rerunCall } = options
   const report = (text: string): void => onProgress?.({ kind: 'shrinking', text, atMs: null })
-  let outcome = await runFaults(subject, seed, only, options)
+  let outcome = await runPastAccepted(await runFaults(subject, seed, only, options), {
+    accept: scenario.accept,
+    run: (numbers) => runFaults(subject, seed, numbers, options),
+    rerun: (numbers) => rerun(seed, numbers),
+    onAccepted: (group, omitted) => {
+      const text = `${formatGroup(group)}\nRunning the schedule again without ${omitted}`
+      onProgress?.({ kind: 'violation', group, text, atMs: null })
+    },
+  })
   if (outcome.verdict === 'pass' && only?.length === 0) {
     outcome = { ...outcome, verdict: 'error', error: 'no fault fired, because none was selected' }
     viewer?.conclude(outcomeOf(outcome, outcome.tookMs))

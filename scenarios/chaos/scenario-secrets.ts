@@ -55,6 +55,7 @@ export function redactFindings(
       ...violation,
       summary: redactor.redact(violation.summary),
       timeline: redactor.redactAll(violation.timeline),
+      ...(violation.lostWrites && { lostWrites: redactor.redactAll(violation.lostWrites) }),
     },
     ...(stall !== undefined && { stall: redactor.redactAll(stall) }),
     checks: checks.map((check) => ({ ...check, detail: redactor.redact(check.detail) })),

@@ -10,7 +10,7 @@ import type {
   StartClusterOptions,
   TopicsOption,
 } from '../../fixture/index.ts'
-import type { Figures } from './report.ts'
+import type { AcceptedCause, Figures } from './report.ts'
 import type { HookCommand, Sink, Workload } from './external/external-types.ts'
 import type { ScheduledFault } from './scenario-faults.ts'
 import type { Cleanup, Hook } from './scenario-hooks.ts'
@@ -77,6 +77,11 @@ export interface Scenario<State = unknown> {
    * application that stores its offsets outside Kafka, or `unmatched` for outputs without an input.
    */
   readonly allowUntested?: readonly (FaultClass | 'commits' | 'unmatched')[]
+  /**
+   * Causes whose violations are reported but do not fail the scenario, such as a defect of a client
+   * library. Any other violation still fails it, and so does one without a fault.
+   */
+  readonly accept?: readonly AcceptedCause[]
   /**
    * Topics whose records are not checked, such as metrics. A `*` stands for any characters. Any other
    * record that the application writes must belong to an input.

@@ -37,6 +37,7 @@ import {
 import { releasesOf } from './scenario-release.ts'
 import type { NegativeControl, Scenario } from './scenario.ts'
 import { duration, faults, fn, scheduleOf } from './validate-faults.ts'
+import { ACCEPTABLE_CAUSES } from './verdict/accepted.ts'
 
 const GUARANTEES = ['at-least-once', 'exactly-once', 'ordered', 'final-value'] as const
 const TOPIC_PATTERN = /^(?=.)[\w.-]*(\*[\w.-]*){0,3}$/
@@ -134,6 +135,7 @@ const scenarioSchema = object({
   dependencies: optional(dependencies),
   baseline: optional(boolean),
   allowUntested: optional(array(oneOf([...FAULT_CLASSES, 'commits', 'unmatched']))),
+  accept: optional(array(oneOf(ACCEPTABLE_CAUSES))),
   ignoreTopics: optional(
     array(v.pipe(string, v.regex(TOPIC_PATTERN, expected('a topic name, with at most three *')))),
   ),

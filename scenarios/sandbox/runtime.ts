@@ -54,4 +54,6 @@ export interface SourceLine {
   /** An absolute path. */
   readonly file: string
   readonly line: number
+  /** The user's lines that called it, innermost first. */
+  readonly callers?: readonly SourceLine[]
 }

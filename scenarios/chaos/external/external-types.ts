@@ -71,4 +71,9 @@ export interface HttpWorkload {
   readonly headers?: Readonly<Record<string, string>>
   /** Default `{"id":{id}}` as JSON, or none for GET and HEAD. */
   readonly body?: string
+  /**
+   * How often to repeat a request that gets no response, or the status 408, 429 or 5xx. The pause
+   * doubles from 500 ms up to 5 s. Default 0, and at most 20.
+   */
+  readonly retries?: number
 }

@@ -4,11 +4,23 @@ import { createRequest, isLoopback } from '../../../src/real/http-direct.ts'
 import { within } from '../../../src/real/until.ts'
 import { formatMs } from '../format-ms.ts'
 import type { HttpWorkload, WorkloadItem } from './external-types.ts'
-import { hookError, MIB } from './hook-output.ts'
+import { MIB } from './hook-output.ts'
 import type { Clock } from '../../../src/ports/clock.ts'
 
 const REQUEST_TIMEOUT_MS = 10_000
 const MAX_RESPONSE_BYTES = MIB
+const RETRIABLE_STATUSES = new Set([408, 429])
+
+/** Its message is the status of the response, or else why there was none. */
+export class RequestFailure extends Error {
+  /** Whether a real caller would try again. */
+  readonly isRetriable: boolean
+
+  constructor(reason: number | string) {
+    super(String(reason))
+    this.isRetriable = typeof reason === 'string' || reason >= 500 || RETRIABLE_STATUSES.has(reason)
+  }
+}
 
 /** Throws `ConfigError`, which does not quote the URL because it may contain a password. */
 export function checkWorkloadUrl(url: string): void {
@@ -16,7 +28,7 @@ export function checkWorkloadUrl(url: string): void {
   throw new ConfigError('expected an http or https URL, such as http://127.0.0.1:{port}/orders')
 }
 
-/** Resolves for a 2xx status. Otherwise the error's message is the status or the socket's error. */
+/** Resolves for a 2xx status. Otherwise it rejects with `RequestFailure`. */
 export async function sendRequest(
   workload: HttpWorkload,
   item: WorkloadItem,
@@ -61,7 +73,10 @@ export async function sendRequest(
   }
   const problem = await within(limits, ended).finally(() => sent.destroy())
   if (status !== undefined && status >= 200 && status < 300) return true
-  throw hookError(String(status ?? problem ?? `no response within ${formatMs(REQUEST_TIMEOUT_MS)}`))
+
+  throw new RequestFailure(
+    status ?? problem ?? `no response within ${formatMs(REQUEST_TIMEOUT_MS)}`,
+  )
 }
 
 function fillIn(template: string, { id, port }: WorkloadItem): string {

@@ -11,6 +11,7 @@ import {
 } from '../../simulator/plan/schema.ts'
 import { messageOf } from '../../../src/base/errors.ts'
 import { isObject } from '../../../src/base/is-object.ts'
+import { MAX_RETRIES } from '../limits.ts'
 import { splitAddress } from './dependency-address.ts'
 import { checkWorkloadUrl } from './http-workload.ts'
 
@@ -43,6 +44,7 @@ const httpWorkload = object({
   method: optional(v.pipe(string, v.regex(HTTP_TOKEN, expected('an HTTP method')))),
   headers: optional(v.pipe(plainObject, v.record(headerName, headerValue))),
   body: optional(string),
+  retries: optional(integer(0, MAX_RETRIES)),
 })
 
 /** @internal */

@@ -6,16 +6,20 @@ import { formatMs } from '../format-ms.ts'
 import type { HookCommand, Workload, WorkloadItem } from './external-types.ts'
 import { HookProcess, type HookContext } from './hook-command.ts'
 import { findIdProblem, hookError, LineParser, OutputLimits, type SinkRow } from './hook-output.ts'
-import { checkWorkloadUrl, sendRequest } from './http-workload.ts'
+import { checkWorkloadUrl, RequestFailure, sendRequest } from './http-workload.ts'
 
 const MAX_CALLS = 32
 const PROBLEM_CHARS = 300
+const FIRST_BACKOFF_MS = 500
+const MAX_BACKOFF_MS = 5000
 
 export interface OpenWorkload {
   readonly isBusy: boolean
   /** Why the latest offer was not accepted. For a command, it is the end of its standard error. */
   readonly lastProblem: string | null
   offer(id: string): void
+  /** Whether the ID has a call or a retry in progress. A command does not show that. */
+  isPending(id: string): boolean
   /** Waits for the results of all offers. Rejects after the timeout, or if a command fails. */
   finish(): Promise<void>
   /** Abandons the offers in progress. No event follows. It is safe to call twice. */
@@ -27,6 +31,8 @@ export interface WorkloadEvents {
   readonly ports: () => readonly number[]
   /** `assignedId` equals `id` unless the service assigned another. */
   readonly onAccepted: (id: string, assignedId: string) => void
+  /** One call for this ID has failed. A command does not report that. */
+  readonly onFailed?: (id: string, problem: string) => void
   /** The workload itself is faulty. It is called at most once. */
   readonly onError: (error: unknown) => void
 }
@@ -42,11 +48,13 @@ export function openWorkload(
   }
   if ('command' in workload) return new CommandWorkload(workload, context, events)
   checkWorkloadUrl(workload.url)
-  return new CallWorkload('the HTTP workload', sendRequest.bind(null, workload), context, events)
+
+  const limits = { ...context, retries: workload.retries }
+  return new CallWorkload('the HTTP workload', sendRequest.bind(null, workload), limits, events)
 }
 
 type Call = (item: WorkloadItem, closed: AbortSignal) => unknown
-type CallLimits = WaitLimits & { readonly signal: AbortSignal }
+type CallLimits = WaitLimits & { readonly signal: AbortSignal; readonly retries?: number }
 
 /** Makes one call for each ID. */
 export class CallWorkload implements OpenWorkload {
@@ -57,7 +65,7 @@ export class CallWorkload implements OpenWorkload {
   readonly #events: WorkloadEvents
   readonly #closed = new AbortController()
   readonly #signal: AbortSignal
-  readonly #pending = new Set<Promise<void>>()
+  readonly #pending = new Map<string, Promise<void>>()
   #turn = 0
 
   constructor(name: string, call: Call, context: CallLimits, events: WorkloadEvents) {
@@ -74,21 +82,25 @@ export class CallWorkload implements OpenWorkload {
 
   offer(id: string): void {
     if (this.#signal.aborted) return
-    const ports = this.#events.ports()
-    const pending = this.#send({ id, port: ports[this.#turn++ % ports.length] ?? 0 })
+
+    const pending = this.#send(id)
       .catch((error: unknown) => {
         if (this.#signal.aborted) return
         this.#closed.abort(error)
         this.#events.onError(error)
       })
-      .finally(() => this.#pending.delete(pending))
-    this.#pending.add(pending)
+      .finally(() => this.#pending.delete(id))
+    this.#pending.set(id, pending)
+  }
+
+  isPending(id: string): boolean {
+    return this.#pending.has(id)
   }
 
   async finish(): Promise<void> {
     const { timeoutMs, clock } = this.#context
     const limits = { timeoutMs, clock, signal: this.#signal }
-    if ((await within(limits, Promise.all(this.#pending))) !== undefined) return
+    if ((await within(limits, Promise.all(this.#pending.values()))) !== undefined) return
     throw hookError(
       `${this.#name} did not finish within ${formatMs(timeoutMs)}; calls in progress: ${this.#pending.size}`,
     )
@@ -99,24 +111,41 @@ export class CallWorkload implements OpenWorkload {
     return Promise.resolve()
   }
 
-  async #send(item: WorkloadItem): Promise<void> {
+  async #send(id: string, attempt = 0): Promise<void> {
+    const { clock, retries = 0 } = this.#context
+    const ports = this.#events.ports()
+    const item = { id, port: ports[this.#turn++ % ports.length] ?? 0 }
+
     let result: unknown = false
-    let problem = `${this.#name} returned false`
+    let failure: unknown = `${this.#name} returned false`
     try {
       result = await this.#call(item, this.#signal)
     } catch (error) {
-      problem = messageOf(error)
+      failure = error
     }
     if (this.#signal.aborted) return
-    this.lastProblem = result === false ? problem.slice(0, PROBLEM_CHARS) : null
-    if (result === false) return
-    const assignedId = result === true ? item.id : result
+    if (result !== false) return this.#accept(id, result)
+
+    this.lastProblem = messageOf(failure).slice(0, PROBLEM_CHARS)
+    this.#events.onFailed?.(id, this.lastProblem)
+    if (attempt >= retries || !(failure instanceof RequestFailure && failure.isRetriable)) return
+
+    const timeoutMs = Math.min(MAX_BACKOFF_MS, FIRST_BACKOFF_MS * 2 ** attempt)
+    const signal = AbortSignal.any([this.#signal])
+    await within({ timeoutMs, clock, signal }, new Promise(() => undefined))
+    return this.#send(id, attempt + 1)
+  }
+
+  #accept(id: string, result: unknown): void {
+    const assignedId = result === true ? id : result
     const invalid =
       typeof assignedId === 'string'
         ? findIdProblem(assignedId)
         : expected('true, false or the assigned ID as a string')({ input: result })
-    if (invalid !== null) throw hookError(`${this.#name}, result for ID ${item.id}: ${invalid}`)
-    this.#events.onAccepted(item.id, assignedId as string)
+    if (invalid !== null) throw hookError(`${this.#name}, result for ID ${id}: ${invalid}`)
+
+    this.lastProblem = null
+    this.#events.onAccepted(id, assignedId as string)
   }
 }
 
@@ -160,6 +189,10 @@ class CommandWorkload implements OpenWorkload {
     if (this.#state !== 'offering') return
     this.#offered.set(id, false)
     this.#process.child.stdin.write(`${id}\n`)
+  }
+
+  isPending(): boolean {
+    return false
   }
 
   async finish(): Promise<void> {

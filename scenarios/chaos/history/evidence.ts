@@ -19,6 +19,10 @@ export interface ActionEntry {
 export interface EffectEntry {
   readonly kind: 'effect'
   readonly atMs: number
+  readonly medium: 'statement' | 'file' | 'http' | 'response'
+  /** It is the same for the effects that one line has for different records. */
+  readonly signature: string
+  readonly site: string | undefined
   readonly description: string
   readonly isWrite: boolean
   /** Its text and its parameters, which may contain the ID of a record. */

@@ -22,6 +22,7 @@ export interface Contents {
   readonly aborted: readonly Item[]
   /** When a service accepted each ID of its workload. */
   readonly acceptedMs: ReadonlyMap<string, number>
+  readonly failures: readonly FailedCall[]
   /** Whether there can be no further input. */
   readonly isExhausted: boolean
   /** One list for each target. */
@@ -30,6 +31,25 @@ export interface Contents {
   readonly others: readonly Item[]
   /** With a registry: by topic, the decoder for the records of the Produce requests. */
   readonly decoders?: ReadonlyMap<string, Decode | null>
+}
+
+/** A call of the workload that the service has not accepted. A retry of it may have succeeded. */
+export interface FailedCall {
+  readonly id: string
+  readonly atMs: number
+  readonly problem: string
+}
+
+/**
+ * An ID that the service has not accepted, but that has reached one of its outputs. It has the offset
+ * of the last input that had been accepted when it was first seen, and is never a marker.
+ */
+export interface Leftover extends Item {
+  readonly isLeftover: true
+}
+
+export function isLeftover(input: Item): input is Leftover {
+  return 'isLeftover' in input
 }
 
 /** A record that a fault wrote in addition to the input. */
@@ -48,6 +68,7 @@ export const NO_CONTENTS: Contents = {
   extras: [],
   aborted: [],
   acceptedMs: new Map(),
+  failures: [],
   isExhausted: false,
   outputs: [],
   others: [],

@@ -41,3 +41,24 @@ export function findWorkingSinceMs(history: History): number {
   )
   return work?.atMs ?? Infinity
 }
+
+/**
+ * The longest time for which one process ran after it had input. An output that waits in memory for
+ * longer than that cannot have appeared.
+ */
+export function findLongestDelayMs(history: History): number | undefined {
+  const changes = eventsOf(history, 'process')
+  const inputsMs = [
+    ...eventsOf(history, 'fetch').map(({ atMs }) => atMs),
+    ...history.contents.acceptedMs.values(),
+  ]
+
+  const delays = changes.flatMap(({ name, change, atMs }, index) => {
+    const inputMs = change === 'started' ? inputsMs.find((each) => each >= atMs) : undefined
+    if (inputMs === undefined) return []
+
+    const end = changes.slice(index + 1).find((each) => each.name === name)
+    return Math.max(0, (end ?? history.events.at(-1) ?? { atMs }).atMs - inputMs)
+  })
+  return delays.length === 0 ? undefined : Math.floor(Math.max(...delays))
+}

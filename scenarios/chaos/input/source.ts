@@ -1,3 +1,4 @@
+import type { FailedCall } from '../history/history.ts'
 import type { Item } from '../record-id.ts'
 
 /** Where the inputs of a run come from: a topic or a workload. */
@@ -10,6 +11,9 @@ export interface Source {
   readonly offered: number
   /** For a workload, when the service accepted each ID. */
   readonly acceptedMs?: ReadonlyMap<string, number>
+  /** For a workload, the calls that have failed, and the IDs that it has given up on. */
+  readonly failures?: readonly FailedCall[]
+  listUnaccepted?(): readonly string[]
   /** Feeds inputs at a steady rate until `pause` is called. */
   run(): Promise<void>
   /** Makes the next share of a list available. */

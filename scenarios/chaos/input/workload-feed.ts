@@ -1,6 +1,7 @@
 import { KafketteError } from '../../../src/base/errors.ts'
 import type { OpenWorkload, WorkloadEvents } from '../external/workload.ts'
 import { BACKLOG, DEFAULT_RATE } from './input-feed.ts'
+import type { FailedCall } from '../history/history.ts'
 import type { Source } from './source.ts'
 import type { InputPlan } from './input-records.ts'
 import { MAX_RECORDS } from '../limits.ts'
@@ -26,6 +27,7 @@ export class WorkloadFeed implements Source {
   readonly items: Item[] = []
   /** When each ID was accepted. */
   readonly acceptedMs = new Map<string, number>()
+  readonly failures: FailedCall[] = []
   isExhausted = false
   readonly #workload: OpenWorkload
   readonly #clock: RunClock
@@ -51,6 +53,7 @@ export class WorkloadFeed implements Source {
         this.acceptedMs.set(id, clock.nowMs())
         this.items.push(externalItem('the workload', this.items.length, { id, value: null }))
       },
+      onFailed: (id, problem) => this.failures.push({ id, problem, atMs: clock.nowMs() }),
       onError: (error) => clock.abort(error),
     })
   }
@@ -63,6 +66,11 @@ export class WorkloadFeed implements Source {
 
   get offered(): number {
     return this.#offered - this.#lastAccepted
+  }
+
+  listUnaccepted(): readonly string[] {
+    const ids = Array.from({ length: this.#offered }, (_, index) => this.#idAt(index))
+    return ids.filter((id) => !this.acceptedMs.has(id) && !this.#workload.isPending(id))
   }
 
   async run(): Promise<void> {
@@ -118,7 +126,11 @@ export class WorkloadFeed implements Source {
   #offer(count: number): void {
     const end = Math.min(MAX_RECORDS, this.#offered + count)
     for (; this.#offered < end && !this.#workload.isBusy; this.#offered += 1) {
-      this.#workload.offer(`${(this.#plan.firstId ?? 1) + this.#offered}`)
+      this.#workload.offer(this.#idAt(this.#offered))
     }
+  }
+
+  #idAt(index: number): string {
+    return `${(this.#plan.firstId ?? 1) + index}`
   }
 }

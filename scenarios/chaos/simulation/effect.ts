@@ -17,6 +17,8 @@ export interface Effect {
 export interface Point extends Effect {
   /** Its position among the effects of its run, from 1. */
   readonly number: number
+  /** Its source line, in a run that finds those. */
+  readonly site?: string | undefined
 }
 
 /** Is the same for the effects that one line of code has for different records. */

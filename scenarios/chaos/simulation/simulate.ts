@@ -25,6 +25,7 @@ import { hasServers, subjectOf, type Subject } from './subject.ts'
 const SEARCH_OPTIONS = [
   'runs',
   'budget',
+  'quick',
   'pairs',
   'sample',
   'jobs',
@@ -41,6 +42,7 @@ const { optional } = v
 const optionsSchema = object({
   ...SHARED_OPTIONS,
   budget: optional(duration),
+  quick: optional(boolean),
   pairs: optional(integer(0)),
   sample: optional(integer(1, MAX_SAMPLE)),
   jobs: optional(integer(1, MAX_JOBS)),
@@ -110,6 +112,10 @@ function checkCombinations({ scenario, command }: Subject, options: SimulationOp
   const unused = SEARCH_OPTIONS.find((name) => options[name] !== undefined)
   if (options.replay !== undefined && unused !== undefined) {
     throw new ConfigError(`a replay repeats one run, so it cannot be combined with "${unused}"`)
+  }
+
+  if (options.quick === true && (options.pairs ?? 0) > 0) {
+    throw new ConfigError('the quick mode tries no pairs, so it cannot be combined with "pairs"')
   }
 
   if (options.replay === undefined && command.inspectFlags.length > 0) {

@@ -20,6 +20,7 @@ export interface SimulatedScenario extends Pick<
   | 'dependencies'
   | 'baseline'
   | 'allowUntested'
+  | 'accept'
   | 'ignoreTopics'
   | 'expect'
   | 'timeout'
@@ -38,6 +39,11 @@ export interface SimulationOptions {
    * By default, the sweep has 10 minutes, and pairs then have 10 s.
    */
   readonly budget?: Duration
+  /**
+   * Tries only the single faults that differ in fault and effect, and no pairs. The report says what
+   * that leaves out. Default false.
+   */
+  readonly quick?: boolean
   /** The most pairs of faults to try after the sweep. Default: as many as the budget allows. */
   readonly pairs?: number
   /**

@@ -33,6 +33,7 @@ const FIELDS = new Set([
   'dependencies',
   'baseline',
   'allowUntested',
+  'accept',
   'ignoreTopics',
   'expect',
   'timeout',

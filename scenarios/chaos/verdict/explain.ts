@@ -12,18 +12,20 @@ import { diagnose, type Diagnosis } from '../../../platform/causes/record-rule.t
 import { REORDERED_RECORD } from '../../../platform/causes/reordered-record.ts'
 import { WRONG_OUTPUT } from '../../../platform/causes/wrong-value.ts'
 import { fetchesOf } from '../../../platform/history/entries.ts'
-import type { ExtraRecord } from '../history/history.ts'
+import { isLeftover, type ExtraRecord } from '../history/history.ts'
 import { hasFired, reportOf } from '../history/fault-record.ts'
 import { blameLibrary } from '../history/clients.ts'
+import { findReached } from './leftovers.ts'
 import { circumstancesOf, findOvertakenMs } from './loss-circumstances.ts'
 import type { Run } from './rules.ts'
 import { SAMPLE_RECORDS, type RecordHistory } from './record-history.ts'
 import { REMEDIES, SHARE_REMEDIES } from './remedies.ts'
+import { findLastWrite, findLostWrites } from './source-lines.ts'
 import { findStage, type Stage } from './stage.ts'
 import { FaultHistory, shorten, type TimelineOptions } from './timeline.ts'
 import { findWrongStep } from './wrong-step.ts'
 import { quote } from '../record-id.ts'
-import type { Cause, RecordPosition, Violation, ViolationKind } from '../report.ts'
+import type { Cause, RecordPosition, TimelineEntry, Violation, ViolationKind } from '../report.ts'
 
 const FILTER_HINT = 'If the application drops records on purpose, use a baseline.'
 const RARE_FILTER_HINT =
@@ -105,16 +107,14 @@ class Explanation {
     count: number,
     diagnosis: Diagnosis,
   ): Violation {
-    const { hasRequests, contents } = this.#run
+    const { hasRequests } = this.#run
     const isConnect = this.#run.app === 'connectors'
     const { id, input, outputs } = record
     const histories = new Map([record, ...others].map((each) => [each.id, this.#historyOf(each)]))
     const staged = this.#inStage(record).input
-    const acceptedMs = staged === input ? contents.acceptedMs.get(id) : undefined
-    const text = `${isConnect ? 'The source system' : 'The service'} accepts record ${quote(id)}`
     const found = this.#faults.timelineOf(this.#stage.index.describe(histories), {
       culprit: EXTRA_CAUSES.has(diagnosis[0]) ? this.#extraOf(input)?.fault : undefined,
-      accepted: acceptedMs === undefined ? undefined : { atMs: acceptedMs, text },
+      calls: staged === input ? this.#describeCalls(id) : [],
       ...(kind === 'lost' && {
         heldIn: holderOf(diagnosis),
         overtakenMs: findOvertakenMs(record, this.#delivery.target, this.#run),
@@ -122,16 +122,34 @@ class Explanation {
     })
 
     const accepted = isConnect ? 'written to the source system' : 'accepted by the service'
-    const origin = input.partition < 0 ? accepted : describePosition(input)
+    const external = isLeftover(input) ? 'whose request failed' : accepted
+    const origin = input.partition < 0 ? external : describePosition(input)
     const stage = `\nThe timeline follows the stage that reads it from ${describePosition(staged)}`
     return {
       kind,
       summary: `Record ${quote(id)} (${origin}) ${problem}${staged === input ? '' : stage}`,
       record: { id, input: positionOf(input), outputs: outputs.map(positionOf) },
       count,
+      ...(kind !== 'lost' && findLastWrite(this.#historyOf(record))),
       ...(found.timeline.length > 0 ? found : actionsOf(this.#run)),
       ...causesOf(hasRequests && this.#stage.index.isReadable ? diagnosis : ['unknown'], this.#run),
     }
+  }
+
+  #describeCalls(id: string): readonly TimelineEntry[] {
+    const { app, contents } = this.#run
+    const calls = contents.failures
+      .filter((call) => call.id === id)
+      .map(({ atMs, problem }) => ({
+        atMs,
+        text: `The request for record ${quote(id)} fails: ${problem}`,
+      }))
+
+    const atMs = contents.acceptedMs.get(id)
+    const receiver = app === 'connectors' ? 'The source system' : 'The service'
+    return atMs === undefined
+      ? calls
+      : [...calls, { atMs, text: `${receiver} accepts record ${quote(id)}` }]
   }
 
   #whyTwice(record: Delivered): Diagnosis {
@@ -225,13 +243,20 @@ class Explanation {
       lost[0]) as Missing
     const [topic = ''] = record.missing
     const place = topic === target.place ? target.name : quote(topic)
+    const reached = findReached(record, this.#run)
+      .map(({ name }) => name)
+      .join(' and ')
     const problem =
       record.outputs.length === 0
-        ? `was lost: it is not in ${place}`
+        ? `was lost: it is ${reached === '' ? '' : `in ${reached}, but `}not in ${place}`
         : `lost ${record.missing.length} of the outputs that it had in the baseline, in ${place}`
-    const violation = this.#explain('lost', [record], problem, all.length, whyLost(record))
+    const violation = {
+      ...this.#explain('lost', [record], problem, all.length, whyLost(record)),
+      ...findLostWrites(this.#inStage(record), this.#stage, this.#run),
+    }
     const mayBeFiltered =
       violation.cause !== 'offset-reset' &&
+      violation.cause !== 'dual-write' &&
       !this.#stage.index.wasSent(record.id) &&
       target.model?.hasSeen?.(record.id) !== true &&
       (target.model === null || all.length === 1)

@@ -3,8 +3,10 @@ import { formatMs } from '../format-ms.ts'
 import type { TimeoutEntry } from '../history/evidence.ts'
 import { hasFired } from '../history/fault-record.ts'
 import { eventsOf, type History } from '../history/history.ts'
+import { findLongestDelayMs } from '../history/processes.ts'
 import { quote } from '../record-id.ts'
 import type { CheckReport, RecordPosition, StallReport, Violation } from '../report.ts'
+import { explainUnaccepted, isAccepted } from './accepted.ts'
 import {
   describeDiversion,
   findDetour,
@@ -15,8 +17,9 @@ import {
 import { ENDED_EARLY, findIncomplete } from './completeness.ts'
 import { allowHint, findMissedFault, findUntested, listIdleFaults } from './coverage.ts'
 import { addTallies, tallyOf, type Tally } from './tally.ts'
-import { explainDelivery, plainViolation } from './explain.ts'
+import { plainViolation } from './explain.ts'
 import { Findings } from './findings.ts'
+import { listUnfollowed } from './leftovers.ts'
 import { findRiskySettings } from './risky-settings.ts'
 import type { Rules } from './rules.ts'
 import { describeStall, diagnoseStall, explainCrashLoop, explainStall } from './stall.ts'
@@ -38,11 +41,13 @@ export interface Judgement {
   readonly warnings: readonly string[]
   /** What a pass does not cover, apart from whole kinds of fault. */
   readonly untested: readonly string[]
+  /** How much later than its input an output could have been seen. */
+  readonly longestDelayMs?: number | undefined
 }
 
 /** The results of the comparisons. Without a violation or a doubt, they are proven to hold. */
 interface Comparisons {
-  readonly violation: Violation | null
+  readonly violations: readonly Violation[]
   readonly doubt: string | null
   readonly tallies: readonly Tally[]
 }
@@ -65,11 +70,17 @@ export function judge(history: History, rules: Rules): Judgement {
   const comparisons = findings && judgeComparisons(history, rules, findings)
   const lacksReading = !hasReading && rules.input !== 'none'
 
-  const conclusion = mostSevere([
-    comparisons?.violation && { verdict: 'fail', violation: comparisons.violation },
+  const conclusions = [
+    ...(comparisons?.violations ?? []).map((violation) => ({
+      verdict: 'fail' as const,
+      violation,
+    })),
     ...history.events.map((entry) => judgeEvent(entry, history, rules, findings)),
     doubtOf(lacksReading ? ENDED_EARLY : comparisons?.doubt),
-  ])
+  ]
+  const conclusion =
+    conclusions.find((it) => it?.verdict === 'fail' && !isAccepted(it.violation, rules.accept)) ??
+    mostSevere(conclusions)
   const customChecks = eventsOf(history, 'check')
     .filter(({ result }) => result !== 'undecided')
     .map(({ name, result, detail }) => ({ name, passed: result === 'passed', detail }))
@@ -90,10 +101,13 @@ export function judge(history: History, rules: Rules): Judgement {
     ],
     untested: [
       ...listUncompared(history, rules),
+      ...listUnfollowed(history.contents, rules.targets),
       ...listIdleFaults(history.faults),
       ...eventsOf(history, 'untested').map(({ message }) => message),
       ...(wasForced ? [UNTESTED_SHUTDOWN] : []),
     ],
+    longestDelayMs:
+      rules.app === 'command' && rules.targets.length > 0 ? findLongestDelayMs(history) : undefined,
   }
 }
 
@@ -112,8 +126,10 @@ export function combine(
     ])
   }
 
+  const delays = parts.flatMap(({ longestDelayMs }) => longestDelayMs ?? [])
   return {
     conclusion,
+    longestDelayMs: delays.length === 0 ? undefined : Math.max(...delays),
     tallies: addTallies(parts.map(({ tallies }) => tallies)),
     checks: parts.flatMap(({ checks }) => checks),
     warnings: [...new Set(parts.flatMap(({ warnings }) => warnings))],
@@ -143,7 +159,7 @@ function judgeComparisons(history: History, rules: Rules, findings: Findings): C
       if (topic !== undefined) diversions.push(describeDiversion(id, topic))
       return topic === undefined
     })
-    return { delivery, violation: explainDelivery({ ...delivery, lost }, run) }
+    return { delivery, violation: explainUnaccepted({ ...delivery, lost }, run) }
   })
   const doubt =
     diversions[0] ??
@@ -156,7 +172,7 @@ function judgeComparisons(history: History, rules: Rules, findings: Findings): C
     .map(({ delivery, violation }) => tallyOf(delivery, violation === null ? 'passed' : 'violated'))
 
   return {
-    violation: results.find((each) => each.violation !== null)?.violation ?? null,
+    violations: results.flatMap(({ violation }) => violation ?? []),
     doubt,
     tallies,
   }

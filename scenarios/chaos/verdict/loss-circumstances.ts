@@ -1,9 +1,11 @@
 // Selects the part of a run that concerns a lost record, for the table of causes.
 import type { Loss } from '../../../platform/causes/lost-record.ts'
 import type { Shutdown } from '../history/evidence.ts'
+import { isLeftover } from '../history/history.ts'
 import { listShutdowns } from '../history/processes.ts'
 import { routeKey } from './compare-contents.ts'
 import { findReordered, type Delivered, type Delivery, type Missing } from './delivery.ts'
+import { findReached } from './leftovers.ts'
 import { SAMPLE_RECORDS } from './record-history.ts'
 import type { Run } from './rules.ts'
 import type { Stage } from './stage.ts'
@@ -48,12 +50,14 @@ export function circumstancesOf(
   const unkeyed = delivered
     .filter(({ id }) => index.copiesOf(id).length === 1)
     .map((each) => ({ ...each, input: { ...each.input, keyBytes: null } }))
+  const hasFailed = isLeftover(input) || run.contents.failures.some(({ id }) => id === record.id)
 
   return {
     ...history,
     ...{ input, missing, events },
     app: run.app === 'connectors' ? 'connector' : 'service',
     destination: target.isSink && missing.includes(target.place) ? 'sink' : 'topic',
+    isPartOfFailure: hasFailed && findReached(record, run).length > 0,
     meanwhile: events.filter(({ atMs }) => atMs >= fromMs && atMs <= toMs),
     faults: faults.namesDuring(fromMs, toMs),
     stops: stops.filter((stop) => stop.isGraceful && isCulprit(stop)),

@@ -73,6 +73,8 @@ export const REMEDIES: Readonly<Record<Cause, string | null>> = {
     'Connect does not restart a failed task. If something in production does, pass --restart-failed-tasks.',
   'fetch-loop':
     'The client keeps fetching offsets that hold no input record, such as a gap that compaction has left. It must continue after the last offset of the batch. Try a later release, or another client.',
+  'dual-write':
+    'A request failed between two writes, and only the first one remained. Store the event in an outbox table, in the same transaction as the row, and publish it from there. If such rows are deliberately pending, exclude them from the sink, as in --sink-sql "SELECT id FROM orders WHERE status <> \'pending\'". If your callers retry, pass --workload-retries.',
   unknown: null,
 }
 

@@ -15,6 +15,7 @@ export interface Rules {
   readonly hasRequests: boolean
   readonly allowUntested: NonNullable<Scenario['allowUntested']>
   readonly ignoreTopics: readonly string[]
+  readonly accept?: Scenario['accept']
 }
 
 /** A history with the rules by which it is judged. */

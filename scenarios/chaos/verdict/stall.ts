@@ -76,13 +76,14 @@ export function explainStall(run: Run, timeout: TimeoutEntry, stall: StallReport
       : `${silent} is still running, but has stopped consuming: it made no progress for ${formatMs(quietMs)}, and sends no heartbeats`
 
   const rules = findRules(run, stall, silent)
-  const { cause, remedy } = rules[0] ?? {}
+  const { cause, defect, remedy } = rules[0] ?? {}
   const pointsAtLibrary = rules.some((rule) => rule.pointsAtLibrary)
   const blame = pointsAtLibrary ? [blameLibrary(run.events)] : []
   const summary = describeStall(text, stall, [...blame, ...details])
   return {
     ...plainViolation('stalled', summary, lastStepOf(run, timeout), cause),
     ...(pointsAtLibrary && { pointsAtLibrary }),
+    ...(defect !== undefined && { defect }),
     ...(remedy !== undefined && { remedy }),
   }
 }

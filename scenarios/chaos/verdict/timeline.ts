@@ -20,7 +20,8 @@ interface Episode {
 export interface TimelineOptions {
   /** The number of the responsible fault, if that is known. */
   readonly culprit?: number
-  readonly accepted?: TimelineEntry
+  /** The results of a workload's calls for the record. */
+  readonly calls?: readonly TimelineEntry[]
   /** Where a lost record may have been after its last request. */
   readonly heldIn?: 'process' | 'leader'
   /** When a reading first had the output of a later input. */
@@ -47,9 +48,9 @@ export class FaultHistory {
 
   /** `texts` describes the record's own events. */
   timelineOf(texts: ReadonlyMap<Evidence, string>, options: TimelineOptions): Timeline {
-    const { culprit, accepted } = options
+    const { culprit, calls = [] } = options
     const own = [...texts.keys()]
-    const times = [...own, ...(accepted === undefined ? [] : [accepted])].flatMap((entry) =>
+    const times = [...own, ...calls].flatMap((entry) =>
       'respondedMs' in entry ? [entry.atMs, entry.respondedMs ?? entry.atMs] : entry.atMs,
     )
     if (times.length === 0) return { timeline: [], suspects: [] }
@@ -72,8 +73,8 @@ export class FaultHistory {
       const text = 'text' in entry && isContext(entry) ? entry.text : texts.get(entry)
       return text === undefined ? [] : [{ atMs: entry.atMs, text }]
     })
-    if (accepted !== undefined)
-      timeline.splice(timeline.findLastIndex(({ atMs }) => atMs <= accepted.atMs) + 1, 0, accepted)
+    for (const call of calls)
+      timeline.splice(timeline.findLastIndex(({ atMs }) => atMs <= call.atMs) + 1, 0, call)
 
     return {
       timeline: shorten(timeline),

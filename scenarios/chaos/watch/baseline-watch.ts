@@ -41,6 +41,8 @@ export type BaselineWatchOptions = FirstOutputOptions &
     readonly isList: boolean
     /** How long to wait for further outputs. Default 1.2 s. */
     readonly lingerMs?: number
+    /** In a simulation: the service's own timers, which may still write outputs. */
+    readonly timers?: { readonly longestFiredMs: number; isWaiting(): boolean }
   }
 
 export class BaselineWatch {
@@ -56,7 +58,7 @@ export class BaselineWatch {
 
   /** Waits until the application has finished the input so far. Returns false after a stall. */
   async settle(): Promise<boolean> {
-    const { clock, history, rules, reader, app, timeoutMs, log } = this.#options
+    const { clock, history, rules, reader, app, timeoutMs, timers, log } = this.#options
     const timer = new QuietTimer(clock, (text) => log(text, { kind: 'waiting' }))
     let consumedMs = Infinity
 
@@ -72,13 +74,16 @@ export class BaselineWatch {
       )
 
       if (isCommitted) consumedMs = Math.min(consumedMs, clock.nowMs())
-      if (quietMs === 0) this.#latencyMs = Math.max(0, clock.nowMs() - consumedMs)
+      // An input that just misses a periodic job waits for its whole period.
+      if (quietMs === 0)
+        this.#latencyMs = Math.max(timers?.longestFiredMs ?? 0, clock.nowMs() - consumedMs)
 
       const hasOutputs = observations.every((each) => primaryOf(each).length > 0)
-      if (hasOutputs && (await this.#isComplete(observations, isCommitted, quietMs))) return true
+      const isComplete = hasOutputs && (await this.#isComplete(observations, isCommitted, quietMs))
       // An output that never stops changing is reported when the baseline is not repeatable.
-      if (quietMs < timeoutMs && clock.nowMs() - consumedMs < 2 * timeoutMs) continue
-      if (!hasOutputs || isCommitted || observations.every(isUniform)) return true
+      const hasTime = quietMs < timeoutMs && clock.nowMs() - consumedMs < 2 * timeoutMs
+      if ((!isComplete && hasTime) || timers?.isWaiting() === true) continue
+      if (isComplete || !hasOutputs || isCommitted || observations.every(isUniform)) return true
 
       const details = await this.#options.describeStall(null)
       history.add({ kind: 'timeout', quietMs: timeoutMs, silent: null, details })

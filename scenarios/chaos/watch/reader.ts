@@ -12,6 +12,7 @@ import type { Decode, Item } from '../record-id.ts'
 import { compareContents, summarizeContents } from '../verdict/compare-contents.ts'
 import { describePosition } from '../verdict/delivery.ts'
 import { isCommitted, precedes } from '../verdict/findings.ts'
+import { findLeftovers } from '../verdict/leftovers.ts'
 import type { Rules } from '../verdict/rules.ts'
 import type { Target } from '../verdict/target.ts'
 import { HeldRecords } from './held-records.ts'
@@ -50,14 +51,30 @@ export class Reader {
   /** Adds a reading to the history. If it rejects, the history is unchanged. */
   async read(): Promise<void> {
     const { environment, history, rules, source, feed, timeoutMs } = this.#options
-    const { isExhausted, acceptedMs = new Map<string, number>() } = source
+    const { isExhausted, acceptedMs = new Map<string, number>(), failures = [] } = source
     const groups = await environment.readGroups()
     const tails = this.#findTails(groups)
     const written = await this.#readOutputs()
-    const inputs = await this.#readInputs()
+    const { inputs, deleted } = await this.#readInputs()
 
-    const extras = [...(feed?.extras ?? [])]
-    let contents: Contents = { ...written, ...inputs, extras, acceptedMs, isExhausted, aborted: [] }
+    const unaccepted = source.listUnaccepted?.() ?? []
+    const leftovers = findLeftovers(
+      unaccepted,
+      rules.targets,
+      { ...written, inputs },
+      history.contents,
+    )
+
+    let contents: Contents = {
+      ...written,
+      inputs: [...inputs, ...leftovers].sort(byPosition),
+      deleted,
+      extras: [...(feed?.extras ?? [])],
+      acceptedMs,
+      failures,
+      isExhausted,
+      aborted: [],
+    }
     const { events, faults } = history
     const hasUnmatched =
       !rules.targets.some(({ isBaseline }) => isBaseline) &&
@@ -153,9 +170,7 @@ export class Reader {
     }
     for (const item of inLog) this.#inputs.set(describePosition(item), item)
 
-    const inputs = [...this.#inputs.values()].sort(
-      (a, b) => a.partition - b.partition || a.offset - b.offset,
-    )
+    const inputs = [...this.#inputs.values()].sort(byPosition)
     for (const target of rules.targets) outputs.assertFresh(target, inputs)
 
     const previous = eventsOf(history, 'reading').at(-1)
@@ -168,4 +183,8 @@ export class Reader {
 
     return { inputs, deleted: gone.filter((item) => this.#wasCommitted.get(item) === false) }
   }
+}
+
+function byPosition(a: Item, b: Item): number {
+  return a.partition - b.partition || a.offset - b.offset
 }

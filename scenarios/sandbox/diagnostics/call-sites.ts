@@ -6,6 +6,7 @@ import {
   type AsyncHook,
 } from 'node:async_hooks'
 import { getCallSites } from 'node:util'
+import { present } from '../../../src/base/assert.ts'
 import type { Clock } from '../../../src/ports/clock.ts'
 import type {
   ConnectAddress,
@@ -18,11 +19,19 @@ import type { SourceLine } from '../runtime.ts'
 
 /** The most that `getCallSites` allows. */
 const MAX_FRAMES = 200
+const MAX_CALLERS = 2
 
 type Locator = Pick<Program, 'locate'>
 
+interface Frame {
+  readonly site: SourceLine
+  readonly functionName: string
+}
+
 interface Call {
   readonly site: SourceLine
+  /** The user's functions on the stack, innermost first. */
+  readonly frames: readonly Frame[]
   /** The library file that the line called, if any. */
   readonly callee: string | null
   /** The call in whose context the line ran. */
@@ -36,14 +45,39 @@ export function siteOfStack(program: Locator): SourceLine | null {
 }
 
 function callOnStack(program: Locator, parent: Call | null): Call | null {
+  const frames: Frame[] = []
   let callee: string | null = null
+
   // Unlike Error.stack, this ignores Error.stackTraceLimit and Error.prepareStackTrace.
   for (const frame of getCallSites(MAX_FRAMES, { sourceMap: false })) {
     const site = program.locate(frame.scriptName, frame.lineNumber, frame.columnNumber)
-    if (site !== null) return { site, callee, parent }
-    callee = frame.scriptName.includes('node_modules') ? frame.scriptName : null
+    if (site !== null) frames.push({ site, functionName: frame.functionName })
+    else if (frames.length === 0)
+      callee = frame.scriptName.includes('node_modules') ? frame.scriptName : null
   }
-  return null
+
+  const [first] = frames
+  if (first === undefined) return null
+  return { site: first.site, frames: withEarlierCallers(frames, parent), callee, parent }
+}
+
+/** An async function resumes without its callers, which were on the stack when it began to wait. */
+function withEarlierCallers(frames: readonly Frame[], parent: Call | null): readonly Frame[] {
+  const { site, functionName } = present(frames.at(-1), 'the outermost frame')
+  const earlier = functionName === '' ? [] : (parent?.frames ?? [])
+  const index = earlier.findLastIndex(
+    (frame) => frame.functionName === functionName && frame.site.file === site.file,
+  )
+
+  return index < 0 ? frames : [...frames, ...earlier.slice(index + 1)]
+}
+
+/** A callback on the line of its caller adds nothing. */
+function lineOf({ site, frames }: Call): SourceLine {
+  const lines = new Map(
+    frames.map((frame) => [`${frame.site.file}:${frame.site.line}`, frame.site]),
+  )
+  return { ...site, callers: [...lines.values()].slice(1, 1 + MAX_CALLERS) }
 }
 
 /** Captures a stack for every promise and tick until it is disposed, which is slow. */
@@ -75,7 +109,8 @@ export class CallSites {
 
   /** Null if the line is unknown, or if several lines could be the cause. */
   current(): SourceLine | null {
-    return this.#cause()?.site ?? null
+    const call = this.#cause()
+    return call && lineOf(call)
   }
 
   /** Attributes the callback's work to the current line. */
@@ -220,7 +255,7 @@ function wrapHandler(
   })
 }
 
-function override<T extends object>(target: T, methods: Partial<T>): T {
+export function override<T extends object>(target: T, methods: Partial<T>): T {
   return new Proxy(target, {
     get: (_target, name): unknown => {
       const value: unknown = methods[name as keyof T] ?? target[name as keyof T]

@@ -1,6 +1,7 @@
 // Connects a new process of the service to the network, the files and the effect log of its run.
 import { KafketteError } from '../../../../src/base/errors.ts'
 import type { CallSites } from '../../../sandbox/diagnostics/call-sites.ts'
+import type { TimerWatch } from '../../../sandbox/diagnostics/timer-watch.ts'
 import type { FileSystem } from '../../../sandbox/files/file-system.ts'
 import type { Program } from '../../../sandbox/modules/program.ts'
 import { ServiceProcess } from '../../../sandbox/service-process.ts'
@@ -17,6 +18,7 @@ export interface Surroundings {
   readonly network: ServiceNetwork
   readonly effects: EffectLog
   readonly callSites: CallSites | null
+  readonly timers: TimerWatch | null
   readonly onOutput: ((text: string) => void) | undefined
 }
 
@@ -44,6 +46,7 @@ export function createProcess(
     hostname: name,
     ports: {
       ...ports,
+      clock: surroundings.timers?.follow(ports.clock) ?? ports.clock,
       network: network.mount(owner, ports),
     },
     canReach: (address) => network.canReach(owner, address),

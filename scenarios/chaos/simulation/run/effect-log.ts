@@ -64,7 +64,7 @@ export class EffectLog {
 
     const previous = this.#lastWrites.get(sender)
     const fate = this.#isOpen
-      ? this.decide({ point: this.#number(action, channel), sender, site, text, previous })
+      ? this.decide({ point: this.#number(action, channel, site), sender, site, text, previous })
       : PROCEED
     const takesPlace =
       sender.process.isAlive && (fate.kind === 'proceed' || fate.kind === 'lose-response')
@@ -73,6 +73,9 @@ export class EffectLog {
     if (takesPlace && effect.kind !== 'request') {
       this.#history.add({
         kind: 'effect',
+        medium: effect.kind,
+        signature: signatureOf(effect),
+        site,
         isWrite: effect.isWrite,
         description: text.replace(/^the /, 'The '),
         data: `${effect.summary} ${data}`,
@@ -82,9 +85,9 @@ export class EffectLog {
     return { fate, site }
   }
 
-  #number({ effect, data }: Action, channel: number): Point {
+  #number({ effect, data }: Action, channel: number, site: string | undefined): Point {
     this.count += 1
-    const point = { ...effect, number: this.count }
+    const point = { ...effect, number: this.count, site }
     const key = `${channel} ${effect.summary} ${data}`
 
     const isNewWrite = effect.isWrite && !this.writes.has(signatureOf(effect))
@@ -105,6 +108,9 @@ export class EffectLog {
   }
 }
 
-export function formatSite({ file, line }: SourceLine, directory: string): string {
-  return `${relative(directory, file)}:${line}`
+/** Such as `kafka.js:14 (called from billing.js:41)`. */
+export function formatSite({ file, line, callers = [] }: SourceLine, directory: string): string {
+  const site = `${relative(directory, file)}:${line}`
+  const others = callers.map((caller) => formatSite(caller, directory))
+  return others.length === 0 ? site : `${site} (called from ${others.join(', ')})`
 }

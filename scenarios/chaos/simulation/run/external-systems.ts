@@ -112,7 +112,7 @@ export class ExternalSystems {
     return new CallWorkload(
       'the HTTP workload',
       (item, closed) => sendRequest(workload, item, closed, simulated),
-      { ...context, clock: ports.clock },
+      { ...context, clock: ports.clock, retries: workload.retries },
       events,
     )
   }

@@ -1,6 +1,8 @@
 // One schedule in a new simulated world. It gathers the same history as a run in real time.
+import { present } from '../../../../src/base/assert.ts'
 import { KafketteError, messageOf } from '../../../../src/base/errors.ts'
 import type { CallSites } from '../../../sandbox/diagnostics/call-sites.ts'
+import { TimerWatch, type ServiceTimer } from '../../../sandbox/diagnostics/timer-watch.ts'
 import { FileSystem } from '../../../sandbox/files/file-system.ts'
 import type { Program } from '../../../sandbox/modules/program.ts'
 import type { SimCluster } from '../../../simulator/cluster/sim-cluster.ts'
@@ -41,8 +43,10 @@ import type { RealRegistry } from './real-registry.ts'
 import { Sample, type SampleOptions } from './sample.ts'
 
 const POLL_MS = 100
-/** Virtual time is cheap, so a baseline waits this long for the outputs of a periodic job. */
+/** A baseline waits this long even if no timer is pending, because a short one may count its turns. */
 const LINGER_MS = 20_000
+/** A baseline waits for the timers that are due within this many timeouts. */
+export const TIMER_TIMEOUTS = 10
 const WORKLOAD_MARKERS = 2
 /** As a fraction of the timeout. */
 const STORE_PATIENCE = 0.75
@@ -76,6 +80,8 @@ export interface SimulatedResult extends RunResult {
   readonly inputs: readonly Item[]
   readonly readsCommitted: boolean
   readonly inexact: readonly string[]
+  /** In a baseline, the timers that were due too late to wait for. */
+  readonly unfiredTimers: readonly ServiceTimer[]
 }
 
 type Source = InputFeed | WorkloadFeed
@@ -89,6 +95,7 @@ export class SimulatedRun {
   readonly #brokers: BrokerTap
   readonly #files = new FileSystem()
   readonly #effects: EffectLog
+  readonly #timers: TimerWatch | null
   readonly #external: ExternalSystems
   readonly #app: SimulatedApp
   readonly #trigger: FaultTrigger
@@ -99,6 +106,7 @@ export class SimulatedRun {
   readonly #fed = Promise.withResolvers<InputFeed | null>()
   #source: Source | undefined
   #learned: Learned | undefined
+  #unfiredTimers: readonly ServiceTimer[] = []
 
   constructor(options: SimulatedRunOptions) {
     const { subject, program, plan, baseline, callSites, registry, onOutput } = options
@@ -134,7 +142,12 @@ export class SimulatedRun {
       signal: clock.signal,
     }
     const external = new ExternalSystems({ ...parts, files, context })
-    const app = new SimulatedApp({ ...parts, files, onOutput, log })
+    const timers =
+      baseline === 'learning'
+        ? new TimerWatch(program, () => clock.nowMs(), TIMER_TIMEOUTS * timeoutMs)
+        : null
+    const app = new SimulatedApp({ ...parts, files, timers, onOutput, log })
+    this.#timers = timers
     this.#external = external
     this.#app = app
 
@@ -209,6 +222,7 @@ export class SimulatedRun {
       inputs: this.#source?.items ?? [],
       readsCommitted: eventsOf(history, 'fetch').every(({ isReadCommitted }) => isReadCommitted),
       inexact: [...this.#external.inexact],
+      unfiredTimers: this.#unfiredTimers,
     }
   }
 
@@ -329,10 +343,12 @@ export class SimulatedRun {
   }
 
   async #learn(flow: BaselineWatchOptions): Promise<void> {
-    const watch = new BaselineWatch(flow)
+    const timers = present(this.#timers, 'the timers')
+    const watch = new BaselineWatch({ ...flow, timers })
     this.#history.enter('learning')
     if (!(await watch.settle())) return
 
+    this.#unfiredTimers = timers.unfired
     this.#effects.close()
     await flow.source.finish()
     this.#learned = await watch.conclude(true)

@@ -1,4 +1,5 @@
 // Derives from the baseline how many inputs a search needs.
+import type { ServiceTimer } from '../../../sandbox/diagnostics/timer-watch.ts'
 import type { Baseline } from '../../baseline.ts'
 import { isGenerated, periodOf } from '../../input/input-records.ts'
 import { inputOf } from '../../scenario-fields.ts'
@@ -19,6 +20,9 @@ export interface Lesson {
   readonly fullSample: number
   /** The number of inputs if every run has the same ones. Otherwise, a run may begin with any ID. */
   readonly fixedInputs: number | null
+  /** The latest output that the baseline could have seen, and the timers that were due even later. */
+  readonly longestDelayMs: number
+  readonly unfiredTimers: readonly ServiceTimer[]
 }
 
 /** `last` is the last run of the baseline. */
@@ -63,5 +67,7 @@ export function lessonOf(
     maxSample,
     fullSample,
     fixedInputs,
+    longestDelayMs: last?.judgement.longestDelayMs ?? 0,
+    unfiredTimers: last?.unfiredTimers ?? [],
   }
 }

@@ -1,11 +1,14 @@
 // Adds up the runs of a search, and decides whether they have tested enough for a pass.
 import { APPLICATION_KINDS } from '../../faults/fault-kinds.ts'
+import { formatMs } from '../../format-ms.ts'
 import type { KindReport, SearchReport } from '../../report.ts'
 import { dependencyNames } from '../../scenario-fields.ts'
 import { allowHint } from '../../verdict/coverage.ts'
 import { combine, type Judgement } from '../../verdict/judge.ts'
 import { isLocal, signatureOf } from '../effect.ts'
 import { FAULT_TABLE, type FaultName } from '../fault-table.ts'
+import { formatSite } from '../run/effect-log.ts'
+import { TIMER_TIMEOUTS } from '../run/simulated-run.ts'
 import type { Subject } from '../subject.ts'
 import type { Trial } from './session.ts'
 import { findExclusion, listSingles, namesOf, type Selection, type Single } from './sweep.ts'
@@ -16,13 +19,16 @@ const SHOWN_WRITES = 3
 export class SearchTally {
   readonly names: readonly FaultName[]
   readonly singles: readonly Single[]
-  /** The sum of the runs that passed. */
+  /** The sum of the runs that passed, and their number with the run without faults. */
   judgement: Judgement
+  passes = 1
   runs = 0
   pairs = 0
   readonly #subject: Subject
   readonly #listing: Trial
   readonly #exclusions: ReadonlyMap<string | null, readonly string[]>
+  /** The number of repeats that the quick mode leaves out; otherwise null. */
+  readonly #omitted: number | null
   readonly #tried = new Set<Single>()
 
   /** `listing` is the run without faults. */
@@ -33,7 +39,10 @@ export class SearchTally {
       findExclusion(kind, selection, subject, listing),
     )
     this.names = namesOf((kind) => this.#exclusions.get(null)?.includes(kind) === true)
-    this.singles = listSingles(listing.points, this.names)
+
+    const all = listSingles(listing.points, this.names)
+    this.singles = all.filter(({ isRepeat }) => !(selection.isQuick && isRepeat))
+    this.#omitted = selection.isQuick ? all.length - this.singles.length : null
     this.judgement = listing.judgement
   }
 
@@ -44,8 +53,10 @@ export class SearchTally {
     if (second !== undefined) this.pairs += 1
     if (single && first && signatureOf(first) === signatureOf(single.point)) this.#tried.add(single)
 
-    if (judgement.conclusion.verdict === 'pass')
-      this.judgement = combine([this.judgement, judgement], [], rules)
+    if (judgement.conclusion.verdict !== 'pass') return
+
+    this.passes += 1
+    this.judgement = combine([this.judgement, judgement], [], rules)
   }
 
   get report(): SearchReport {
@@ -60,6 +71,7 @@ export class SearchTally {
       triedFaults: this.#tried.size,
       pairs: this.pairs,
       isComplete: this.#tried.size === this.singles.length,
+      ...(this.#omitted !== null && { isQuick: true }),
     }
   }
 
@@ -74,7 +86,7 @@ export class SearchTally {
       .sort((a, b) => a.kind.localeCompare(b.kind))
   }
 
-  listUntested({ fullSample, fixedInputs }: Lesson): readonly string[] {
+  listUntested({ fullSample, fixedInputs, unfiredTimers }: Lesson): readonly string[] {
     const {
       runPlan: { records },
       missedWrites,
@@ -104,7 +116,13 @@ export class SearchTally {
       )
     }
 
-    return untested
+    if (this.#omitted !== null) {
+      untested.unshift(
+        `${this.#omitted} single faults that repeat one on another record or broker, and all pairs, because of --quick`,
+      )
+    }
+
+    return [...untested, ...describeUnfired(unfiredTimers, this.#subject.command.cwd)]
   }
 
   /** Returns null if the sweep supports a pass. */
@@ -127,4 +145,14 @@ export class SearchTally {
     if (unused === undefined || scenario.allowUntested?.includes('dependency') === true) return null
     return `the service sent no request to the dependency ${unused}. ${allowHint('dependency')}`
   }
+}
+
+function describeUnfired(timers: Lesson['unfiredTimers'], directory: string): readonly string[] {
+  const texts = timers.map(({ delayMs, site, library = 'a library' }) => {
+    const owner = site === null ? library : formatSite(site, directory)
+    const timeout = `${Math.ceil(delayMs / TIMER_TIMEOUTS / 1000)}s`
+    return `the timer of ${owner}, which is due after ${formatMs(delayMs)} and has not fired; --timeout ${timeout} waits for it`
+  })
+
+  return [...new Set(texts)]
 }

@@ -1,14 +1,23 @@
 import { settingWarnings } from '../../../../fixture/internal.ts'
+import { present } from '../../../../src/base/assert.ts'
 import { parseDurationMs } from '../../../../src/base/duration.ts'
 import { ConfigError, messageOf } from '../../../../src/base/errors.ts'
 import { monotonicMs } from '../../../../src/real/system-timers.ts'
 import { SimRandom } from '../../../../src/sim/sim-random.ts'
 import { reportResults, type RunOutcome } from '../../app-outcome.ts'
 import { runSetupCommand } from '../../external/hook-command.ts'
-import type { ReplayReport, RunReport, ScenarioStep } from '../../report.ts'
+import { formatGroup } from '../../report-text.ts'
+import type {
+  ReplayReport,
+  RunReport,
+  ScenarioStep,
+  Violation,
+  ViolationGroup,
+} from '../../report.ts'
 import { reportReleases } from '../../scenario-release.ts'
 import { createRedactor } from '../../scenario-secrets.ts'
 import { isSameViolation } from '../../shrink-schedule.ts'
+import { isAccepted, withViolations } from '../../verdict/accepted.ts'
 import { formatReplay, type Replay, type RunPlan } from '../run-plan.ts'
 import type { SimulationOptions } from '../simulation-options.ts'
 import { hasServers, type Subject } from '../subject.ts'
@@ -17,7 +26,8 @@ import type { Lesson } from './lesson.ts'
 import type { Trial } from './session.ts'
 import { Shrinker, violationOf } from './shrink-trial.ts'
 import { drawPairs, type Opening, type Selection } from './sweep.ts'
-import { until, WorkerEndedError, type WorkerPool } from './worker-pool.ts'
+import { ViolationGroups, type Group } from './violation-groups.ts'
+import { until, WorkerEndedError, type SearchWorker, type WorkerPool } from './worker-pool.ts'
 
 const DEFAULTS = { sweep: '10m', pairs: '10s', shrink: '15s' } as const
 /** A run that has killed its worker leaves no hash. */
@@ -39,6 +49,7 @@ export class Search {
   readonly #startedMs = monotonicMs()
   #reportedMs = this.#startedMs
   #tally: SearchTally | undefined
+  #groups: ViolationGroups | undefined
 
   constructor(subject: Subject, pool: WorkerPool, options: SimulationOptions) {
     this.#subject = subject
@@ -49,14 +60,21 @@ export class Search {
   /** Rejects only if the signal is aborted. */
   async run(task: Selection | Replay): Promise<RunReport> {
     const { seed, scenario, command, kafka } = this.#subject
-    const { signal, rerun = (...args) => rerunCall(this.#options, ...args) } = this.#options
+    const { signal } = this.#options
     this.#progress(`Seed ${seed}`, { kind: 'run-started', seed, negativeControl: null })
 
     const result = await this.#conclude(task).catch((thrown: unknown): Result => {
       const plan = thrown instanceof WorkerEndedError ? thrown.plan : null
       const hint =
-        plan === null ? '' : `\nRerun: ${rerun(seed, formatReplay({ plan, traceHash: NO_TRACE }))}`
+        plan === null ? '' : `\nRerun: ${this.#rerun(formatReplay({ plan, traceHash: NO_TRACE }))}`
       const error = createRedactor(scenario).redact(messageOf(thrown)) + hint
+
+      const failure = this.#groups?.all.find((group) => this.#isFailure(group))?.explained
+      if (failure !== undefined) {
+        const original = { plan: failure.runPlan, traceHash: failure.traceHash }
+        const replay = compareReplay(original, failure, this.#subject)
+        return withDoubt({ ...this.#report(failure), replay }, error)
+      }
 
       return {
         seed,
@@ -74,15 +92,17 @@ export class Search {
     const ignored = command.ignoredFlags.map(
       (flag) => `Node's flag ${flag} has no effect in a simulation`,
     )
-    return {
+    const groups = (this.#groups?.all ?? []).map((group) => this.#reportGroup(group))
+    const report = {
       shrunk: null,
       ...result,
       ...reportReleases(scenario),
       ...(this.#tally && { search: this.#tally.report }),
       warnings: [...ignored, ...settingWarnings(kafka.properties), ...(result.warnings ?? [])],
       tookMs: Math.round(monotonicMs() - this.#startedMs),
-      rerun: rerun(seed, result.replay?.value ?? null),
+      rerun: this.#rerun(result.replay?.value ?? null),
     }
+    return 'plan' in task ? report : withViolations(report, groups, scenario)
   }
 
   async #conclude(task: Selection | Replay): Promise<Result> {
@@ -121,7 +141,6 @@ export class Search {
   }
 
   async #search(selection: Selection, lesson: Lesson): Promise<Result> {
-    const { viewer, onOutput } = this.#options
     const listing = await this.#listEffects(lesson)
     if (!hasPassed(listing)) {
       const result = await this.#explain(listing, lesson)
@@ -137,15 +156,33 @@ export class Search {
       { kind: 'log' },
     )
 
-    const finding = await this.#explore(listing, tally)
-    if (finding !== undefined) return this.#explain(finding, lesson)
+    const groups = new ViolationGroups(listing.runPlan, (found) => {
+      const group = this.#reportGroup(found)
+      this.#progress(formatGroup(group), { kind: 'violation', group })
+    })
+    this.#groups = groups
+
+    const doubt = await this.#explore(listing, tally, groups)
+    const failure = groups.all.find((group) => this.#isFailure(group))?.trial
+    if (failure === undefined)
+      return doubt === undefined
+        ? this.#summarize(listing, tally, lesson)
+        : this.#explain(doubt, lesson)
+
+    const result = await this.#explain(failure, lesson)
+    return doubt === undefined ? result : withDoubt(result, this.#report(doubt).error)
+  }
+
+  /** The result of a search in which every run has passed, or has an accepted cause. */
+  async #summarize(listing: Trial, tally: SearchTally, lesson: Lesson): Promise<Result> {
+    const { viewer, onOutput } = this.#options
     if ((viewer ?? onOutput) !== undefined) await this.#show(listing.runPlan)
 
     const untested = [...tally.judgement.untested, ...tally.listUntested(lesson)]
     const outcome = this.#report({ ...listing, judgement: { ...tally.judgement, untested } })
     const checks = outcome.checks.map((check) => ({
       ...check,
-      detail: `${check.detail}, in ${tally.runs + 1} runs`,
+      detail: `${check.detail}, in ${tally.passes} runs`,
     }))
 
     const error = tally.findShortfall()
@@ -153,6 +190,7 @@ export class Search {
       ...outcome,
       ...(error !== null && { verdict: 'inconclusive', error }),
       checks,
+      longestDelayMs: Math.max(lesson.longestDelayMs, outcome.longestDelayMs ?? 0),
       coverage: tally.coverage,
     }
   }
@@ -181,42 +219,85 @@ export class Search {
     return first
   }
 
-  /** Returns the first run that does not pass. */
-  async #explore(listing: Trial, tally: SearchTally): Promise<Trial | undefined> {
-    const base = listing.runPlan
-    const { budget, pairs: maxPairs = Infinity } = this.#options
+  /** Adds each violation to `groups`. Returns the run with an error, or else the first inconclusive one. */
+  async #explore(
+    listing: Trial,
+    tally: SearchTally,
+    groups: ViolationGroups,
+  ): Promise<Trial | undefined> {
+    const { budget, quick, pairs: maxPairs = Infinity } = this.#options
     const openings: Opening[] = []
+    const doubts: Trial[] = []
+
+    const isError = async (trial: Trial, index: number, worker: SearchWorker): Promise<boolean> => {
+      const violation = violationOf(trial)
+      if (hasPassed(trial) || (violation && (await groups.add(trial, violation, index, worker))))
+        return false
+
+      const doubt = violation === null ? trial : asUnrepeated(trial, violation)
+      const { verdict, error } = this.#report(doubt)
+      if (doubts.length === 0 && verdict === 'inconclusive')
+        this.#progress(`A run is inconclusive: ${error}`, { kind: 'log' })
+
+      doubts[index] = doubt
+      return verdict === 'error'
+    }
 
     const singles = tally.singles.map(({ name, point }) => ({
-      ...base,
+      ...listing.runPlan,
       faults: [{ name, at: point.number }],
     }))
     const sweepEndMs = this.#startedMs + parseDurationMs(budget ?? DEFAULTS.sweep)
-    const finding = await this.#pool.find(until(sweepEndMs, singles), (trial, index) => {
+    const error = await this.#pool.find(until(sweepEndMs, singles), (trial, index, worker) => {
       tally.add(trial, tally.singles[index])
       this.#tick(`Tried ${tally.runs} of ${singles.length} single faults`)
 
-      for (const fault of trial.runPlan.faults) {
+      // A pair would only repeat the violation of its first fault.
+      for (const fault of hasPassed(trial) ? trial.runPlan.faults : []) {
         openings[index] = {
           fault,
           later: trial.points.filter(({ number }) => number > fault.at).slice(0, LATER_POINTS),
         }
       }
 
-      return !hasPassed(trial)
+      return isError(trial, index, worker)
     })
-    if (finding !== undefined) return finding
+
+    const hasResult = doubts.length > 0 || groups.all.some((group) => this.#isFailure(group))
+    if (hasResult || quick === true) return error ?? doubts.find(Boolean)
 
     const random = SimRandom.ofSeed(this.#subject.seed).fork('pairs')
-    const pairs = drawPairs(listing, openings, tally.names, random)
+    const pairs = drawPairs(listing, openings.filter(Boolean), tally.names, random)
     const hasLimit = budget !== undefined || maxPairs < Infinity
     const endMs = hasLimit ? sweepEndMs : monotonicMs() + parseDurationMs(DEFAULTS.pairs)
 
-    return this.#pool.find(until(endMs, pairs, maxPairs), (trial) => {
+    const later = await this.#pool.find(until(endMs, pairs, maxPairs), (trial, index, worker) => {
       tally.add(trial)
       this.#tick(`Tried the single faults and ${tally.pairs} pairs`)
-      return !hasPassed(trial)
+      return isError(trial, singles.length + index, worker)
     })
+    return later ?? doubts.find(Boolean)
+  }
+
+  #isFailure({ trial }: Group): boolean {
+    return !isAccepted(present(violationOf(trial), 'the violation'), this.#subject.scenario.accept)
+  }
+
+  #reportGroup(group: Group): ViolationGroup {
+    const { explained, runs } = group
+    const replay = formatReplay({ plan: explained.runPlan, traceHash: explained.traceHash })
+
+    return {
+      violation: present(this.#report(explained).violation, 'the violation'),
+      runs: Math.max(1, runs),
+      isAccepted: !this.#isFailure(group),
+      rerun: this.#rerun(replay),
+    }
+  }
+
+  #rerun(replay: string | null): string {
+    const { rerun = (...args) => rerunCall(this.#options, ...args) } = this.#options
+    return rerun(this.#subject.seed, replay)
   }
 
   /** Shrinks a violation, and repeats the run to find its source lines. */
@@ -233,7 +314,7 @@ export class Search {
           })
 
     if (shrinker !== null)
-      this.#progress('Found a violation; looking for the fewest records and faults', {
+      this.#progress('Looking for the fewest records and faults that cause the first violation', {
         kind: 'shrinking',
       })
     const smallest = (await shrinker?.shrink()) ?? finding
@@ -296,6 +377,19 @@ export class Search {
 
 function hasPassed({ judgement }: Trial): boolean {
   return judgement.conclusion.verdict === 'pass'
+}
+
+function withDoubt(result: Result, reason: string | null): Result {
+  const warning = `Another run had no verdict: ${reason}`
+  return { ...result, warnings: [...(result.warnings ?? []), warning] }
+}
+
+function asUnrepeated(trial: Trial, { summary }: Violation): Trial {
+  const reason = `a run stalled, but its replay did not, so a real server's clock or state may be the cause. Confirm it in real time. ${summary}`
+  return {
+    ...trial,
+    judgement: { ...trial.judgement, conclusion: { verdict: 'inconclusive', reason } },
+  }
 }
 
 function compareReplay(original: Replay, repeated: Trial, { scenario }: Subject): ReplayReport {

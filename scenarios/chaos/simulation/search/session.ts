@@ -27,6 +27,8 @@ const REPLAY_RECORDS = 60
 const AGGREGATE_RECORDS = 12
 /** A multiple of the usual partition counts and filter cycles, which new IDs therefore keep. */
 const ID_STRIDE = 3000
+/** An output is overdue only after this many times its delay in the baseline. */
+const LATE_OUTPUT_FACTOR = 3
 
 export interface TrialOptions {
   /** Finds the source lines. */
@@ -146,9 +148,12 @@ export class Session {
     const length = Math.ceil((this.#runs * ID_STRIDE) / IDS_PER_RUN)
     const earlierIds = Array.from({ length }, (_, index) => this.#firstId + index * IDS_PER_RUN)
 
+    const lateMs = LATE_OUTPUT_FACTOR * (this.#baseline?.latencyMs ?? 0)
+    const timeoutMs = Math.max(this.#subject.timeoutMs, lateMs)
+
     return new SimulatedRun({
       ...this.#host,
-      subject: this.#subject,
+      subject: { ...this.#subject, timeoutMs },
       baseline: this.#baseline,
       earlierIds,
       usualWrites: this.#usualWrites,

@@ -18,11 +18,15 @@ export interface Selection {
   readonly kinds: ReadonlySet<string>
   /** Whether the user has said that the input can have aborted records. */
   readonly hasAborts: boolean
+  /** Whether the sweep leaves out the repeats. */
+  readonly isQuick: boolean
 }
 
 export interface Single {
   readonly name: FaultName
   readonly point: Point
+  /** Whether an earlier single has the same fault and effect, for another record or broker. */
+  readonly isRepeat: boolean
 }
 
 /** A single fault, and the points that followed it in its run. */
@@ -37,6 +41,7 @@ export function selectKinds({
   skip = [],
   duplicateInput,
   transactionalInput,
+  quick = false,
 }: SimulationOptions): Selection {
   const resolve = (name: string): readonly string[] => kindsNamed(name, APPLICATION_KINDS)
   const lacking = named?.find(
@@ -57,7 +62,7 @@ export function selectKinds({
   if (transactionalInput === true && !kinds.has('aborted-input')) {
     throw new ConfigError('"transactionalInput" requires the kind of fault "aborted-input"')
   }
-  return { kinds, hasAborts: transactionalInput === true || named !== undefined }
+  return { kinds, hasAborts: transactionalInput === true || named !== undefined, isQuick: quick }
 }
 
 /** Says why a kind of fault is not injected; null if it is. */
@@ -88,28 +93,28 @@ export function findExclusion(
 
 /**
  * Most bugs show at the first write of some line of code, so the sweep tries every fault there before it
- * goes on to the reads and the later records.
+ * goes on to the reads. The repeats come last.
  */
 export function listSingles(
   points: readonly Point[],
   names: readonly FaultName[],
 ): readonly Single[] {
-  const firsts = new Set([...Map.groupBy(points, signatureOf).values()].map(([first]) => first))
-  const rankOf = ({ name, point }: Single): number => {
-    // A leader that is also the coordinator loses the commit together with the output.
-    if (name === 'leader-loss' && point.isWrite) return 0
-    if (firsts.has(point) && (point.isWrite || point.api === 'Fetch')) return 0
-    return point.isWrite ? 1 : firsts.has(point) ? 2 : 3
-  }
-
   const singles = names.flatMap((name) => {
     const { at, appliesTo } = FAULT_TABLE[name]
-    const chosen = points
-      .filter(appliesTo)
+    const applicable = points.filter(appliesTo)
+    // A leader that is also the coordinator loses the commit together with the output.
+    const kindOf = (point: Point): string =>
+      `${signatureOf(point)} ${name === 'leader-loss' && point.isWrite ? point.broker : ''}`
+    const firsts = new Set([...Map.groupBy(applicable, kindOf).values()].map(([first]) => first))
+
+    return applicable
       .filter((point) => at === 'every' || firsts.has(point) || (at === 'writes' && point.isWrite))
-    return chosen.slice(0, at === 'once' ? 1 : undefined).map((point) => ({ name, point }))
+      .slice(0, at === 'once' ? 1 : undefined)
+      .map((point) => ({ name, point, isRepeat: !firsts.has(point) }))
   })
 
+  const rankOf = ({ point, isRepeat }: Single): number =>
+    (isRepeat ? 2 : 0) + (point.isWrite || (point.api === 'Fetch' && !isRepeat) ? 0 : 1)
   return singles.sort((a, b) => rankOf(a) - rankOf(b))
 }
 

@@ -91,11 +91,11 @@ export class WorkerPool {
 
   /**
    * Runs plans until a trial matches. Returns the match that is earliest in the sequence, so that the
-   * result does not depend on the number of workers.
+   * result does not depend on the number of workers. `matches` may use its worker, which is idle until it returns.
    */
   async find(
     plans: Iterable<RunPlan>,
-    matches: (trial: Trial, index: number) => boolean,
+    matches: (trial: Trial, index: number, worker: SearchWorker) => boolean | Promise<boolean>,
   ): Promise<Trial | undefined> {
     const queue = plans[Symbol.iterator]()
     const found = new Map<number, Trial>()
@@ -109,7 +109,7 @@ export class WorkerPool {
         const index = started
         started += 1
         const trial = await worker.call('run', next.value)
-        if (matches(trial, index)) found.set(index, trial)
+        if (await matches(trial, index, worker)) found.set(index, trial)
       }
     }
 

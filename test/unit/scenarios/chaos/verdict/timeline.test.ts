@@ -102,7 +102,7 @@ it.each<[name: string, steps: object[], lines: string, options?: TimelineOptions
     'fetch, Stop 1, Start 1',
     { ...IN_PROCESS, overtakenMs: 10 },
   ],
-  ['the acceptance by a service', [send(0)], 'produce, a', { accepted: { atMs: 5, text: 'a' } }],
+  ['the acceptance by a service', [send(0)], 'produce, a', { calls: [{ atMs: 5, text: 'a' }] }],
 ])("a record's timeline has %s", (_, steps, lines, options = {}) => {
   const { events, faults } = historyOf(0, steps)
   const own = events.filter(({ kind }) => kind === 'fetch' || kind === 'produce')

@@ -1,0 +1,71 @@
+// The causes that a team has accepted. They are reported, but must not hide any other violation.
+import type { AcceptedCause, RunReport, Violation, ViolationGroup } from '../report.ts'
+import type { Delivery } from './delivery.ts'
+import { explainDelivery } from './explain.ts'
+import { REMEDIES } from './remedies.ts'
+import type { Rules, Run } from './rules.ts'
+
+export const ACCEPTABLE_CAUSES = [
+  ...Object.keys(REMEDIES).filter((cause) => cause !== 'unknown'),
+  'kafkajs-heartbeat-hang',
+].sort() as readonly AcceptedCause[]
+
+/** If the evidence fits several causes, each of them must be accepted. */
+export function isAccepted(
+  { cause, otherCauses = [], defect }: Violation,
+  accepted: readonly string[] = [],
+): boolean {
+  if (defect !== undefined && accepted.includes(defect)) return true
+  return [cause, ...otherCauses].every((each) => accepted.includes(each))
+}
+
+/** Lists the violations in a report. A pass also names the accepted causes that did not occur. */
+export function withViolations<Report extends Pick<RunReport, 'verdict' | 'warnings'>>(
+  report: Report,
+  violations: readonly ViolationGroup[],
+  { accept = [] }: Pick<Rules, 'accept'>,
+): Report & Pick<RunReport, 'violations'> {
+  const found = violations.flatMap(({ violation }) => [
+    violation.cause,
+    violation.defect,
+    ...(violation.otherCauses ?? []),
+  ])
+  const unused = report.verdict === 'pass' ? accept.filter((name) => !found.includes(name)) : []
+  const warnings = unused.map((name) => `The accepted cause ${name} did not occur`)
+
+  return {
+    ...report,
+    ...(violations.length > 0 && { violations }),
+    ...(warnings.length > 0 && { warnings: [...(report.warnings ?? []), ...warnings] }),
+  }
+}
+
+/** Like `explainDelivery`, but it prefers any record whose violation is not accepted. */
+export function explainUnaccepted(delivery: Delivery, run: Run): Violation | null {
+  const first = explainDelivery(delivery, run)
+  let rest = delivery
+  let next = first
+
+  while (next !== null && isAccepted(next, run.accept)) {
+    rest = withoutViolation(rest, next)
+    next = explainDelivery(rest, run)
+  }
+
+  return next ?? first
+}
+
+function withoutViolation(delivery: Delivery, { kind, record }: Violation): Delivery {
+  const isOther = ({ id }: { readonly id: string }): boolean => id !== record?.id
+
+  switch (kind) {
+    case 'lost':
+    case 'duplicated':
+    case 'reordered':
+    case 'aborted':
+      return { ...delivery, [kind]: delivery[kind].filter(isOther) }
+    case 'wrong-value':
+      return { ...delivery, wrong: delivery.wrong.filter((it) => it.record && isOther(it.record)) }
+    default:
+      return { ...delivery, unexpected: [] }
+  }
+}
