@@ -17,6 +17,8 @@ export interface RunPlan {
   /** The number of inputs that are fed while faults can fire. Markers follow them. */
   readonly records: number
   readonly faults: readonly PlannedFault[]
+  /** Leaves out the final restart, unless the run would not pass. A replay never has this. */
+  readonly isAbridged?: boolean
 }
 
 export interface Replay {

@@ -5,7 +5,7 @@ import { findDetour } from './accounting.ts'
 import { allowHint } from './coverage.ts'
 import { describePosition } from './delivery.ts'
 import { isConsumed, type Findings } from './findings.ts'
-import { canRestart, isOpaque, type Rules } from './rules.ts'
+import { endsWithRestart, isOpaque, type Rules } from './rules.ts'
 
 export const ENDED_EARLY = 'the run ended before the application had finished'
 
@@ -20,7 +20,7 @@ export function findIncomplete(history: History, rules: Rules, findings: Finding
   if (afterFaults === undefined || findings.wrongValues > 0) return ENDED_EARLY
   if (rules.targets.length > 0 && afterRestart === undefined) return ENDED_EARLY
 
-  const since = canRestart(rules) ? (afterRestart ?? afterFaults) : afterFaults
+  const since = endsWithRestart(rules) ? (afterRestart ?? afterFaults) : afterFaults
   const unconfirmed = [afterFaults, since].flatMap((each) => findings.findUnconfirmed(each))
   if (unconfirmed.length > 0) return findDetour(deliveries) ?? ENDED_EARLY
 

@@ -15,6 +15,8 @@ export interface Rules {
   readonly hasRequests: boolean
   readonly allowUntested: NonNullable<Scenario['allowUntested']>
   readonly ignoreTopics: readonly string[]
+  /** In the quick mode: a pass needs no final restart. */
+  readonly isAbridged?: boolean
   readonly accept?: Scenario['accept']
 }
 
@@ -24,6 +26,10 @@ export type Run = History & Rules
 /** No marker could show when an application has rebuilt an aggregate, so it is only stopped. */
 export function canRestart(rules: Rules): boolean {
   return (rules.app === 'command' || rules.app === 'connectors') && !isOpaque(rules)
+}
+
+export function endsWithRestart(rules: Rules): boolean {
+  return canRestart(rules) && rules.isAbridged !== true
 }
 
 /** A sink may store only full batches, so that only further input flushes its last records. */

@@ -11,7 +11,13 @@ import type { ScenarioStep } from '../report.ts'
 import type { RunClock } from '../run-clock.ts'
 import { findUncommitted, needsCommits } from '../verdict/completeness.ts'
 import { Findings, precedes, type Gap } from '../verdict/findings.ts'
-import { canRestart, hasEndlessInput, isOpaque, type Rules } from '../verdict/rules.ts'
+import {
+  canRestart,
+  endsWithRestart,
+  hasEndlessInput,
+  isOpaque,
+  type Rules,
+} from '../verdict/rules.ts'
 import { QuietTimer } from './quiet-timer.ts'
 
 const POLL_MS = 100
@@ -90,7 +96,7 @@ export class Completion {
     const { rules } = this.#options
     if (!(await this.#awaitIdle()) || rules.targets.length === 0) return false
 
-    if (canRestart(rules)) {
+    if (endsWithRestart(rules)) {
       await this.#restart('to show that it has finished')
       const { last } = await this.#read()
       await this.#mark()

@@ -77,6 +77,8 @@ export interface SimulatedResult extends RunResult {
   readonly writes: readonly Effect[]
   readonly missedWrites: readonly Effect[]
   readonly isSampleDelivered: boolean
+  /** Whether it got as far as the final restart, and left that out. */
+  readonly wasAbridged: boolean
   readonly inputs: readonly Item[]
   readonly readsCommitted: boolean
   readonly inexact: readonly string[]
@@ -169,7 +171,11 @@ export class SimulatedRun {
     const inputPlan = { firstId: plan.firstId, count }
     this.#inputPlan = inputPlan
     this.#outputs = new Outputs({ scenario, environment: kafka, timeoutMs })
-    this.#rules = { ...rulesOf(scenario, inputPlan), targets: this.#outputs.targets }
+    this.#rules = {
+      ...rulesOf(scenario, inputPlan),
+      targets: this.#outputs.targets,
+      isAbridged: plan.isAbridged,
+    }
     this.#sample = new Sample({ ...parts, inputPlan, traffic, external, app, trigger })
   }
 
@@ -219,6 +225,9 @@ export class SimulatedRun {
       writes: [...this.#effects.writes.values()],
       missedWrites: this.#sample.missedWrites,
       isSampleDelivered: this.#sample.isDelivered,
+      wasAbridged:
+        this.#rules.isAbridged === true &&
+        eventsOf(history, 'state').some(({ state }) => state === 'confirming'),
       inputs: this.#source?.items ?? [],
       readsCommitted: eventsOf(history, 'fetch').every(({ isReadCommitted }) => isReadCommitted),
       inexact: [...this.#external.inexact],

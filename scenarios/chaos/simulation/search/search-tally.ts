@@ -2,7 +2,7 @@
 import { APPLICATION_KINDS } from '../../faults/fault-kinds.ts'
 import { formatMs } from '../../format-ms.ts'
 import type { KindReport, SearchReport } from '../../report.ts'
-import { dependencyNames } from '../../scenario-fields.ts'
+import { comparisonsOf, dependencyNames } from '../../scenario-fields.ts'
 import { allowHint } from '../../verdict/coverage.ts'
 import { combine, type Judgement } from '../../verdict/judge.ts'
 import { isLocal, signatureOf } from '../effect.ts'
@@ -19,6 +19,8 @@ const SHOWN_WRITES = 3
 export class SearchTally {
   readonly names: readonly FaultName[]
   readonly singles: readonly Single[]
+  /** Whether the runs leave out their final restart, which only a check for duplicates must have. */
+  readonly isAbridged: boolean
   /** The sum of the runs that passed, and their number with the run without faults. */
   judgement: Judgement
   passes = 1
@@ -42,6 +44,9 @@ export class SearchTally {
 
     const all = listSingles(listing.points, this.names)
     this.singles = all.filter(({ isRepeat }) => !(selection.isQuick && isRepeat))
+    this.isAbridged =
+      selection.isQuick &&
+      comparisonsOf(subject.scenario).every(({ guarantee }) => guarantee === 'at-least-once')
     this.#omitted = selection.isQuick ? all.length - this.singles.length : null
     this.judgement = listing.judgement
   }
@@ -117,9 +122,9 @@ export class SearchTally {
     }
 
     if (this.#omitted !== null) {
-      untested.unshift(
-        `${this.#omitted} single faults that repeat one on another record or broker, and all pairs, because of --quick`,
-      )
+      const repeats = `${this.#omitted} single faults that repeat one on another record or broker`
+      const restart = this.isAbridged ? ', the final restart after each fault' : ''
+      untested.unshift(`${repeats}${restart}, and all pairs, because of --quick`)
     }
 
     return [...untested, ...describeUnfired(unfiredTimers, this.#subject.command.cwd)]

@@ -246,6 +246,7 @@ export class Search {
     const singles = tally.singles.map(({ name, point }) => ({
       ...listing.runPlan,
       faults: [{ name, at: point.number }],
+      isAbridged: tally.isAbridged,
     }))
     const sweepEndMs = this.#startedMs + parseDurationMs(budget ?? DEFAULTS.sweep)
     const error = await this.#pool.find(until(sweepEndMs, singles), (trial, index, worker) => {

@@ -109,7 +109,17 @@ export class Session {
     return lesson
   }
 
-  async run(wanted: RunPlan, { explains, prints, records }: TrialOptions = {}): Promise<Trial> {
+  async run(plan: RunPlan, options: TrialOptions = {}): Promise<Trial> {
+    const { isAbridged: _, ...complete } = plan
+    const trial = await this.#runOnce(plan, options)
+
+    // Only a complete run can be replayed.
+    return trial.wasAbridged && trial.judgement.conclusion.verdict !== 'pass'
+      ? this.#runOnce(complete, options)
+      : { ...trial, runPlan: { ...complete, firstId: trial.runPlan.firstId } }
+  }
+
+  async #runOnce(wanted: RunPlan, { explains, prints, records }: TrialOptions): Promise<Trial> {
     const { program, print } = this.#host
     const plan = {
       ...wanted,
