@@ -4,13 +4,16 @@
 //
 //   node tools/chaos-examples.ts --build [NAME...]
 //   node tools/chaos-examples.ts [--buggy SEEDS] [--fixed SEEDS] [--jobs N] [--first SEED] [NAME...]
+//
+// --flags adds flags to each command, such as "--simulate --quick", which selects the Node services.
+// --main runs another build's dist/cli/main.js. The CPU time needs Linux and one job.
 import { execSync } from 'node:child_process'
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
 import { LaunchedProcess } from '../fixture/launch/process/launched-process.ts'
-import type { Cause, Guarantee, ScenarioReport } from '../scenarios/chaos/index.ts'
+import type { Cause, ScenarioReport } from '../scenarios/chaos/index.ts'
 import { DIST, ROOT } from './build/manifest.ts'
 import { ensurePackage } from './build/on-demand.ts'
 
@@ -21,13 +24,24 @@ interface Application {
   readonly cause: Cause
 }
 
-const EXAMPLES: Readonly<Record<string, readonly [Guarantee, Cause]>> = {
-  'commit-before-processing': ['at-least-once', 'commit-before-processing'],
-  'unawaited-send': ['at-least-once', 'unawaited-send'],
-  'acks-1': ['at-least-once', 'weak-acks'],
-  'non-idempotent-retry': ['exactly-once', 'non-idempotent-retry'],
-  'offsets-outside-transaction': ['exactly-once', 'offsets-outside-transaction'],
-  'read-uncommitted': ['exactly-once', 'read-uncommitted'],
+/** Linux reports CPU time in these units. */
+const TICKS_PER_SECOND = 100
+const RELAY = ['--input', 'orders', '--output', 'invoices']
+const EXACT_RELAY = [...RELAY, '--expect', 'exactly-once']
+const INTAKE = [
+  ...'--workload-http http://127.0.0.1:{port}/orders --output orders'.split(' '),
+  ...'--database sqlite:{database} --env DB={database} --sink-sql'.split(' '),
+  'SELECT id FROM orders',
+]
+
+const EXAMPLES: Readonly<Record<string, readonly [readonly string[], Cause]>> = {
+  'commit-before-processing': [RELAY, 'commit-before-processing'],
+  'unawaited-send': [RELAY, 'unawaited-send'],
+  'acks-1': [RELAY, 'weak-acks'],
+  'non-idempotent-retry': [EXACT_RELAY, 'non-idempotent-retry'],
+  'offsets-outside-transaction': [EXACT_RELAY, 'offsets-outside-transaction'],
+  'read-uncommitted': [EXACT_RELAY, 'read-uncommitted'],
+  'dual-write': [INTAKE, 'dual-write'],
 }
 const CORPUS_PATH = join(ROOT, 'tools/chaos-corpus')
 const CORPUS = JSON.parse(readFileSync(join(CORPUS_PATH, 'manifest.json'), 'utf8')) as Readonly<
@@ -42,10 +56,15 @@ const { values, positionals } = parseArgs({
     fixed: { type: 'string', default: '20' },
     jobs: { type: 'string', default: '1' },
     first: { type: 'string', default: '1' },
+    flags: { type: 'string', default: '' },
+    main: { type: 'string', default: join(DIST, 'cli/main.js') },
   },
 })
 const known = Object.keys({ ...EXAMPLES, ...CORPUS })
-const names = positionals.length > 0 ? positionals : known
+const moreFlags = values.flags.split(' ').filter(Boolean)
+const isSupported = (name: string): boolean =>
+  !moreFlags.includes('--simulate') || findApplication(name, 'fixed').command[0] === 'node'
+const names = positionals.length > 0 ? positionals : known.filter(isSupported)
 const unknown = names.find((name) => !known.includes(name))
 if (unknown !== undefined) throw new Error(`Expected one of ${known.join(', ')}, not "${unknown}"`)
 if (values.build) {
@@ -83,6 +102,9 @@ console.table(
       'right cause': runs[0]!.hasCause === null ? '' : count('hasCause'),
       'median, s': Math.round(median),
       'longest, s': Math.round(seconds.at(-1)!),
+      'mean CPU, s': +(runs.reduce((sum, each) => sum + each.cpuSeconds, 0) / runs.length).toFixed(
+        1,
+      ),
     }
   }),
 )
@@ -90,10 +112,9 @@ if (results.some(({ isExpected }) => !isExpected)) process.exitCode = 1
 
 function findApplication(name: string, version: string): Application & { readonly cwd: string } {
   if (name in CORPUS) return { ...CORPUS[name]!, cwd: join(CORPUS_PATH, name) }
-  const [guarantee, cause] = EXAMPLES[name]!
+  const [flags, cause] = EXAMPLES[name]!
   const cwd = join(ROOT, 'examples/chaos', name)
   const file = readdirSync(cwd).find((each) => each.startsWith(version))!
-  const flags = ['--input', 'orders', '--output', 'invoices', '--expect', guarantee]
   return { cwd, command: [file.endsWith('.py') ? 'python' : 'node', file], flags, cause }
 }
 
@@ -103,12 +124,14 @@ async function run({ name, version, seed }: (typeof queue)[number]) {
   const directory = mkdtempSync(join(tmpdir(), 'kafkette-corpus-'))
   const args = [
     ...flags.map((flag) => flag.replace('{database}', join(directory, 'app.db'))),
+    ...moreFlags,
     ...`--seed ${seed} --shrink 0 --json --`.split(' '),
     ...command.map((word) => (word === 'node' ? process.execPath : word)),
   ]
   const startedMs = performance.now()
+  const cpuBefore = readChildCpuSeconds()
   const { stdout, stderr } = await new LaunchedProcess(
-    [process.execPath, join(DIST, 'cli/main.js'), 'chaos', ...args],
+    [process.execPath, values.main, 'chaos', ...args],
     { cwd, env: { ...process.env, BUG: isBuggy ? '1' : '0' }, maxOutputChars: Infinity },
   ).exited
   const seconds = (performance.now() - startedMs) / 1000
@@ -121,5 +144,13 @@ async function run({ name, version, seed }: (typeof queue)[number]) {
   const result = `${verdict} ${violation?.cause ?? error ?? ''}`.trim()
   console.error(`${label}, seed ${seed}: ${result} after ${Math.round(seconds)} s`)
   if (!isExpected || hasCause === false) console.error(stderr, stdout)
-  return { label, isExpected, hasCause, seconds }
+  return { label, isExpected, hasCause, seconds, cpuSeconds: readChildCpuSeconds() - cpuBefore }
+}
+
+/** The user and system time of the children that have exited, with their own children. */
+function readChildCpuSeconds(): number {
+  if (process.platform !== 'linux' || values.jobs !== '1') return NaN
+
+  const fields = readFileSync('/proc/self/stat', 'utf8').split(') ').at(-1)!.split(' ')
+  return (Number(fields[13]) + Number(fields[14])) / TICKS_PER_SECOND
 }

@@ -79,7 +79,7 @@ export const CHAOS_HELP = `Usage: kafkette chaos (--input TOPIC [options] -- COM
 Check that an application or connector keeps its guarantee under faults.
 The application must read KAFKA_BOOTSTRAP_SERVERS.
 
-  kafkette chaos --simulate --input orders -- node app.js
+  kafkette chaos --simulate --quick --input orders -- node app.js
   kafkette chaos --input orders --output invoices --expect exactly-once -- ./app
   kafkette chaos --connector postgres-source.json --connector s3-sink.json
 

@@ -60,6 +60,11 @@ const hasUndecodable: When = (stall) => stall.hasUndecodable
 const hadFault: When = ({ faults }) => faults.length > 0
 const wasCompacted: When = ({ faults }) => faults.includes('compaction')
 
+/** A second consumer, such as that of NestJS's ClientKafka, keeps its process from being silent. */
+const stoppedAtFatalError: When = (stall) =>
+  having(stall, 'not-fetched', 'not-retried').length === stall.partitions.length &&
+  stall.partitions.some(({ lastRequest }) => isFatal(lastRequest?.error))
+
 const hangsInHeartbeat: When = ({ events }) =>
   entriesOf(events, 'last-request')
     .filter(({ isPending }) => isPending)
@@ -106,6 +111,7 @@ export const STALLED_APPLICATION: readonly StallRule[] = [
       'The requests match a defect of kafkajs 2.2.4: if a connection closes during a Heartbeat request, the consumer can hang without a CRASH event. Exit the process when its HEARTBEAT events stop.',
   },
   { cause: 'consumer-stopped', needs: [isSilent] },
+  { cause: 'consumer-stopped', needs: [stoppedAtFatalError] },
   { cause: 'undecodable-input', needs: [hasUndecodable, mayHoldRecord], refutedBy: [hadFault] },
   {
     cause: 'fetch-loop',

@@ -26,6 +26,14 @@ describe.concurrent('the installed package', () => {
       expect(found).toEqual({ buggy: expect.stringMatching(cause), fixed: 'pass' })
     },
   )
+
+  it('finds the bug in examples/chaos/dual-write', async ({ expect }) => {
+    const flags = `--workload-http 'http://127.0.0.1:{port}/orders' --output orders --faults fatal-error \
+      --sink-sql 'SELECT id FROM orders' --database sqlite:orders.db`
+    const found = await runChaosExample('dual-write', flags, 'node %.mjs', '')
+
+    expect(found).toEqual({ buggy: 'dual-write', fixed: 'pass' })
+  })
 })
 
 it('runs the built-in scenarios in the simulator and on processes', async ({ expect }) => {

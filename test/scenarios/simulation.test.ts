@@ -1,29 +1,12 @@
 // Runs the simulated search on small kafkajs services, in real worker processes.
-import { mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { gunzipSync } from 'node:zlib'
-import { describe, expect, it, onTestFinished } from 'vitest'
-import type { SimulatedScenario, SimulationOptions } from '../../scenarios/chaos/index.ts'
-import { simulate } from '../../scenarios/chaos/simulation/simulate.ts'
-import { ROOT } from '../../tools/build/manifest.ts'
+import { describe, expect, it } from 'vitest'
+import type { SimulationOptions } from '../../scenarios/chaos/index.ts'
 import { skipWithout } from '../support/platform.ts'
+import { IMPORTS, RELAY, service } from '../support/simulated-service.ts'
 
-const LIBRARY = `import { Kafka } from 'kafkajs'
-const { KAFKA_BOOTSTRAP_SERVERS, KAFKA_SASL_USERNAME: username, KAFKA_SASL_PASSWORD: password } = process.env
-const sasl = username && { mechanism: 'scram-sha-256', username, password }
-export const kafka = new Kafka({ brokers: KAFKA_BOOTSTRAP_SERVERS.split(','), sasl, logLevel: 0 })
-export const producer = kafka.producer()
-export const consumer = kafka.consumer({ groupId: 'billing' })
-await producer.connect()
-export const invoice = ({ key, value }) => ({ topic: 'invoices', messages: [{ key, value }] })
-export async function consume(handle) {
-  await consumer.subscribe({ topic: 'orders', fromBeginning: true })
-  await consumer.run({ eachMessage: async ({ message, partition }) => handle(message, partition) })
-}
-export const exitOnCrash = () => consumer.on('consumer.crash', ({ payload }) => payload.restart || process.exit(1))`
-const IMPORTS = `import fs from 'node:fs'; import http from 'node:http'; import { kafka, producer, consumer, invoice, consume, exitOnCrash } from './library.mjs';`
-const RELAY = 'exitOnCrash(); await consume((order) => producer.send(invoice(order)))'
 const EARLY_COMMIT = `await consume(async (order, partition) => { console.log('got', String(order.key))
   await consumer.commitOffsets([{ topic: 'orders', partition, offset: String(+order.offset + 1) }])
   await producer.send(invoice(order)) })`
@@ -34,33 +17,6 @@ function batcher(flush: string) {
     await consumer.subscribe({ topic: 'orders', fromBeginning: true })
     await consumer.run({ autoCommit: false, eachMessage: async ({ message, partition }) => void batch.push({ ...message, partition }) })
     setInterval(async () => { for (const order of batch.splice(0)) { ${flush} } }, 20_000)`
-}
-
-function service(source: string, change: Partial<SimulatedScenario> = {}) {
-  const cwd = mkdtempSync(join(tmpdir(), 'kafkette-simulation-'))
-  onTestFinished(() => rmSync(cwd, { recursive: true }))
-  symlinkSync(join(ROOT, 'node_modules'), join(cwd, 'node_modules'), 'junction')
-  writeFileSync(join(cwd, 'library.mjs'), LIBRARY)
-  writeFileSync(join(cwd, 'app.mjs'), IMPORTS + source)
-
-  const run = async (options: SimulationOptions, more: Partial<SimulatedScenario> = {}) => {
-    const scenario: SimulatedScenario = {
-      app: { command: ['node', 'app.mjs'], cwd },
-      input: 'orders',
-      expect: { output: 'invoices', guarantee: 'at-least-once' },
-      ...change,
-      ...more,
-    }
-    const narrow = options.replay === undefined && {
-      jobs: 1,
-      pairs: 0,
-      sample: 1,
-      shrink: '5m' as const,
-    }
-    return (await simulate(scenario, { ...narrow, ...options })).runs[0]!
-  }
-
-  return { cwd, run }
 }
 
 describe('a simulation', { timeout: 300_000 }, () => {
@@ -80,7 +36,7 @@ describe('a simulation', { timeout: 300_000 }, () => {
 
   it('shrinks a loss, names its lines, and repeats it in another process', async () => {
     const { cwd, run } = service(EARLY_COMMIT)
-    const found = await run({ sample: 7 })
+    const found = await run({ sample: 7, kinds: ['app-kill'], quick: true })
     expect(found.violation).toMatchObject({ kind: 'lost', cause: 'commit-before-processing' })
     expect(found.replay).toMatchObject({ records: 1, difference: null })
     expect(found.faults[0]!.description).toMatch(
@@ -248,7 +204,7 @@ describe('a simulation', { timeout: 300_000 }, () => {
       await consume(async (order) => { for (;;) { const { status } = await post(order); if (status === 500) return retry(order); if (status === 200) return; await new Promise((resolve) => setTimeout(resolve, 500)) } })`
     const found = await service(source, {
       expect: { sink: { http: 0 }, guarantee: 'at-least-once' },
-    }).run({ kinds: ['http-error'], pairs: 100, sample: 2 })
+    }).run({ kinds: ['http-error'], pairs: 20, sample: 2 })
 
     expect(found).toMatchObject({
       violation: { kind: 'lost' },

@@ -10,7 +10,7 @@ const brokers = process.env.KAFKA_BOOTSTRAP_SERVERS.split(',')
 const kafka = new Kafka({ clientId: 'intake', brokers, logLevel: logLevel.WARN })
 const producer = kafka.producer({ createPartitioner: Partitioners.DefaultPartitioner })
 
-const db = new DatabaseSync('orders.db')
+const db = new DatabaseSync(process.env.DB ?? 'orders.db')
 db.exec(`PRAGMA busy_timeout = 5000;
   PRAGMA journal_mode = WAL;
   CREATE TABLE IF NOT EXISTS orders (id INTEGER PRIMARY KEY);

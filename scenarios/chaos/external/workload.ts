@@ -17,9 +17,9 @@ export interface OpenWorkload {
   readonly isBusy: boolean
   /** Why the latest offer was not accepted. For a command, it is the end of its standard error. */
   readonly lastProblem: string | null
+  /** The IDs that have a call or a retry in progress. A command does not show those. */
+  readonly pending: Pick<ReadonlySet<string>, 'has' | 'size'>
   offer(id: string): void
-  /** Whether the ID has a call or a retry in progress. A command does not show that. */
-  isPending(id: string): boolean
   /** Waits for the results of all offers. Rejects after the timeout, or if a command fails. */
   finish(): Promise<void>
   /** Abandons the offers in progress. No event follows. It is safe to call twice. */
@@ -59,13 +59,13 @@ type CallLimits = WaitLimits & { readonly signal: AbortSignal; readonly retries?
 /** Makes one call for each ID. */
 export class CallWorkload implements OpenWorkload {
   lastProblem: string | null = null
+  readonly pending = new Map<string, Promise<void>>()
   readonly #name: string
   readonly #call: Call
   readonly #context: CallLimits
   readonly #events: WorkloadEvents
   readonly #closed = new AbortController()
   readonly #signal: AbortSignal
-  readonly #pending = new Map<string, Promise<void>>()
   #turn = 0
 
   constructor(name: string, call: Call, context: CallLimits, events: WorkloadEvents) {
@@ -77,7 +77,7 @@ export class CallWorkload implements OpenWorkload {
   }
 
   get isBusy(): boolean {
-    return this.#pending.size >= MAX_CALLS
+    return this.pending.size >= MAX_CALLS
   }
 
   offer(id: string): void {
@@ -89,20 +89,16 @@ export class CallWorkload implements OpenWorkload {
         this.#closed.abort(error)
         this.#events.onError(error)
       })
-      .finally(() => this.#pending.delete(id))
-    this.#pending.set(id, pending)
-  }
-
-  isPending(id: string): boolean {
-    return this.#pending.has(id)
+      .finally(() => this.pending.delete(id))
+    this.pending.set(id, pending)
   }
 
   async finish(): Promise<void> {
     const { timeoutMs, clock } = this.#context
     const limits = { timeoutMs, clock, signal: this.#signal }
-    if ((await within(limits, Promise.all(this.#pending.values()))) !== undefined) return
+    if ((await within(limits, Promise.all(this.pending.values()))) !== undefined) return
     throw hookError(
-      `${this.#name} did not finish within ${formatMs(timeoutMs)}; calls in progress: ${this.#pending.size}`,
+      `${this.#name} did not finish within ${formatMs(timeoutMs)}; calls in progress: ${this.pending.size}`,
     )
   }
 
@@ -151,6 +147,7 @@ export class CallWorkload implements OpenWorkload {
 
 /** Writes the IDs to one long-running command, which prints those that were accepted. */
 class CommandWorkload implements OpenWorkload {
+  readonly pending = new Set<string>()
   readonly #limits = new OutputLimits('the workload command', 'line')
   readonly #process: HookProcess
   readonly #signal: AbortSignal
@@ -189,10 +186,6 @@ class CommandWorkload implements OpenWorkload {
     if (this.#state !== 'offering') return
     this.#offered.set(id, false)
     this.#process.child.stdin.write(`${id}\n`)
-  }
-
-  isPending(): boolean {
-    return false
   }
 
   async finish(): Promise<void> {

@@ -14,6 +14,7 @@ export interface Source {
   /** For a workload, the calls that have failed, and the IDs that it has given up on. */
   readonly failures?: readonly FailedCall[]
   listUnaccepted?(): readonly string[]
+  readonly hasPendingCalls?: boolean
   /** Feeds inputs at a steady rate until `pause` is called. */
   run(): Promise<void>
   /** Makes the next share of a list available. */

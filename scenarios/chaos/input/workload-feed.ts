@@ -68,9 +68,13 @@ export class WorkloadFeed implements Source {
     return this.#offered - this.#lastAccepted
   }
 
+  get hasPendingCalls(): boolean {
+    return this.#workload.pending.size > 0
+  }
+
   listUnaccepted(): readonly string[] {
     const ids = Array.from({ length: this.#offered }, (_, index) => this.#idAt(index))
-    return ids.filter((id) => !this.acceptedMs.has(id) && !this.#workload.isPending(id))
+    return ids.filter((id) => !this.acceptedMs.has(id) && !this.#workload.pending.has(id))
   }
 
   async run(): Promise<void> {

@@ -1,5 +1,6 @@
 // Gathers the evidence for a verdict: it sends markers, restarts the application and takes readings
 // until the history proves a result. Its timers decide only what to try next, and when to give up.
+import { present } from '../../../src/base/assert.ts'
 import { topicPartitionKey } from '../../../src/base/topic-partition.ts'
 import { GRACE_MS, type Application } from '../app/application.ts'
 import { formatMs } from '../format-ms.ts'
@@ -33,7 +34,7 @@ export interface CompletionOptions {
   readonly history: Recorder
   readonly rules: Rules
   readonly app: Pick<Application, 'pacing' | 'restart' | 'stop'>
-  readonly source: Pick<Source, 'isExhausted' | 'pause' | 'mark' | 'finish'>
+  readonly source: Pick<Source, 'isExhausted' | 'hasPendingCalls' | 'pause' | 'mark' | 'finish'>
   /** Adds a reading to the history. */
   readonly reader: { read(): Promise<void> }
   readonly timeoutMs: number
@@ -53,6 +54,8 @@ export class Completion {
   #isStopped = false
   #suspectsLoss = false
   #markedMs = 0
+  /** The reading with which `drain` began. */
+  #drained: Reading | undefined
 
   constructor(options: CompletionOptions) {
     this.#options = options
@@ -74,10 +77,15 @@ export class Completion {
 
   /** After the last fault. Unless `keepsMarkers`, it also feeds the rest of the input. */
   async drain(keepsMarkers: boolean): Promise<boolean> {
-    const { source, rules, clock, patienceMs } = this.#options
-    if (!hasEndlessInput(rules)) source.pause()
+    const { source, rules, clock, patienceMs, timeoutMs } = this.#options
+    if (!hasEndlessInput(rules)) {
+      source.pause()
+      // The markers must follow a request that is still being retried.
+      await clock.until(timeoutMs, () => source.hasPendingCalls !== true, POLL_MS)
+    }
 
     const { last } = await this.#read()
+    this.#drained = last
     await this.#mark()
     if (!isOpaque(rules) && !(await this.#settle(last))) return false
     if (keepsMarkers && canRestart(rules)) return true
@@ -96,13 +104,17 @@ export class Completion {
     const { rules } = this.#options
     if (!(await this.#awaitIdle()) || rules.targets.length === 0) return false
 
+    let since = this.#drained
     if (endsWithRestart(rules)) {
       await this.#restart('to show that it has finished')
       const { last } = await this.#read()
       await this.#mark()
-      if (!(await this.#settle(last)) || !(await this.#awaitCommits())) return false
-      if (!(await this.#finish(last))) return false
-    } else if (!(await this.#awaitCommits())) return false
+      if (!(await this.#settle(last))) return false
+      since = last
+    }
+
+    if (!(await this.#awaitCommits())) return false
+    if (canRestart(rules) && !(await this.#finish(present(since, 'the reading')))) return false
 
     await this.#stop()
     return true

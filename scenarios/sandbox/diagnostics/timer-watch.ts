@@ -5,7 +5,8 @@ import type { Program } from '../modules/program.ts'
 import type { SourceLine } from '../runtime.ts'
 import { override, siteOfStack } from './call-sites.ts'
 
-const TAGS = new Set(['sandbox.timeout', 'sandbox.interval'])
+const INTERVAL = 'sandbox.interval'
+const TAGS = new Set(['sandbox.timeout', INTERVAL])
 /** The watch outlasts its last timer by this time, so a shorter timer needs no attention. */
 const SETTLE_MS = 2000
 const ORIGIN_FRAMES = 20
@@ -18,21 +19,23 @@ export interface ServiceTimer {
   readonly library: string | undefined
 }
 
-interface Pending extends ServiceTimer {
+interface Origin extends Omit<ServiceTimer, 'delayMs'> {
+  readonly stack: string
+}
+
+interface Pending extends Origin, ServiceTimer {
   readonly dueMs: number
-  /** The stack that set it. */
-  readonly origin: string
 }
 
 export class TimerWatch {
-  /** The delay of the longest timer that has fired since the wait began. */
-  longestFiredMs = 0
   readonly #program: Pick<Program, 'locate'>
   readonly #nowMs: () => number
   readonly #limitMs: number
   readonly #pending = new Map<Timer, Pending>()
   readonly #awaited = new Set<Pending>()
-  readonly #origins = new Set<string>()
+  readonly #fired: Pending[] = []
+  readonly #stacks = new Set<string>()
+  #repeating: Origin | null = null
   /** Null until the wait begins. */
   #deadlineMs: number | null = null
   #endedMs = -Infinity
@@ -44,9 +47,18 @@ export class TimerWatch {
     this.#limitMs = limitMs
   }
 
-  /** The timers that are due too late to wait for. */
+  /** The delay of the longest timer that has fired since the wait began. */
+  get longestFiredMs(): number {
+    return Math.max(0, ...this.#fired.map(({ delayMs }) => delayMs))
+  }
+
+  /** The timers that are due too late to wait for, apart from the next turn of one that has fired. */
   get unfired(): readonly ServiceTimer[] {
-    return [...this.#awaited]
+    const nameOf = ({ site, library, delayMs }: Pending): string =>
+      JSON.stringify([site, library, delayMs])
+    const fired = new Set(this.#fired.map(nameOf))
+
+    return [...this.#awaited].filter((timer) => !fired.has(nameOf(timer)))
   }
 
   /**
@@ -71,11 +83,19 @@ export class TimerWatch {
       after: (delayMs, tag, fn) => {
         if (delayMs < SETTLE_MS || !TAGS.has(tag)) return clock.after(delayMs, tag, fn)
 
+        // The first thing that an interval does when it fires is to set its next turn.
+        const origin = this.#repeating ?? this.#findOrigin()
+        const pending = { ...origin, delayMs, dueMs: this.#nowMs() + delayMs }
+        this.#repeating = null
+
         const timer = clock.after(delayMs, tag, () => {
-          if (this.#end(timer)) this.longestFiredMs = Math.max(this.longestFiredMs, delayMs)
+          if (this.#end(timer)) this.#fired.push(pending)
+          if (tag === INTERVAL) this.#repeating = origin
           fn()
+          this.#repeating = null
         })
-        this.#add(timer, delayMs)
+        this.#pending.set(timer, pending)
+        if (this.#deadlineMs !== null && !this.#stacks.has(origin.stack)) this.#await(pending)
         return timer
       },
       cancel: (timer) => {
@@ -85,22 +105,19 @@ export class TimerWatch {
     })
   }
 
-  #add(timer: Timer, delayMs: number): void {
+  #findOrigin(): Origin {
     const frames = getCallSites(ORIGIN_FRAMES, { sourceMap: false })
-    const origin = frames.map((frame) => `${frame.scriptName}:${frame.lineNumber}`).join('\n')
+    const stack = frames.map((frame) => `${frame.scriptName}:${frame.lineNumber}`).join('\n')
     const library = frames
       .map(({ scriptName }) => PACKAGE.exec(scriptName)?.[1])
       .find((name) => name !== undefined && name !== 'kafkette')
 
-    const site = siteOfStack(this.#program)
-    const pending = { delayMs, site, library, origin, dueMs: this.#nowMs() + delayMs }
-    this.#pending.set(timer, pending)
-    if (this.#deadlineMs !== null && !this.#origins.has(origin)) this.#await(pending)
+    return { stack, library, site: siteOfStack(this.#program) }
   }
 
   #await(timer: Pending): void {
     this.#awaited.add(timer)
-    this.#origins.add(timer.origin)
+    this.#stacks.add(timer.stack)
   }
 
   /** Returns whether the timer was awaited. */

@@ -1,6 +1,7 @@
 // Adds up the runs of a search, and decides whether they have tested enough for a pass.
 import { APPLICATION_KINDS } from '../../faults/fault-kinds.ts'
 import { formatMs } from '../../format-ms.ts'
+import { quote } from '../../record-id.ts'
 import type { KindReport, SearchReport } from '../../report.ts'
 import { comparisonsOf, dependencyNames } from '../../scenario-fields.ts'
 import { allowHint } from '../../verdict/coverage.ts'
@@ -15,6 +16,7 @@ import { findExclusion, listSingles, namesOf, type Selection, type Single } from
 import type { Lesson } from './lesson.ts'
 
 const SHOWN_WRITES = 3
+const INSERT = /^(insert|replace)\b/i
 
 export class SearchTally {
   readonly names: readonly FaultName[]
@@ -120,6 +122,15 @@ export class SearchTally {
         `writes that only the baseline had, such as ${shown.join(' and ')}; a larger --sample may reach them`,
       )
     }
+
+    const stored = this.#listing.points.find(
+      ({ kind, summary }) => kind === 'statement' && INSERT.test(summary),
+    )
+    if (
+      stored !== undefined &&
+      !comparisonsOf(this.#subject.scenario).some((each) => 'sink' in each)
+    )
+      untested.push(`the rows of ${quote(stored.summary)}, because no --sink-sql lists them`)
 
     if (this.#omitted !== null) {
       const repeats = `${this.#omitted} single faults that repeat one on another record or broker`

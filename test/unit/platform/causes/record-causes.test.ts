@@ -190,6 +190,12 @@ describe('a loss', () => {
       [REJECTED],
       { input: { ...IN, partition: -1, offset: 0 } },
     ],
+    [
+      'a failed request that left a row',
+      'dual-write',
+      [REJECTED],
+      { input: { ...IN, partition: -1, offset: 0 }, isPartOfFailure: true },
+    ],
     ['a sink at shutdown', `commit-on-shutdown or ${EARLY}`, UNSENT, { ...SINK, ...SHUTDOWN }],
     ['a failing sink', `ignored-send-error or ${EARLY}`, UNSENT, { ...SINK, ...OUTAGE }],
     ['a shutdown', 'commit-on-shutdown', UNSENT, { ...WAITS, ...SHUTDOWN }],

@@ -71,6 +71,15 @@ describe('a stalled application', () => {
   const CASES: [string, string, object][] = [
     ['a pending heartbeat', 'consumer-stopped in kafkajs', { silent: 'app', events: [heartbeat] }],
     ['no requests', 'consumer-stopped', { silent: 'app' }],
+    [
+      'no fetch after a fatal error',
+      'consumer-stopped',
+      {
+        partitions: [
+          { pattern: 'not-fetched', lastRequest: { error: 'GROUP_AUTHORIZATION_FAILED' } },
+        ],
+      },
+    ],
     ['an undecodable record', 'undecodable-input', { hasUndecodable: true }],
     ['that record and a fault', 'nothing', { hasUndecodable: true, faults: ['kill'] }],
     ['kafkajs at a gap', 'fetch-loop in kafkajs', loop('kafkajs', 4)],

@@ -68,6 +68,25 @@ describe('a pass', () => {
     expect(verdictOf(2, untilRestart(), {}, { isExhausted: true })).toBe('pass')
   })
 
+  it('needs no marker after a restart if the run is abridged', () => {
+    expect(verdictOf(2, untilRestart(), { isAbridged: true })).toBe('pass')
+  })
+
+  it('states the longest time for which a process ran after it had input', () => {
+    const { longestDelayMs } = judgeRun(3, complete())
+    const { events } = historyOf(3, complete())
+    const timeOf = (kind: string, change?: string) =>
+      events.find((each) => each.kind === kind && (each as { change?: string }).change === change)!
+        .atMs
+
+    expect(longestDelayMs).toBe(timeOf('process', 'exited') - timeOf('fetch'))
+    const parts = [5, 20_000, 7].map((each) => ({
+      ...judgeRun(3, complete()),
+      longestDelayMs: each,
+    }))
+    expect(combine(parts, [], rulesOf(RELAY)).longestDelayMs).toBe(20_000)
+  })
+
   it.each(['state', 'reading'])('needs the events of the kind %s', (kind) => {
     expect(
       verdictOf(

@@ -11,7 +11,11 @@ const PRODUCE = { number: 2, kind: 'request', api: 'Produce', summary: 'Produce'
 
 function subjectOf(scenario = {}, minIsr = 2) {
   const kafka = { properties: { 'min.insync.replicas': minIsr } }
-  return { scenario: { app: ['node'], input: 'orders', expect: [], ...scenario }, kafka } as never
+  return {
+    scenario: { app: ['node'], input: 'orders', expect: [], ...scenario },
+    kafka,
+    command: {},
+  } as never
 }
 
 function trialOf(more = {}) {
@@ -51,6 +55,18 @@ it('supports a pass only if every fault fired at its point', () => {
   expect(shortfallAfter([PRODUCE, PRODUCE])).toContain('1 of 2 single faults missed their point')
   expect(shortfallAfter([], {}, { points: [] })).toContain('none of the selected faults')
   expect(shortfallAfter([FETCH, PRODUCE], {}, { isSampleDelivered: false })).toContain('--sample')
+})
+
+it('says that a dual write is not tested without a sink', () => {
+  const insert = { number: 3, kind: 'statement', summary: 'INSERT INTO orders', isWrite: true }
+  const listing = trialOf({ points: [PRODUCE, insert], runPlan: { records: 1 }, missedWrites: [] })
+  const untestedWith = (expectation: object) =>
+    new SearchTally(subjectOf({ expect: expectation }), selectKinds({}), listing)
+      .listUntested({ fixedInputs: null, unfiredTimers: [] } as never)
+      .join()
+
+  expect(untestedWith({ output: 'orders', guarantee: 'at-least-once' })).toContain('INSERT INTO')
+  expect(untestedWith({ sink: {}, guarantee: 'at-least-once' })).not.toContain('INSERT INTO')
 })
 
 it('needs a request to each dependency, unless that is waived', () => {

@@ -19,15 +19,24 @@ const VALUE = '10199901+2/kill@23,lost-response@40/9f2c41d07be35a68'
 
 describe('a sweep', () => {
   it.each([/^kill$/, /^stop$/, /^pause$/, /lost-response$/, /^(dependency-)?error$/])(
-    'tries %s at every point, writes first',
+    'tries %s at every point, writes first and repeats last',
     (pattern) => {
       const singles = listSingles(POINTS, FAULT_NAMES).filter(({ name }) => pattern.test(name))
       const numbers = singles.map(({ point }) => point.number)
 
       expect(new Set(numbers)).toEqual(new Set([1, 2, 3, 4]))
-      expect(numbers.at(-1)).toBe(1)
+      expect(numbers.slice(-2)).toEqual([1, 4])
     },
   )
+
+  it('counts the loss of another leader as another fault', () => {
+    const points = [1, 2, 2].map((broker, number) => ({ ...POINTS[2]!, number, broker }))
+    const repeatsOf = (name: 'kill' | 'leader-loss') =>
+      listSingles(points, [name]).map(({ isRepeat }) => isRepeat)
+
+    expect(repeatsOf('kill')).toEqual([false, true, true])
+    expect(repeatsOf('leader-loss')).toEqual([false, false, true])
+  })
 
   it('draws each possible pair once, in an order that the seed decides', () => {
     const openings = [{ fault: { name: 'kill', at: 0 }, later: POINTS }] as const
@@ -75,6 +84,8 @@ it.each([
   [{ dependencies: { DB: 'redis://db.invalid' } }, { jobs: 2 }, 'must not overlap'],
   [{}, { kinds: ['backlog'] }, 'requires a run in real time'],
   [{}, { replay: VALUE, sample: 3 }, 'cannot be combined with "sample"'],
+  [{}, { quick: true, pairs: 5 }, 'tries no pairs'],
+  [{ accept: ['unknown'] }, {}, 'kafkajs-dropped-partition'],
   [{}, { buget: '1s' }, 'buget'],
 ])('rejects %j with %j before it starts', async (change: object, options: object, text) => {
   const scenario = {

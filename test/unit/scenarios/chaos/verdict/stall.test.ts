@@ -70,6 +70,13 @@ it.each([
   expect(remedy?.includes('kafkajs') ?? false).toBe(isNamed)
 })
 
+it('finds a consumer that a fatal error has stopped, although another one sends heartbeats', () => {
+  const stopped = lagging('not-fetched', { error: 'GROUP_AUTHORIZATION_FAILED' })
+
+  expect(explain([stopped, lagging('not-fetched')]).cause).toBe('consumer-stopped')
+  expect(explain([stopped, lagging('fetched-not-processed')]).cause).toBe('unknown')
+})
+
 it('blames an undecodable record only if there is one, and no request keeps failing', () => {
   const history = historyOf(0, [TIMEOUT])
 
