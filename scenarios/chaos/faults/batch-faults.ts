@@ -2,15 +2,9 @@
 // null or with the reason why it did not apply.
 import { eventsOf } from '../history/history.ts'
 import type { InputLog } from '../input/input-log.ts'
-import type { InputProducer } from '../input/input-producer.ts'
 import { quote, type Item } from '../record-id.ts'
 import { commandOf } from '../scenario-fields.ts'
-import type {
-  BacklogFault,
-  CompressionFault,
-  InputTransaction,
-  TransactionFault,
-} from '../scenario.ts'
+import type { BacklogFault, CompressionFault, TransactionFault } from '../scenario.ts'
 import type { AppFaults } from './app-faults.ts'
 import {
   awaitDone,
@@ -23,6 +17,13 @@ import {
 } from './consumer-lag.ts'
 import { CODECS } from './fault-kinds.ts'
 import { TRIGGER_TIMEOUT_MS, warnOfDefect, type Firing, type InjectorOptions } from './firing.ts'
+import {
+  COMMITTED,
+  CONSUME_MS,
+  MIXED,
+  UNTESTED_OVERLAP,
+  writeTransactions,
+} from './input-transactions.ts'
 import { restartApp } from './restart-app.ts'
 import { awaitDeletable, deleteThrough, findDeletionObstacle } from './topic-faults.ts'
 import { lacksGracefulStop, NO_SIGTERM } from './platform-limits.ts'
@@ -34,33 +35,7 @@ const BACKLOG_MS = 4000
 /** A backlog above the 500 records of a default poll is worth more time, as on a busy machine. */
 const USEFUL_BACKLOG = { records: 1000, ms: 20_000 }
 const COMPRESSED_RECORDS = 90
-/** How long a marker stays the last entry of the log after the application has reached it. */
-const QUIET_MS = 600
-const CONSUME_MS = 3000
 const INTERRUPT_POLL_MS = 2
-
-const COMMITTED: readonly InputTransaction[] = [
-  { producer: 1, records: 6, end: 'commit' },
-  { producer: 1, records: 6, end: 'commit' },
-  { producer: 2, records: 6, end: 'commit' },
-  { producer: 1, records: 0, end: 'commit' },
-  { producer: 1, records: 3, end: 'commit' },
-  { producer: 2, records: 6, end: 'commit' },
-]
-/** It has as many aborted records as a baseline has inputs, so that no learned filter drops them all. */
-const MIXED: readonly InputTransaction[] = [
-  { producer: 1, records: 0, end: 'abort' },
-  { producer: 2, records: 24, end: 'abort' },
-  { producer: 1, records: 24, end: 'abort' },
-  { producer: 1, records: 6, end: 'commit' },
-  { producer: 3, records: 6, end: 'commit' },
-  { producer: 1, records: 24, end: 'abort' },
-  { producer: 1, records: 0, end: 'abort' },
-  { producer: 1, records: 24, end: 'abort' },
-  { producer: 2, records: 0, end: 'commit' },
-  { producer: 2, records: 6, end: 'commit' },
-  { producer: 3, records: 24, end: 'abort' },
-]
 
 export class BatchFaults {
   readonly #options: InjectorOptions
@@ -105,32 +80,23 @@ export class BatchFaults {
 
     const interleaved =
       fault.interleaved ?? !(aborts && (await warnOfDefect(options, 'interleaved-aborts')))
-    if (!interleaved && fault.interleaved === undefined) {
-      const message =
-        'overlapping aborted transactions, because the client is known to deliver them; --transactional-input tests them'
-      options.history.add({ kind: 'untested', message })
-    }
+    if (!interleaved && fault.interleaved === undefined)
+      options.history.add({ kind: 'untested', message: UNTESTED_OVERLAP })
 
     firing.held?.release()
-    await feed.withLog(async (log) => {
-      const ends = aborts ? 'commit or abort' : 'commit'
-      const write = (): Promise<void> => this.#transact(log, transactions, interleaved, firing)
-      firing.witness(0)
-
-      firing.log(
-        'injected',
-        `Transactions ${ends} in ${quote(log.topic)} while the application lags`,
-      )
-      await whileLagging(options, log, write)
-      await awaitDone(options, log.items, CONSUME_MS)
-
-      // A response then has only a marker, or only aborted records.
-      const single = shortenFetches(options, ([first]) => first)
-      firing.log('injected', `Transactions ${ends} again, and are fetched batch by batch`)
-      await write()
-      await awaitDone(options, log.items, CONSUME_MS)
-      await options.clock.sleep(QUIET_MS)
-      single.remove()
+    await writeTransactions({
+      feed,
+      clock: options.clock,
+      transactions,
+      interleaved,
+      number: firing.number,
+      witness: firing.witness,
+      report: (text) => firing.log('injected', text),
+      fetches: {
+        whileLagging: (log, change) => whileLagging(options, log, change),
+        limitToOneBatch: () => shortenFetches(options, ([first]) => first),
+        awaitDone: (items) => awaitDone(options, items, CONSUME_MS),
+      },
     })
     return null
   }
@@ -278,34 +244,6 @@ export class BatchFaults {
     if (!hasBegun() && (await this.#options.catchUp?.wait()) !== null) return
     if (how === 'rebalance') await this.#app.rebalance({ kind: how }, firing)
     else await restartApp(this.#options, how, firing)
-  }
-
-  async #transact(
-    log: InputLog,
-    transactions: readonly InputTransaction[],
-    interleaved: boolean,
-    { number, witness }: Firing,
-  ): Promise<void> {
-    const feed = feedOf(this.#options)
-    const open = new Map<number, { producer: InputProducer; isCommit: boolean }>()
-
-    for (const { producer: id = 1, records, end } of transactions) {
-      const previous = open.get(id)
-      if (interleaved) await previous?.producer.end(previous.isCommit)
-
-      const producer = previous?.producer ?? log.openTransactional(id)
-      const isCommit = end === 'commit'
-      open.set(id, { producer, isCommit })
-
-      const items = await (isCommit
-        ? log.append(feed.allow(records), producer)
-        : log.appendAborted(records, producer, number))
-      witness(items.length)
-      if (!interleaved) await producer.end(isCommit)
-    }
-
-    if (!interleaved) return
-    for (const { producer, isCommit } of open.values()) await producer.end(isCommit)
   }
 
   /** Whether the application uses transactions itself, or asks not to see aborted records. */

@@ -2,6 +2,7 @@
 import type { Fault } from '../../../fixture/index.ts'
 import { present } from '../../../src/base/assert.ts'
 import { splitEntries } from '../../../src/wire/message-set.ts'
+import type { ResponseOf } from '../../../src/wire/request.ts'
 import type { InputFeed } from '../input/input-feed.ts'
 import type { InputLog } from '../input/input-log.ts'
 import type { Item } from '../record-id.ts'
@@ -81,14 +82,11 @@ export async function catchUpUnder(
   return stall === null
 }
 
-/**
- * Shortens the input in Fetch responses, as the end of a segment or a size limit does. `choose` gets
- * the end position of each batch, and returns the length to keep, or undefined to keep everything.
- */
-export function shortenFetches(
-  options: InjectorOptions,
-  choose: (ends: readonly number[], partition: number) => number | undefined,
-): Fault {
+/** Gets the end position of each batch. Returns the length to keep, or undefined to keep everything. */
+type LengthChoice = (ends: readonly number[], partition: number) => number | undefined
+
+/** Shortens the input in Fetch responses, as the end of a segment or a size limit does. */
+export function shortenFetches(options: InjectorOptions, choose: LengthChoice): Fault {
   const { cluster, appIds: clientId } = options.environment
 
   return cluster.fault({
@@ -97,14 +95,16 @@ export function shortenFetches(
     topic: feedOf(options).topic,
     times: Infinity,
     optional: true,
-    onResponse: ({ responses }) => {
-      for (const each of responses.flatMap(({ partitions }) => partitions)) {
-        if (each.records === null) continue
-
-        const ends: number[] = []
-        for (const { length } of splitEntries(each.records)) ends.push((ends.at(-1) ?? 0) + length)
-        each.records = each.records.subarray(0, choose(ends, each.partitionIndex))
-      }
-    },
+    onResponse: (response) => shortenResponse(response, choose),
   })
+}
+
+export function shortenResponse({ responses }: ResponseOf<'Fetch'>, choose: LengthChoice): void {
+  for (const each of responses.flatMap(({ partitions }) => partitions)) {
+    if (each.records === null) continue
+
+    const ends: number[] = []
+    for (const { length } of splitEntries(each.records)) ends.push((ends.at(-1) ?? 0) + length)
+    each.records = each.records.subarray(0, choose(ends, each.partitionIndex))
+  }
 }

@@ -60,6 +60,7 @@ const isRemoteWrite = (effect: Effect): boolean =>
 
 const KILL = { fault: 'kill', target: 'app' } as const
 const ERROR = { fault: 'lost-request' } as const
+const ABORTS = { fault: 'transactional-input', aborts: true } as const
 const DEPENDENCY = { fault: 'dependency', target: 'A dependency', effect: 'reset-before' } as const
 
 function row(
@@ -114,7 +115,8 @@ export const FAULT_TABLE = {
   'dependency-outage': row('dependency', 'first', isForDependency, DEPENDENCY),
   rebalance: row('rebalance', 'first', isWrite, { fault: 'rebalance' }),
   scale: row('scale', 'first', isWrite, { fault: 'scale-out' }),
-  'aborted-input': row('aborted-input', 'once', isWrite, { fault: 'aborted-input' }),
+  'aborted-input': row('aborted-input', 'once', isWrite, ABORTS),
+  'overlapping-aborts': row('aborted-input', 'once', isWrite, ABORTS),
   'duplicate-input': row('duplicate-input', 'once', isWrite, { fault: 'duplicate-input' }),
 }
 
@@ -125,3 +127,33 @@ export const FAULT_NAMES = Object.keys(FAULT_TABLE) as readonly FaultName[]
 export const SIMULATED_KINDS: readonly FaultKind[] = [
   ...new Set(Object.values(FAULT_TABLE).map(({ kind }) => kind)),
 ]
+
+/** What each kind does only in real time. Apart from its input, any other kind is as strong here. */
+const REAL_TIME_ONLY: Readonly<Partial<Record<FaultKind, string>>> = {
+  'app-kill': 'a kill after 20 s of input',
+  'app-stop': 'a stop during a burst of input',
+  'broker-restart': 'all brokers in turn',
+  dependency: 'refused connections, and lost responses for 300 ms',
+  'fatal-error': 'all topics at once',
+  'http-error': '502, and 500 for 1 s',
+  'min-isr': 'commits that succeed meanwhile',
+  'network-partition': 'a cut from the clients, and for 2 s',
+  'retriable-error': 'other error codes, and errors for 300 ms',
+  'slow-brokers': 'late responses, also to Fetch',
+}
+
+/** Says how the kinds of these faults are weaker than in real time, as an entry of "Not tested". */
+export function describeWeakerKinds(names: readonly FaultName[]): string {
+  const kinds = new Set<string>(names.map((name) => FAULT_TABLE[name].kind))
+  const weaker = Object.entries(REAL_TIME_ONLY)
+    .filter(([kind]) => kinds.has(kind))
+    .map(([kind, difference]) => `${kind} (${difference})`)
+
+  const forms = ['steady input during each fault', ...weaker].join(', ')
+  return `the stronger forms of these faults that require a run in real time: ${forms}`
+}
+
+/** Of the two forms of `aborted-input`, a search has the one that fits the user's declaration. */
+export function fitsInput(name: FaultName, hasTransactions: boolean): boolean {
+  return name !== (hasTransactions ? 'aborted-input' : 'overlapping-aborts')
+}

@@ -1,7 +1,11 @@
 // What each fault of the table does when it fires.
+import { hasDefect, HAZARDS } from '../../../../platform/causes/library-defects.ts'
 import { present } from '../../../../src/base/assert.ts'
 import { GRACE_MS } from '../../app/application.ts'
+import { MIXED, UNTESTED_OVERLAP, writeTransactions } from '../../faults/input-transactions.ts'
 import { formatMs } from '../../format-ms.ts'
+import { eventsOf } from '../../history/history.ts'
+import type { Recorder } from '../../history/recorder.ts'
 import type { InputFeed } from '../../input/input-feed.ts'
 import type { RunClock } from '../../run-clock.ts'
 import { isLocal, type Effect } from '../effect.ts'
@@ -15,7 +19,8 @@ import type { Fate } from './tapped-connection.ts'
 /** Longer than the default auto-commit interval. */
 const IN_FLIGHT_MS = 6000
 const DELAY_MS = 1500
-const FATAL_MS = 300
+/** As in real time. */
+const FATAL_MS = { produce: 1000, other: 300 }
 const DOWN_MS = 1000
 /** A leader accepts writes for this long after its followers have lost contact. */
 const UNREPLICATED_MS = 50
@@ -36,6 +41,7 @@ export interface Stage {
 }
 
 export interface Firing extends Stage, Occurrence {
+  readonly history: Recorder
   readonly number: number
   readonly log: (text: string, isUndo?: boolean) => void
 }
@@ -66,7 +72,12 @@ export const FAULT_ACTIONS: Readonly<Record<FaultName, (firing: Firing) => Injec
   'lost-response': loseResponse,
   'dependency-lost-response': loseResponse,
   error: (firing) => reject(firing, RETRIABLE_ERRORS),
-  'fatal-error': (firing) => prolong(firing, reject(firing, FATAL_ERRORS), FATAL_MS),
+  'fatal-error': (firing) =>
+    prolong(
+      firing,
+      reject(firing, FATAL_ERRORS),
+      firing.point.api === 'Produce' ? FATAL_MS.produce : FATAL_MS.other,
+    ),
   outage: (firing) => ({
     ...prolong(firing, reject(firing, RETRIABLE_ERRORS), firing.outageMs),
     spreadsTo: ({ api }) => api === firing.point.api,
@@ -100,10 +111,8 @@ export const FAULT_ACTIONS: Readonly<Record<FaultName, (firing: Firing) => Injec
     description: `When ${firing.text}, another instance started`,
     run: () => scale(firing),
   }),
-  'aborted-input': ({ fed, number }) => ({
-    description: 'A producer wrote input in a transaction that it aborted',
-    run: async () => (await fed)?.abort(number),
-  }),
+  'aborted-input': (firing) => abortInput(firing, false),
+  'overlapping-aborts': (firing) => abortInput(firing, true),
   'duplicate-input': ({ fed, number }) => ({
     description: 'A producer wrote input records again',
     run: async () => (await fed)?.duplicate(number),
@@ -188,6 +197,39 @@ async function awaitWork(firing: Firing, processes: readonly Incarnation[]): Pro
 
   await clock.until(TAKEOVER_MS, isOver, WORK_MS)
   await clock.sleep(WORK_MS)
+}
+
+/** The transactions overlap if the user has declared them, or if the client has no known defect. */
+function abortInput(firing: Firing, isDeclared: boolean): Injection {
+  const { fed, history, clock, kafka, number, log } = firing
+
+  return {
+    description: 'Producers wrote input in transactions, and aborted most of them',
+    run: async () => {
+      const feed = await fed
+      if (feed === null) return
+
+      const isAffected = eventsOf(history, 'last-request').some(({ clientId }) =>
+        hasDefect('interleaved-aborts', history.events, clientId),
+      )
+      const interleaved = isDeclared || !isAffected
+      if (!interleaved) {
+        history.add({ kind: 'warning', message: HAZARDS['interleaved-aborts'] })
+        history.add({ kind: 'untested', message: UNTESTED_OVERLAP })
+      }
+
+      const { fetches } = kafka
+      await writeTransactions({
+        feed,
+        clock,
+        fetches,
+        transactions: MIXED,
+        interleaved,
+        number,
+        report: log,
+      })
+    },
+  }
 }
 
 function loseResponse({ text, point }: Firing): Injection {

@@ -65,7 +65,7 @@ export class FaultTrigger {
     const record = present(history.faults[number - 1], 'the fault')
 
     const log = (text: string, isUndo = false): void => this.#options.log(text, number, isUndo)
-    const injection = FAULT_ACTIONS[name]({ ...stage, ...occurrence, number, log })
+    const injection = FAULT_ACTIONS[name]({ ...stage, ...occurrence, history, number, log })
     const { description, run } = injection
     const broker = failsBroker(name) ? (occurrence.point.broker ?? null) : null
     const fired: Fired = {

@@ -25,6 +25,7 @@ import type { Address } from '../../../../src/ports/network.ts'
 import type { BrokerTap } from './broker-tap.ts'
 import type { RealRegistry } from './real-registry.ts'
 import { SASL_PORT, saslVariables, withSaslListener } from './sasl-listener.ts'
+import { SimulatedFetches } from './simulated-fetches.ts'
 
 const CONTROLLER = 'c1'
 const RECOVERY_MS = 300_000
@@ -64,6 +65,7 @@ export interface KafkaSettings {
 export class SimulatedKafka implements InputCluster {
   readonly cluster: SimCluster
   readonly reader: ClusterReader
+  readonly fetches: SimulatedFetches
   /** The listeners for the service. */
   readonly addresses: readonly Address[]
   /** The time that `awaitRebalances` has waited in all. */
@@ -85,6 +87,7 @@ export class SimulatedKafka implements InputCluster {
       properties,
     })
     this.reader = new ClusterReader(this.cluster)
+    this.fetches = new SimulatedFetches(driver.clock)
     this.#registry = registry
     this.addresses = this.cluster.bootstrap.map((each) =>
       settings.security === null ? each : { ...each, port: SASL_PORT },
@@ -108,6 +111,7 @@ export class SimulatedKafka implements InputCluster {
   start(tap: BrokerTap): void {
     const { cluster } = this
     const { security, brokers } = this.#settings
+    tap.handle = (exchange, respond) => this.fetches.handle(exchange, respond)
     cluster.amend = (options, { name, nodeId, isBroker }) => ({
       ...options,
       ...(isBroker && { interceptor: { intercept: tap.intercept.bind(tap, nodeId) } }),
