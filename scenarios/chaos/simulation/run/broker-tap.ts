@@ -28,6 +28,8 @@ export interface SentRequest {
 export class BrokerTap {
   /** Returns false if the request must not reach the broker. */
   onTransactionalId: (id: string, sender: Incarnation) => boolean = () => true
+  /** Passes a request of the service that no fault rejects to its broker. */
+  handle = (exchange: RequestExchange, respond: Respond): void => exchange.handle(respond)
   readonly #traffic: Traffic
   readonly #sent = new Map<string, SentRequest>()
   #rejections = 0
@@ -92,7 +94,7 @@ export class BrokerTap {
     }
 
     void this.#traffic.onRequest(request, site)
-    if (fate.kind !== 'reject') return exchange.handle(onResponse)
+    if (fate.kind !== 'reject') return this.handle(exchange, onResponse)
 
     this.#rejections += 1
     const delayMs = this.#rejections > PROMPT_REJECTIONS ? LATE_REJECTION_MS : 0

@@ -5,7 +5,7 @@ import { dependencyNames } from '../../scenario-fields.ts'
 import { allowHint } from '../../verdict/coverage.ts'
 import { combine, type Judgement } from '../../verdict/judge.ts'
 import { isLocal, signatureOf } from '../effect.ts'
-import { FAULT_TABLE, type FaultName } from '../fault-table.ts'
+import { describeWeakerKinds, FAULT_TABLE, fitsInput, type FaultName } from '../fault-table.ts'
 import type { Subject } from '../subject.ts'
 import type { Trial } from './session.ts'
 import { findExclusion, listSingles, namesOf, type Selection, type Single } from './sweep.ts'
@@ -32,7 +32,9 @@ export class SearchTally {
     this.#exclusions = Map.groupBy(APPLICATION_KINDS.toSorted(), (kind) =>
       findExclusion(kind, selection, subject, listing),
     )
-    this.names = namesOf((kind) => this.#exclusions.get(null)?.includes(kind) === true)
+    this.names = namesOf((kind) => this.#exclusions.get(null)?.includes(kind) === true).filter(
+      (name) => fitsInput(name, selection.hasTransactions === true),
+    )
     this.singles = listSingles(listing.points, this.names)
     this.judgement = listing.judgement
   }
@@ -104,7 +106,7 @@ export class SearchTally {
       )
     }
 
-    return untested
+    return [...untested, describeWeakerKinds(this.names)]
   }
 
   /** Returns null if the sweep supports a pass. */

@@ -18,6 +18,8 @@ export interface Selection {
   readonly kinds: ReadonlySet<string>
   /** Whether the user has said that the input can have aborted records. */
   readonly hasAborts: boolean
+  /** Whether the user has declared transactional producers, whose transactions may overlap. */
+  readonly hasTransactions?: boolean | undefined
 }
 
 export interface Single {
@@ -57,7 +59,11 @@ export function selectKinds({
   if (transactionalInput === true && !kinds.has('aborted-input')) {
     throw new ConfigError('"transactionalInput" requires the kind of fault "aborted-input"')
   }
-  return { kinds, hasAborts: transactionalInput === true || named !== undefined }
+  return {
+    kinds,
+    hasAborts: transactionalInput === true || named !== undefined,
+    hasTransactions: transactionalInput,
+  }
 }
 
 /** Says why a kind of fault is not injected; null if it is. */
