@@ -60,6 +60,7 @@ export interface SentBatch extends TopicPartition, BatchSummary {
   readonly topicId: string
   /** See `digestBatch`. Without the checks, a busy topic's batches have no digests or preview. */
   readonly digests: string
+  readonly payloadDigests?: string | undefined
   readonly preview: string | null
 }
 

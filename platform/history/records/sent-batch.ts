@@ -46,6 +46,7 @@ export function digestSent(sent: Sent, topicId: string, wantsDigests: boolean): 
     topicId,
     partition: sent.partition,
     digests: digested?.digests ?? '',
+    payloadDigests: digested?.payloadDigests,
     preview: digested?.preview ?? null,
     // The header of a malformed batch can claim any number.
     records: wantsDigests && digested === null ? 0 : sent.records,
@@ -58,5 +59,5 @@ export function digestSent(sent: Sent, topicId: string, wantsDigests: boolean): 
 }
 
 function digest({ bytes }: Sent): BatchDigests | null {
-  return bytes && attempt(() => digestBatch(readBatchHeader(bytes, 0), bytes, 0))
+  return bytes && attempt(() => digestBatch(readBatchHeader(bytes, 0), bytes, 0, true))
 }
