@@ -14,6 +14,7 @@ import type { Scenario } from './scenario.ts'
 import { coverageOf } from './verdict/coverage.ts'
 import { combine, type Judgement } from './verdict/judge.ts'
 import type { Rules } from './verdict/rules.ts'
+import type { Skips } from './verdict/skipped-inputs.ts'
 import { checkOf } from './verdict/tally.ts'
 
 export type RunOutcome = Omit<RunReport, 'shrunk' | 'rerun'>
@@ -41,6 +42,7 @@ export interface RunResult {
   /** Present after a complete baseline run. */
   readonly learned: Learned | undefined
   readonly crashes: number
+  readonly skips: Skips
 }
 
 /** Combines the parts of a schedule into a report without secrets. */

@@ -26,6 +26,7 @@ import { expectationsOf, hasKinds, inputOf, isInline, requestsOf } from './scena
 import { createRedactor } from './scenario-secrets.ts'
 import type { Hook, RunContext, Scenario } from './scenario.ts'
 import { judge } from './verdict/judge.ts'
+import { findSkips } from './verdict/skipped-inputs.ts'
 import { BaselineWatch } from './watch/baseline-watch.ts'
 import { awaitFirstOutput } from './watch/first-output.ts'
 import { Traffic } from './watch/traffic.ts'
@@ -47,6 +48,8 @@ export interface AppRunOptions {
   readonly baseline?: Baseline | 'learning'
   /** By default, the records are generated for as long as faults remain. */
   readonly plan?: Partial<InputPlan>
+  /** Ends the run once it is known which inputs have outputs, without a verdict. */
+  readonly isProbe?: boolean
   readonly signal?: AbortSignal
   readonly onProgress?: (event: ScenarioEvent) => void
   readonly onOutput?: (text: string) => void
@@ -156,6 +159,7 @@ class AppRun {
       figures: this.#figures,
       learned: this.#learned,
       crashes: this.#session?.app.crashes ?? 0,
+      skips: findSkips({ events, faults, contents }, rules, this.#traffic.hasFetchedBeyondLog),
     }
   }
 
@@ -247,6 +251,7 @@ class AppRun {
     // The checks of connectors may use their REST API.
     if (flow === null && rules.app !== 'connectors') await app.stop(this.#timeoutMs)
     const isDrained = await flow?.completion.drain(!hasHooks)
+    if (this.#options.isProbe === true) return
 
     history.enter('checking')
     await this.#call('settle')

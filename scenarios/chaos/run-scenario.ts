@@ -13,10 +13,11 @@ import { parseDurationMs, type Duration } from '../../src/base/duration.ts'
 import { present } from '../../src/base/assert.ts'
 import { ConfigError, KafketteError } from '../../src/base/errors.ts'
 import { NodeClock } from '../../src/real/node-clock.ts'
-import { outcomeOf, reportResults, type RunOutcome } from './app-outcome.ts'
+import { outcomeOf, reportResults, type RunOutcome, type RunResult } from './app-outcome.ts'
 import type { AppRunOptions } from './app-run.ts'
 import { divideFaults, isSelfContained, mergeFaults, runParts } from './run-parts.ts'
 import { learnBaseline, type Baseline, type BaselineRun } from './baseline.ts'
+import { EarlierState } from './earlier-state.ts'
 import { judgeFailures } from './verdict/negative-control.ts'
 import { MAX_PARTS, MAX_RUNS, MAX_SEED } from './limits.ts'
 import { formatReport } from './report-text.ts'
@@ -220,10 +221,11 @@ interface Subject {
   baseline: Baseline | undefined
   /** The first IDs of its runs so far. */
   readonly usedIds: number[]
+  readonly state: EarlierState
 }
 
 function subjectOf(scenario: Scenario): Subject {
-  return { scenario, baseline: undefined, usedIds: [] }
+  return { scenario, baseline: undefined, usedIds: [], state: new EarlierState(scenario) }
 }
 
 /** Runs the faults with these numbers, or all of them, on new clusters. */
@@ -279,18 +281,40 @@ async function runFaults(
   return { ...outcome, baseline: baseline.models.map(({ summary }) => summary) }
 }
 
-async function runOnce(
+type SubjectRunOptions = Omit<AppRunOptions, 'scenario' | 'clock' | 'earlierIds'>
+
+async function runOnClusters(
   { scenario, usedIds }: Subject,
-  options: Omit<AppRunOptions, 'scenario' | 'clock' | 'earlierIds'>,
+  options: SubjectRunOptions,
   clusters: number,
-): Promise<BaselineRun> {
-  const { seed, faults, viewer } = options
+): Promise<readonly RunResult[]> {
   const earlierIds = usedIds.filter((id) => id !== options.plan?.firstId)
   const results = await runParts(
     { ...options, scenario, earlierIds, clock: new NodeClock() },
     clusters,
   )
   usedIds.push(...results.flatMap(({ plan }) => plan.firstId ?? []))
+  return results
+}
+
+async function runOnce(
+  subject: Subject,
+  options: SubjectRunOptions,
+  clusters: number,
+): Promise<BaselineRun> {
+  const { scenario, state } = subject
+  const { seed, faults, viewer, baseline, signal, onProgress } = options
+  const repeat = async (): Promise<RunResult> => {
+    const text =
+      'Records are missing; running without faults, to rule out state from an earlier run'
+    onProgress?.({ kind: 'log', text, atMs: null })
+    const probe = { seed, baseline, signal, plan: options.plan, faults: [], isProbe: true }
+    return present((await runOnClusters(subject, probe, 1))[0], 'the repeat')
+  }
+
+  const results: RunResult[] = []
+  for (const result of await runOnClusters(subject, options, clusters))
+    results.push(await state.review(result, repeat))
 
   const { plan, learned, endMs } = present(results[0], 'the first result')
   const outcome = reportResults(scenario, seed, mergeFaults(faults, results), results)

@@ -10,7 +10,7 @@ import { present } from '../../../src/base/assert.ts'
 import { KafketteError } from '../../../src/base/errors.ts'
 import { topicPartitionKey } from '../../../src/base/topic-partition.ts'
 import { describeUnsupported, listClients } from '../history/clients.ts'
-import type { InterpretedRequest, NodeFact } from '../../../platform/history/facts.ts'
+import type { InterpretedRequest, NodeFact, ResponseFact } from '../../../platform/history/facts.ts'
 import { interpretEvent } from '../../../platform/history/interpreter/nodes.ts'
 import { interpretResponse } from '../../../platform/history/interpreter/responses.ts'
 import { Journal, type OpenRequest } from '../../../platform/history/journal/journal.ts'
@@ -68,6 +68,8 @@ export class Traffic {
   readonly fetched = new Set<string>()
   /** Infinity until the first Fetch request, and if requests are not watched. */
   lastFetchMs = Infinity
+  /** Whether a Fetch request was out of range before any fault, as with an offset from another cluster. */
+  hasFetchedBeyondLog = false
   readonly #seen = new Set<RequestName>()
   readonly #topicNames = new Map<string, string>()
   readonly #throttle: LoopThrottle
@@ -186,9 +188,13 @@ export class Traffic {
     if (count === 1) this.evidence.push(entry)
     if (count !== UNSUPPORTED_ATTEMPTS) return
 
-    if (!this.evidence.some((each) => each.kind === 'action' && each.fault !== null)) {
+    if (!this.#hasHadFault()) {
       this.#clock.abort(new KafketteError('APPLICATION', `a ${describeUnsupported(entry)}`))
     }
+  }
+
+  #hasHadFault(): boolean {
+    return this.evidence.some((each) => each.kind === 'action' && each.fault !== null)
   }
 
   /** A run must not reach a verdict with incomplete evidence. */
@@ -234,6 +240,7 @@ export class Traffic {
 
     request.respond(facts, this.#clock.nowMs())
     this.#hasCommitted ||= facts.some(({ kind }) => kind === 'committed')
+    this.hasFetchedBeyondLog ||= facts.some(isOutOfRange) && !this.#hasHadFault()
     if (isLost) return 'drop'
 
     const deliver = (): undefined => {
@@ -301,6 +308,10 @@ export class Traffic {
 function apisOf({ api, fetcher, facts }: InterpretedRequest): readonly RequestName[] {
   const acknowledges = fetcher !== null && facts.some(({ kind }) => kind === 'committing')
   return acknowledges ? [api as RequestName, 'ShareAcknowledge'] : [api as RequestName]
+}
+
+function isOutOfRange(fact: ResponseFact): boolean {
+  return fact.kind === 'rejected' && fact.error === 'OFFSET_OUT_OF_RANGE'
 }
 
 function targetsOf({ facts }: InterpretedRequest): readonly string[] {

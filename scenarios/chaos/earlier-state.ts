@@ -1,0 +1,82 @@
+// Keeps the state that an earlier run left in a file or a database from being reported as a loss.
+import type { RunResult } from './app-outcome.ts'
+import { isGenerated } from './input/input-records.ts'
+import { commandOf, inputOf } from './scenario-fields.ts'
+import type { Scenario } from './scenario.ts'
+import { findSuspectPlaces, skipsDelivered } from './verdict/skipped-inputs.ts'
+
+const EVIDENCE = {
+  repeat: 'A repeat without faults skipped input that had been processed before',
+  seek: 'Before any fault, it fetched from an offset that the new topic did not have',
+  files: 'It skipped its first inputs without any fault, and its files were not reset',
+}
+
+/** Reviews the runs of one scenario. At most one of them is repeated. */
+export class EarlierState {
+  readonly #scenario: Scenario
+  #isRemembered: boolean | undefined
+
+  constructor(scenario: Scenario) {
+    this.#scenario = scenario
+  }
+
+  /** `repeat` runs the same input without faults, on the state that this run has left. */
+  async review<Result extends RunResult>(
+    result: Result,
+    repeat: () => Promise<RunResult>,
+  ): Promise<Result> {
+    const places = this.#findSuspects(result)
+    if (places.length === 0) return this.#hintIfSilent(result)
+    if (result.skips.hasFetchedBeyondLog) return this.#doubt(result, 'seek')
+
+    if (this.#isRemembered === undefined) {
+      const { skips } = await repeat()
+      this.#isRemembered = places.some((place) => skipsDelivered(result.skips, skips, place))
+    }
+    return this.#isRemembered ? this.#doubt(result, 'repeat') : result
+  }
+
+  /** For a run on a copy of the files, which a repeat would find unchanged. */
+  reviewCopy<Result extends RunResult>(result: Result, writesFiles: boolean): Result {
+    const isDoubtful =
+      writesFiles &&
+      this.#scenario.setup === undefined &&
+      result.faults.length === 0 &&
+      this.#findSuspects(result).length > 0 &&
+      result.skips.routes.every(({ later }) => later === 0)
+    return isDoubtful ? this.#doubt(result, 'files') : this.#hintIfSilent(result)
+  }
+
+  #findSuspects({ judgement: { conclusion }, skips, plan, rules }: RunResult): readonly string[] {
+    const scenario = this.#scenario
+    const input = inputOf(scenario)
+    if (input === null || conclusion.verdict !== 'fail') return []
+    if (!['lost', 'stalled'].includes(conclusion.violation.kind)) return []
+
+    const repeatsIds = plan.firstId === null || rules.input === 'finite' || !isGenerated(input)
+    const keepsIds = scenario.setup === undefined && commandOf(scenario) !== null
+    return findSuspectPlaces(skips, repeatsIds && keepsIds)
+  }
+
+  #doubt<Result extends RunResult>(result: Result, evidence: keyof typeof EVIDENCE): Result {
+    const reason =
+      'some inputs have no output, but state from an earlier run can explain that, such as stored offsets or ' +
+      `processed IDs of the application. ${EVIDENCE[evidence]}. ${this.#remedy}`
+    const conclusion = { verdict: 'inconclusive', reason } as const
+    return { ...result, judgement: { ...result.judgement, conclusion, tallies: [] } }
+  }
+
+  #hintIfSilent<Result extends RunResult>(result: Result): Result {
+    const { judgement, skips } = result
+    if (judgement.conclusion.verdict !== 'error' || !skips.isSilent) return result
+
+    const hint = `The application may be skipping the offsets or IDs that it stored in an earlier run. ${this.#remedy}`
+    return { ...result, judgement: { ...judgement, warnings: [...judgement.warnings, hint] } }
+  }
+
+  get #remedy(): string {
+    return this.#scenario.setup === undefined
+      ? "Pass --setup 'COMMAND', with a command that deletes that state before each run"
+      : '--setup must delete that state too'
+  }
+}
