@@ -19,6 +19,7 @@ import { commandOf, comparisonsOf, inputOf } from '../../scenario-fields.ts'
 import type { Input } from '../../scenario.ts'
 import { judge } from '../../verdict/judge.ts'
 import type { Rules } from '../../verdict/rules.ts'
+import { findSkips, NO_SKIPS } from '../../verdict/skipped-inputs.ts'
 import { Target } from '../../verdict/target.ts'
 import { BaselineWatch, type BaselineWatchOptions } from '../../watch/baseline-watch.ts'
 import { Completion } from '../../watch/completion.ts'
@@ -188,8 +189,13 @@ export class SimulatedRun {
     await this.#external.close()
     this.#files.dispose()
 
+    const judgement = judge(history, this.#rules)
+    const hasPassed = judgement.conclusion.verdict === 'pass'
     return {
-      judgement: judge(history, this.#rules),
+      judgement,
+      skips: hasPassed
+        ? NO_SKIPS
+        : findSkips(history, this.#rules, this.#traffic.hasFetchedBeyondLog),
       rules: this.#rules,
       faults: history.faults,
       endMs: clock.nowMs(),

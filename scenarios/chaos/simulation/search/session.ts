@@ -6,10 +6,12 @@ import { CallSites } from '../../../sandbox/diagnostics/call-sites.ts'
 import type { Program } from '../../../sandbox/modules/program.ts'
 import { reportResults, type RunOutcome } from '../../app-outcome.ts'
 import { learnBaseline, type Baseline, type BaselineRun } from '../../baseline.ts'
+import { EarlierState } from '../../earlier-state.ts'
 import { periodOf, randomFirstId, type InputPlan } from '../../input/input-records.ts'
 import { IDS_PER_RUN } from '../../limits.ts'
 import { formatEntry } from '../../report-text.ts'
 import { comparisonsOf, inputOf, needsBaseline } from '../../scenario-fields.ts'
+import { isLocal } from '../effect.ts'
 import type { RunPlan } from '../run-plan.ts'
 import {
   SimulatedRun,
@@ -54,6 +56,7 @@ export class Session {
   /** Whether a server keeps the records of earlier runs, so that each run needs new IDs. */
   readonly #needsNewIds: boolean
   readonly #firstId: number
+  readonly #state: EarlierState
   #baseline: Baseline | null = null
   #usualWrites: SimulatedResult['writes'] = []
   #cycle = 1
@@ -63,6 +66,7 @@ export class Session {
     const random = SimRandom.ofSeed(subject.seed)
     this.#subject = subject
     this.#host = host
+    this.#state = new EarlierState(subject.scenario)
     this.#needsNewIds = hasServers(subject.scenario) && subject.scenario.setup === undefined
     this.#firstId = this.#needsNewIds
       ? randomFirstId()
@@ -83,7 +87,10 @@ export class Session {
       }
       // Another seed shows the fields that depend on time or on chance.
       const subject = { ...this.#subject, seed: last === undefined ? seed : seed + last.endMs }
-      last = await this.#createRun({ subject, plan, baseline: 'learning' }).run()
+      last = await this.#review(
+        await this.#createRun({ subject, plan, baseline: 'learning' }).run(),
+        plan,
+      )
 
       const outcome = reportResults(scenario, seed, [], [last])
       return {
@@ -129,15 +136,24 @@ export class Session {
       },
     })
 
-    const { inputs: _, ...result } = await run
-      .run(page?.watch(run.cluster))
-      .finally(() => callSites?.dispose())
+    const finished = await run.run(page?.watch(run.cluster)).finally(() => callSites?.dispose())
+    const { inputs: _, ...result } = await this.#review(finished, plan)
     return {
       ...result,
       rules: { ...result.rules, targets: [] },
       runPlan: plan,
       recording: page?.finish(result),
     }
+  }
+
+  async #review(result: SimulatedResult, plan: RunPlan): Promise<SimulatedResult> {
+    if (!hasServers(this.#subject.scenario))
+      return this.#state.reviewCopy(result, result.writes.some(isLocal))
+
+    return this.#state.review(result, () => {
+      const firstId = this.#baseline?.replay?.firstId ?? this.#renew(plan.firstId)
+      return this.#createRun({ plan: { ...plan, firstId, faults: [] } }).run()
+    })
   }
 
   #createRun(
