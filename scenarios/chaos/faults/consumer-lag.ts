@@ -1,8 +1,7 @@
 // Lets the application fall behind, and controls the responses with which it catches up.
 import type { Fault } from '../../../fixture/index.ts'
 import { present } from '../../../src/base/assert.ts'
-import { splitEntries } from '../../../src/wire/message-set.ts'
-import type { ResponseOf } from '../../../src/wire/request.ts'
+import { shortenResponse, type LengthChoice } from '../../../src/wire/shorten-fetch.ts'
 import type { InputFeed } from '../input/input-feed.ts'
 import type { InputLog } from '../input/input-log.ts'
 import type { Item } from '../record-id.ts'
@@ -82,9 +81,6 @@ export async function catchUpUnder(
   return stall === null
 }
 
-/** Gets the end position of each batch. Returns the length to keep, or undefined to keep everything. */
-type LengthChoice = (ends: readonly number[], partition: number) => number | undefined
-
 /** Shortens the input in Fetch responses, as the end of a segment or a size limit does. */
 export function shortenFetches(options: InjectorOptions, choose: LengthChoice): Fault {
   const { cluster, appIds: clientId } = options.environment
@@ -97,14 +93,4 @@ export function shortenFetches(options: InjectorOptions, choose: LengthChoice): 
     optional: true,
     onResponse: (response) => shortenResponse(response, choose),
   })
-}
-
-export function shortenResponse({ responses }: ResponseOf<'Fetch'>, choose: LengthChoice): void {
-  for (const each of responses.flatMap(({ partitions }) => partitions)) {
-    if (each.records === null) continue
-
-    const ends: number[] = []
-    for (const { length } of splitEntries(each.records)) ends.push((ends.at(-1) ?? 0) + length)
-    each.records = each.records.subarray(0, choose(ends, each.partitionIndex))
-  }
 }

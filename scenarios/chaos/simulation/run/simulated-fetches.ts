@@ -1,7 +1,6 @@
 // Lets a fault hold the Fetch requests of a simulated service, and shorten their responses.
 import type { RequestExchange } from '../../../../broker/index.ts'
-import type { ResponseOf } from '../../../../src/wire/request.ts'
-import { shortenResponse } from '../../faults/consumer-lag.ts'
+import { shortenResponse, type FetchBody } from '../../../../src/wire/shorten-fetch.ts'
 import { CONSUME_MS, type FetchControl } from '../../faults/input-transactions.ts'
 import type { InputLog } from '../../input/input-log.ts'
 import type { RunClock } from '../../run-clock.ts'
@@ -29,7 +28,7 @@ export class SimulatedFetches implements FetchControl {
         return respond(response)
 
       // A request that was already waiting at the broker must not see a part of the change.
-      const decoded = exchange.asDecoded(response) as ResponseOf<'Fetch'>
+      const decoded = exchange.asDecoded(response) as FetchBody
       shortenResponse(decoded, ([first]) => (this.#mode === 'held' ? 0 : first))
       respond(decoded)
     })
