@@ -1,22 +1,19 @@
 // Adds up the runs of a search, and decides whether they have tested enough for a pass.
 import { APPLICATION_KINDS } from '../../faults/fault-kinds.ts'
-import { formatMs } from '../../format-ms.ts'
-import { quote } from '../../record-id.ts'
 import type { KindReport, SearchReport } from '../../report.ts'
 import { comparisonsOf, dependencyNames } from '../../scenario-fields.ts'
 import { allowHint } from '../../verdict/coverage.ts'
 import { combine, type Judgement } from '../../verdict/judge.ts'
 import { isLocal, signatureOf } from '../effect.ts'
-import { FAULT_TABLE, type FaultName } from '../fault-table.ts'
-import { formatSite } from '../run/effect-log.ts'
-import { TIMER_TIMEOUTS } from '../run/simulated-run.ts'
+import { describeWeakerKinds, FAULT_TABLE, fitsInput, type FaultName } from '../fault-table.ts'
 import type { Subject } from '../subject.ts'
 import type { Trial } from './session.ts'
 import { findExclusion, listSingles, namesOf, type Selection, type Single } from './sweep.ts'
+import { listUnreached } from './unreached.ts'
 import type { Lesson } from './lesson.ts'
 
-const SHOWN_WRITES = 3
-const INSERT = /^(insert|replace)\b/i
+const LOCAL_PAUSE =
+  'a pause between two synchronous calls, because a paused process finishes its callback'
 
 export class SearchTally {
   readonly names: readonly FaultName[]
@@ -42,7 +39,9 @@ export class SearchTally {
     this.#exclusions = Map.groupBy(APPLICATION_KINDS.toSorted(), (kind) =>
       findExclusion(kind, selection, subject, listing),
     )
-    this.names = namesOf((kind) => this.#exclusions.get(null)?.includes(kind) === true)
+    this.names = namesOf((kind) => this.#exclusions.get(null)?.includes(kind) === true).filter(
+      (name) => fitsInput(name, selection.hasTransactions === true),
+    )
 
     const all = listSingles(listing.points, this.names)
     this.singles = all.filter(({ isRepeat }) => !(selection.isQuick && isRepeat))
@@ -93,52 +92,27 @@ export class SearchTally {
       .sort((a, b) => a.kind.localeCompare(b.kind))
   }
 
-  listUntested({ fullSample, fixedInputs, unfiredTimers }: Lesson): readonly string[] {
-    const {
-      runPlan: { records },
-      missedWrites,
-    } = this.#listing
-    const untested = [...this.#exclusions].flatMap(([reason, all]) =>
+  listUntested(lesson: Lesson): readonly string[] {
+    const excluded = [...this.#exclusions].flatMap(([reason, all]) =>
       reason === null ? [] : `${all.join(', ')}, because ${reason}`,
     )
+    const hasLocalPause = this.singles.some(({ name, point }) => name === 'pause' && isLocal(point))
 
-    if (this.singles.some(({ name, point }) => name === 'pause' && isLocal(point))) {
-      untested.push(
-        'a pause between two synchronous calls, because a paused process finishes its callback',
-      )
-    }
+    return [
+      ...this.#describeOmitted(),
+      ...excluded,
+      ...(hasLocalPause ? [LOCAL_PAUSE] : []),
+      ...listUnreached(this.#subject, lesson, this.#listing),
+      describeWeakerKinds(this.names),
+    ]
+  }
 
-    if (fixedInputs !== null && records < fixedInputs) {
-      untested.push(
-        `faults during the last ${fixedInputs - records} of the ${fixedInputs} inputs; raise --sample, or put {id} in every record of a list`,
-      )
-    } else if (records < fullSample) {
-      untested.push(`the routes that only later inputs take; --sample ${fullSample} includes them`)
-    }
+  #describeOmitted(): readonly string[] {
+    if (this.#omitted === null) return []
 
-    if (missedWrites.length > 0) {
-      const shown = missedWrites.slice(0, SHOWN_WRITES).map(({ summary }) => summary)
-      untested.push(
-        `writes that only the baseline had, such as ${shown.join(' and ')}; a larger --sample may reach them`,
-      )
-    }
-
-    const stored = this.#listing.points.find(
-      ({ kind, summary }) => kind === 'statement' && INSERT.test(summary),
-    )
-    if (
-      stored !== undefined &&
-      !comparisonsOf(this.#subject.scenario).some((each) => 'sink' in each)
-    )
-      untested.push(`the rows of ${quote(stored.summary)}, because no --sink-sql lists them`)
-
-    if (this.#omitted !== null) {
-      const repeats = `${this.#omitted} single faults that repeat one on another record or broker`
-      const restart = this.isAbridged ? ', the final restart after each fault' : ''
-      untested.unshift(`${repeats}${restart}, and all pairs, because of --quick`)
-    }
-
-    return [...untested, ...describeUnfired(unfiredTimers, this.#subject.command.cwd)]
+    const repeats = `${this.#omitted} single faults that repeat one on another record or broker`
+    const restart = this.isAbridged ? ', the final restart after each fault' : ''
+    return [`${repeats}${restart}, and all pairs, because of --quick`]
   }
 
   /** Returns null if the sweep supports a pass. */
@@ -161,14 +135,4 @@ export class SearchTally {
     if (unused === undefined || scenario.allowUntested?.includes('dependency') === true) return null
     return `the service sent no request to the dependency ${unused}. ${allowHint('dependency')}`
   }
-}
-
-function describeUnfired(timers: Lesson['unfiredTimers'], directory: string): readonly string[] {
-  const texts = timers.map(({ delayMs, site, library = 'a library' }) => {
-    const owner = site === null ? library : formatSite(site, directory)
-    const timeout = `${Math.ceil(delayMs / TIMER_TIMEOUTS / 1000)}s`
-    return `the timer of ${owner}, which is due after ${formatMs(delayMs)} and has not fired; --timeout ${timeout} waits for it`
-  })
-
-  return [...new Set(texts)]
 }

@@ -20,6 +20,8 @@ export interface Selection {
   readonly hasAborts: boolean
   /** Whether the sweep leaves out the repeats. */
   readonly isQuick: boolean
+  /** Whether the user has declared transactional producers, whose transactions may overlap. */
+  readonly hasTransactions?: boolean | undefined
 }
 
 export interface Single {
@@ -62,7 +64,12 @@ export function selectKinds({
   if (transactionalInput === true && !kinds.has('aborted-input')) {
     throw new ConfigError('"transactionalInput" requires the kind of fault "aborted-input"')
   }
-  return { kinds, hasAborts: transactionalInput === true || named !== undefined, isQuick: quick }
+  return {
+    kinds,
+    hasAborts: transactionalInput === true || named !== undefined,
+    hasTransactions: transactionalInput,
+    isQuick: quick,
+  }
 }
 
 /** Says why a kind of fault is not injected; null if it is. */
