@@ -89,8 +89,10 @@ export function saveCodeCache(): void {
   for (const [file, { script, sourceCrc }] of uncached) {
     uncached.delete(file)
     try {
-      mkdirSync(paths.dirname(file), { recursive: true })
       const data = script.createCachedData()
+      if (data.length === 0) continue
+
+      mkdirSync(paths.dirname(file), { recursive: true })
       const crc = Buffer.alloc(CRC_BYTES)
       crc.writeUInt32BE(crc32(data, sourceCrc))
       // No lock, rename or fsync is needed: readers ignore a torn or interleaved write.
