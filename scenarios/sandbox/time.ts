@@ -10,9 +10,13 @@ export function createDate(wallMs: () => number): DateConstructor {
     return Reflect.construct(RealDate, args.length === 0 ? [wallMs()] : args, new.target)
   }
 
+  // Libraries tell Node's clock from a test runner's fake by its source text.
+  const now = (): number => wallMs()
+  Object.defineProperty(now, 'toString', { value: () => String(RealDate.now) })
+
   return Object.defineProperties(Date, {
     ...Object.getOwnPropertyDescriptors(RealDate),
-    now: { value: wallMs, writable: true, configurable: true },
+    now: { value: now, writable: true, configurable: true },
   }) as unknown as DateConstructor
 }
 

@@ -12,6 +12,7 @@ import { createDiagnosticsChannel } from './diagnostics-channel.ts'
 import { createOs, createV8 } from './machine.ts'
 import { createPerfHooks } from './perf-hooks.ts'
 import { createTimerPromises } from './timer-modules.ts'
+import { createVm } from './vm.ts'
 
 /** These use no time, randomness or I/O, except through the functions that `installSandbox` patches. */
 const PURE = new Set(
@@ -42,8 +43,7 @@ const SIMULATED: Readonly<Record<string, (context: ProcessContext) => unknown>> 
   inspector: (context) => restrict(context, 'inspector', [], { url: () => undefined }),
   util: createUtil,
   v8: createV8,
-  // A new context would have the real time and randomness.
-  vm: (context) => restrict(context, 'vm', ['runInThisContext', 'compileFunction', 'isContext']),
+  vm: createVm,
   worker_threads: (context) =>
     restrict(context, 'worker_threads', ['markAsUncloneable', 'markAsUntransferable'], {
       Worker: escaping(context, 'a worker thread'),

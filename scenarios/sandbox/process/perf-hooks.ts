@@ -32,8 +32,8 @@ export function createPerfHooks(context: ProcessContext): Members {
     pure: ['createHistogram'],
     simulated: {
       performance: {
+        __proto__: { now },
         ...createTimeline(now, observers),
-        now,
         timeOrigin: loop.wallMs() - now(),
         eventLoopUtilization,
         timerify: escaping(context, 'performance.timerify()'),

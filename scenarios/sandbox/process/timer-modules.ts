@@ -23,7 +23,14 @@ export function createServiceTimers(context: ProcessContext): TimerFunctions {
     const get = (): unknown => (context.builtin('timers/promises') as Members)[name]
     Object.defineProperty(timers[name], promisify.custom, { get })
   }
-  return timers
+
+  // Libraries tell Node's timers from a test runner's mocks by their names.
+  return {
+    ...timers,
+    clearTimeout: (timer) => timers.clearTimeout(timer),
+    clearInterval: (timer) => timers.clearInterval(timer),
+    clearImmediate: (timer) => timers.clearImmediate(timer),
+  }
 }
 
 /**
