@@ -63,8 +63,17 @@ export class Descriptors {
   }
 
   close(fd: number): void {
-    this.get(fd, 'close')
+    const file = this.get(fd, 'close')
+    if (file.inode.lock?.owner === file) file.inode.lock = undefined
     this.#files.delete(fd)
+  }
+
+  /** Takes an exclusive lock on the whole file, until the descriptor is closed or the process ends. */
+  tryLock(fd: number): boolean {
+    const file = this.get(fd, 'fcntl', W_OK)
+    const { inode } = file
+    if (!inode.lock?.runtime.isAlive) inode.lock = { owner: file, runtime: this.#namespace.runtime }
+    return inode.lock.owner === file
   }
 
   closeAfter<T>(fd: number, use: (fd: number) => T): T {

@@ -1,8 +1,13 @@
 // The files of one schedule, which all instances and restarts of the service share.
 import { resolve } from 'node:path'
+import type * as Lmdb from 'lmdb'
+import { restrictedCopyOf } from '../module-copy.ts'
 import type { Factories, Runtime } from '../runtime.ts'
+import { Descriptors } from './descriptors.ts'
 import { createFsModule, type FsModule } from './fs-module.ts'
+import { createLmdbModule } from './lmdb-module.ts'
 import { mirrorDirectory } from './mirror.ts'
+import { Namespace } from './namespace.ts'
 import { Overlay } from './overlay.ts'
 import type { SqliteConnection } from './sqlite-connection.ts'
 import { queryCommitted, type QueryResult } from './sqlite-files.ts'
@@ -19,13 +24,21 @@ export class FileSystem {
 
   /** Each process has its own module objects, because libraries such as graceful-fs patch them. */
   modulesFor(runtime: Runtime): Factories {
+    const namespace = new Namespace(this.#overlay, runtime)
+    const descriptors = new Descriptors(namespace)
     let fs: FsModule | undefined
-    const loadFs = (): FsModule => (fs ??= createFsModule(this.#overlay, runtime))
+    const loadFs = (): FsModule => (fs ??= createFsModule(namespace, descriptors))
+    const tryLock = (fd: number, ...range: unknown[]): boolean =>
+      range.length === 0 ? descriptors.tryLock(fd) : runtime.escape('a shared or partial file lock')
 
     return {
       fs: loadFs,
       'fs/promises': () => loadFs().promises,
       sqlite: () => createSqliteModule(this.#overlay, runtime, this.#connections),
+      // The adapters of native addons, which take the addon's real exports.
+      lmdb: () => (real: typeof Lmdb) => createLmdbModule(real, namespace, descriptors),
+      'fs-native-extensions': () => (real: object) =>
+        restrictedCopyOf(runtime, 'fs-native-extensions', real, { simulated: { tryLock } }),
     }
   }
 

@@ -4,13 +4,13 @@ import { promisify } from 'node:util'
 import { present } from '../../../src/base/assert.ts'
 import type { Runtime } from '../runtime.ts'
 import { escapeMissing } from '../module-copy.ts'
-import { Descriptors } from './descriptors.ts'
+import type { Descriptors } from './descriptors.ts'
 import { Dir } from './directory-handle.ts'
 import { FileHandle, type PromiseForms, type StreamFactories } from './file-handle.ts'
 import { createStreams } from './file-streams.ts'
 import { toOptions, toPath } from './fs-arguments.ts'
 import { invalidType } from './fs-errors.ts'
-import { Namespace } from './namespace.ts'
+import type { Namespace } from './namespace.ts'
 import { runAsPromise, runLater, runNow, type Callback } from './operation-runner.ts'
 import {
   descriptorOperations,
@@ -18,7 +18,6 @@ import {
   wholeFileOperations,
   type Operations,
 } from './operations.ts'
-import type { Overlay } from './overlay.ts'
 import { TreeOperations } from './tree-operations.ts'
 
 export type FsModule = Record<string, unknown>
@@ -37,9 +36,8 @@ const TRANSFER_RESULTS: Readonly<Record<string, readonly [string, string]>> = {
   writev: ['bytesWritten', 'buffers'],
 }
 
-export function createFsModule(overlay: Overlay, runtime: Runtime): FsModule {
-  const namespace = new Namespace(overlay, runtime)
-  const descriptors = new Descriptors(namespace)
+export function createFsModule(namespace: Namespace, descriptors: Descriptors): FsModule {
+  const { runtime } = namespace
   const trees = new TreeOperations(namespace, descriptors)
   const { F_OK, R_OK, W_OK, X_OK } = realFs.constants
   const fs: FsModule = { Dir, F_OK, R_OK, W_OK, X_OK, ...existsForms(namespace) }

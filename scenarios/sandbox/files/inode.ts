@@ -1,6 +1,7 @@
 // The entries of the overlay, and their metadata as `stat` and `readdir` report it.
 import fs from 'node:fs'
 import process from 'node:process'
+import type { Runtime } from '../runtime.ts'
 import type { FileContent } from './file-content.ts'
 
 export interface Metadata {
@@ -9,6 +10,8 @@ export interface Metadata {
   ino: number | null
   readonly birthtimeMs: number
   isChanged: boolean
+  /** The open file that has an advisory lock, and its process. */
+  lock?: { readonly owner: object; readonly runtime: Runtime } | undefined
   /** Only the permission bits. */
   mode: number
   uid: number

@@ -1,18 +1,10 @@
-// Packages that the loader treats specially, to support their addons or to start a process faster.
+// Packages that the loader treats specially, to start a process faster.
 import { hash } from 'node:crypto'
-import { createRequire } from 'node:module'
 import { join } from 'node:path'
 import { attempt } from '../../../src/base/attempt.ts'
 import { CONTEXT } from './body-rewriter.ts'
 import { readText } from './package-scope.ts'
 import type { PackageScope } from './package-scope.ts'
-
-type Exports = Readonly<Record<string, unknown>>
-type Method = (...args: unknown[]) => unknown
-
-/** Checksums and codecs. The result of each synchronous call depends only on its arguments. */
-const PURE_ADDONS =
-  /^(@node-rs\/(crc32|xxhash)|(@napi-rs\/)?snappy|(@antoniomuso\/)?lz4-napi)(-(linux|darwin|win32)-[\w-]+)?$/
 
 /** Loading these packages has no side effects, and their importers rarely use them. */
 const DEFERRED_PACKAGES = new Set(['ajv', 'ajv-draft-04', 'avsc', 'mnemonist'])
@@ -28,30 +20,6 @@ const STATELESS_AJV_SETUP = '36fdac7b9e90b571fe85d2c49972ccf60d8079bd8e4da2da193
 export function isDeferred(path: string, scope: PackageScope | null): boolean {
   if (scope?.name === PLATFORMATIC) return PLATFORMATIC_CODEC.test(path)
   return DEFERRED_PACKAGES.has(scope?.name ?? '')
-}
-
-/**
- * The host loads a pure addon, together with the generated `index.js` that selects its binary, because
- * that script may start a child process to identify the C library.
- */
-export function loadPureAddon(path: string, scope: PackageScope | null): Exports | null {
-  const isPure = PURE_ADDONS.test(scope?.name ?? '') && /([\\/]index\.js|\.node)$/.test(path)
-  return isPure ? (createRequire(path)(path) as Exports) : null
-}
-
-/** A process's copy of a pure addon, in which nothing runs on the thread pool. */
-export function copyAddon(addon: Exports, escape: (name: string) => never): Exports {
-  const copy = { ...addon }
-  for (const name of Object.keys(addon)) {
-    const synchronous = addon[`${name}Sync`] as Method | undefined
-    if (synchronous !== undefined) copy[name] = async (...args: unknown[]) => synchronous(...args)
-    else if (!/Sync$|^(crc32c?|xxh\d+)$/i.test(name)) {
-      copy[name] = function () {
-        escape(name)
-      }
-    }
-  }
-  return copy
 }
 
 /** Removes slow work from the loading of a package. Every line keeps its number. */
