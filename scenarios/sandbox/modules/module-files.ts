@@ -5,9 +5,10 @@ import { dirname, extname } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { runOutside } from '../process/context.ts'
 import { codedError } from '../coded-errors.ts'
+import { loadAddon, type Addon } from './addons.ts'
 import { CONTEXT } from './body-rewriter.ts'
 import { compile } from './compile.ts'
-import { isDeferred, loadPureAddon, patchSource } from './known-packages.ts'
+import { isDeferred, patchSource } from './known-packages.ts'
 import { transformCommonJs, transformEsModule } from './module-transform.ts'
 import type { ModuleInterface, Transformed } from './module-transform.ts'
 import type { NodeCommand } from './node-command.ts'
@@ -38,7 +39,7 @@ export type ModuleCode =
   | (Script & { readonly format: 'commonjs' })
   | { readonly format: 'json'; readonly source: string }
   | { readonly format: 'builtin'; readonly name: string }
-  | { readonly format: 'addon'; readonly exports: Readonly<Record<string, unknown>> }
+  | (Addon & { readonly format: 'addon' })
   | { readonly format: 'unsupported'; readonly need: string }
 
 export class ModuleFile {
@@ -121,8 +122,8 @@ export class ModuleFiles {
       return { format: 'unsupported', need: `a module from a ${new URL(url).protocol} URL` }
     }
 
-    const exports = loadPureAddon(path, file.scope)
-    if (exports !== null) return { format: 'addon', exports }
+    const addon = loadAddon(path, file.scope)
+    if (addon !== null) return { format: 'addon', ...addon }
 
     switch (extname(path)) {
       case '.node':

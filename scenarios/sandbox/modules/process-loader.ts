@@ -3,8 +3,8 @@ import { createRequire } from 'node:module'
 import { isAbsolute } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { codedError } from '../coded-errors.ts'
+import { adaptAddon } from './addons.ts'
 import { EsModules } from './es-modules.ts'
-import { copyAddon } from './known-packages.ts'
 import type { Linker } from './linker.ts'
 import { createExtensions, createModuleBuiltin } from './module-builtin.ts'
 import { ModuleContext } from './module-context.ts'
@@ -85,11 +85,8 @@ export class ProcessLoader implements Loader {
     this.#cache[file.path] = module
     try {
       if (code.format === 'json') module.exports = parseJson(file.path, code.source)
-      else if (code.format === 'addon') {
-        module.exports = copyAddon(code.exports, (name) =>
-          this.host.escape(`a native addon (${name} of ${file.path})`),
-        )
-      } else {
+      else if (code.format === 'addon') module.exports = adaptAddon(code, file.path, this.host)
+      else {
         const run = new ModuleContext(this, file).bind(code)
         run.call(module.exports, module.exports, module.require, module, file.path, file.directory)
       }
