@@ -9,7 +9,8 @@ import { createLmdbModule } from './lmdb-module.ts'
 import { mirrorDirectory } from './mirror.ts'
 import { Namespace } from './namespace.ts'
 import { Overlay } from './overlay.ts'
-import type { SqliteConnection } from './sqlite-connection.ts'
+import { adaptSqliteAddon, type SqliteAddon } from './sqlite-addon.ts'
+import { Connections, type SqliteConnection } from './sqlite-connection.ts'
 import { queryCommitted, type QueryResult } from './sqlite-files.ts'
 import { createSqliteModule } from './sqlite-module.ts'
 
@@ -26,6 +27,7 @@ export class FileSystem {
   modulesFor(runtime: Runtime): Factories {
     const namespace = new Namespace(this.#overlay, runtime)
     const descriptors = new Descriptors(namespace)
+    const connections = new Connections(this.#overlay, runtime, this.#connections)
     let fs: FsModule | undefined
     const loadFs = (): FsModule => (fs ??= createFsModule(namespace, descriptors))
     const tryLock = (fd: number, ...range: unknown[]): boolean =>
@@ -34,8 +36,9 @@ export class FileSystem {
     return {
       fs: loadFs,
       'fs/promises': () => loadFs().promises,
-      sqlite: () => createSqliteModule(this.#overlay, runtime, this.#connections),
+      sqlite: () => createSqliteModule(connections, runtime),
       // The adapters of native addons, which take the addon's real exports.
+      'better-sqlite3': () => (real: SqliteAddon) => adaptSqliteAddon(real, connections, runtime),
       lmdb: () => (real: typeof Lmdb) => createLmdbModule(real, namespace, descriptors),
       'fs-native-extensions': () => (real: object) =>
         restrictedCopyOf(runtime, 'fs-native-extensions', real, { simulated: { tryLock } }),

@@ -25,7 +25,8 @@ export interface Metadata {
 export type Device = 'null' | 'zero' | 'random' | 'output' | 'unsupported'
 
 export type Body =
-  | { readonly kind: 'file'; readonly content: FileContent; isDatabase?: boolean }
+  /** `library` is the copy of SQLite with which the service has opened the file. */
+  | { readonly kind: 'file'; readonly content: FileContent; isDatabase?: boolean; library?: object }
   /** A null entry hides the real entry of that name. */
   | { readonly kind: 'directory'; readonly entries: Map<string, Inode | null> }
   | { readonly kind: 'symlink'; readonly target: string }

@@ -1,19 +1,20 @@
 // A real SQLite connection to a database in the overlay, on which each statement is an effect.
 import { constants } from 'node:fs'
-import type { DatabaseSync, DatabaseSyncOptions, StatementSync } from 'node:sqlite'
-import { fileURLToPath } from 'node:url'
 import { inspect } from 'node:util'
+import { attempt } from '../../../src/base/attempt.ts'
 import type { Runtime } from '../runtime.ts'
 import { codedError } from '../coded-errors.ts'
 import { permits, type FileInode } from './inode.ts'
 import type { Overlay } from './overlay.ts'
-import { adoptDatabase, loadSqlite } from './sqlite-files.ts'
-import { replaceFunctions } from './sqlite-functions.ts'
-import { isWrite, skipTrivia, summarize, usesRealPath } from './sqlite-text.ts'
+import { adoptDatabase } from './sqlite-files.ts'
+import { replaceFunctions, type FunctionRegistry } from './sqlite-functions.ts'
+import { isWrite, splitStatements, summarize, usesRealPath } from './sqlite-text.ts'
 
-const SQLITE_CANTOPEN = 14
-const SQLITE_IOERR_READ = 266
-const SQLITE_IOERR_WRITE = 778
+type Method = (...args: unknown[]) => unknown
+
+const CANTOPEN = { code: 'SQLITE_CANTOPEN', errcode: 14, message: 'unable to open database file' }
+const IOERR_READ = { code: 'SQLITE_IOERR_READ', errcode: 266, message: 'disk I/O error' }
+const IOERR_WRITE = { code: 'SQLITE_IOERR_WRITE', errcode: 778, message: 'disk I/O error' }
 
 /**
  * A busy wait could never succeed, because the lock's holder runs on this thread. Column defaults can
@@ -22,35 +23,69 @@ const SQLITE_IOERR_WRITE = 778
 const SETTINGS = `PRAGMA busy_timeout = 0; PRAGMA trusted_schema = ON;
   PRAGMA cache_spill = OFF; PRAGMA synchronous = OFF`
 
-export class SqliteConnection {
-  readonly native: DatabaseSync
+/** The part of `DatabaseSync` that the simulator itself uses. */
+export interface NativeDatabase extends FunctionRegistry {
+  readonly isOpen: boolean
+  readonly isTransaction: boolean
+  exec(sql: string): void
+  close(): void
+}
+
+/** `node:sqlite` or an addon, each of which has its own copy of SQLite. */
+export interface SqliteEngine<Native extends NativeDatabase> {
+  readonly library: object
+  /** Called before each use of the library. */
+  enter?(): void
+  open(path: string, readOnly: boolean): Native
+  createError(failure: typeof CANTOPEN): Error
+}
+
+export interface Location {
+  readonly path: string
+  /** As in a SQLite URI: `ro`, `rw`, `rwc` or `memory`. */
+  readonly mode: string
+}
+
+export class SqliteConnection<Native extends NativeDatabase = NativeDatabase> {
+  readonly native: Native
   /** The service's path of the database, or null if it is in memory. */
   readonly path: string | null = null
-  /** Garbage collection of an unfinished iterator would release its lock at a random time. */
-  readonly iterated = new Set<StatementSync>()
+  /** Ends each statement's last iterator, whose garbage collection would release its lock at a random time. */
+  readonly iterators = new Map<object, () => unknown>()
   readonly #file: FileInode | null = null
   readonly #overlay: Overlay
   readonly #runtime: Runtime
+  readonly #engine: SqliteEngine<Native>
   #needsSettings = true
   #callDepth = 0
   #isReleased = false
 
-  constructor(overlay: Overlay, runtime: Runtime, location: string, options: DatabaseSyncOptions) {
+  constructor(
+    overlay: Overlay,
+    runtime: Runtime,
+    engine: SqliteEngine<Native>,
+    location: Location,
+  ) {
     this.#overlay = overlay
     this.#runtime = runtime
-    const { path, mode } = parseLocation(location, runtime)
-    let readOnly = options.readOnly === true || mode === 'ro'
+    this.#engine = engine
+    const { path, mode } = location
+    let readOnly = mode === 'ro'
     let nativePath = ':memory:'
 
     if (path !== '' && path !== ':memory:' && mode !== 'memory') {
       const entry = overlay.tryLocate(runtime.cwd(), path)
       let file = entry?.inode
-      if (entry && !file && !readOnly && mode === 'rwc' && permits(entry.parent, constants.W_OK)) {
+      if (entry && !file && mode === 'rwc' && permits(entry.parent, constants.W_OK)) {
         file = overlay.createFile(entry, 0o644, runtime.clock.wallMs())
       }
       if (!entry || file?.kind !== 'file' || !permits(file, constants.R_OK)) {
-        throw sqliteError(SQLITE_CANTOPEN, 'unable to open database file')
+        throw engine.createError(CANTOPEN)
       }
+
+      // Within one real process, two copies of SQLite do not see each other's locks.
+      if ((file.library ??= engine.library) !== engine.library)
+        runtime.escape(`two SQLite libraries on one file (${path})`)
 
       this.path = entry.path
       this.#file = file
@@ -58,24 +93,18 @@ export class SqliteConnection {
       nativePath = adoptDatabase(overlay, entry, file)
     }
 
-    const overrides = { readOnly, open: true, timeout: 0, allowExtension: false }
-    this.native = new (loadSqlite().DatabaseSync)(nativePath, { ...options, ...overrides })
+    engine.enter?.()
+    this.native = engine.open(nativePath, readOnly)
     replaceFunctions(this.native, runtime)
     this.#applySettings()
   }
 
-  prepare(sql: string, ...options: []): StatementSync {
-    const summary = this.#admit(sql)
-    return this.#call(summary, () => this.native.prepare(sql, ...options))
+  prepare<Statement>(sql: string, prepare: () => Statement): Statement {
+    return this.#call(this.#admit(sql), prepare)
   }
 
-  exec(script: string): void {
-    let rest = skipTrivia(script.replace(/\0[^]*/, ''))
-    while (rest !== '') {
-      const sql = this.#firstStatement(rest)
-      this.perform(this.#admit(sql), [], () => this.native.exec(sql))
-      rest = skipTrivia(rest.slice(sql.length))
-    }
+  exec(script: string, run: (sql: string) => unknown): void {
+    for (const sql of splitStatements(script)) this.perform(this.#admit(sql), [], () => run(sql))
   }
 
   /** Runs a statement as an effect. */
@@ -89,7 +118,7 @@ export class SqliteConnection {
     // SQLite rolls back a transaction that it fails to end. Otherwise only the statement fails.
     const endsTransaction = /^(?:COMMIT|END|ROLLBACK)\b/i.test(summary)
     if (endsTransaction && this.native.isTransaction) this.native.exec('ROLLBACK')
-    throw sqliteError(effect.isWrite ? SQLITE_IOERR_WRITE : SQLITE_IOERR_READ, 'disk I/O error')
+    throw this.#engine.createError(effect.isWrite ? IOERR_WRITE : IOERR_READ)
   }
 
   /** Runs a statement whose effect has already been reported. */
@@ -104,17 +133,9 @@ export class SqliteConnection {
     this.#isReleased = true
     if (this.#callDepth > 0 || !this.native.isOpen) return
 
+    for (const end of this.iterators.values()) attempt(end)
     this.#applySettings()
     this.native.close()
-  }
-
-  /** SQLite finds the end, because the body of a trigger also has semicolons. */
-  #firstStatement(script: string): string {
-    if (!/;\s*\S/.test(script)) return script
-
-    // Only a pragma can take effect while it is prepared.
-    const mayAct = /^(?:PRAGMA|EXPLAIN)\b/i.test(script)
-    return (mayAct ? this.prepare(script) : this.native.prepare(script)).sourceSQL
   }
 
   #admit(sql: string): string {
@@ -126,6 +147,7 @@ export class SqliteConnection {
   }
 
   #call<T>(summary: string, run: () => T): T {
+    this.#engine.enter?.()
     this.#applySettings()
     this.#callDepth++
     try {
@@ -148,18 +170,70 @@ export class SqliteConnection {
   }
 }
 
-function parseLocation(location: string, runtime: Runtime): { path: string; mode: string } {
-  const uri = /^file:([^?#]*)\??([^#]*)/.exec(location)
-  if (uri === null) return { path: location, mode: 'rwc' }
+/** The open connections of one process. */
+export class Connections {
+  readonly #overlay: Overlay
+  readonly #runtime: Runtime
+  readonly #own = new Set<SqliteConnection>()
+  readonly #all: Set<SqliteConnection>
 
-  const [, path = '', query = ''] = uri
-  if (!/^(?:mode=(?:ro|rw|rwc|memory))?$/.test(query)) {
-    runtime.escape(`SQLite URI parameters other than "mode" (${location})`)
+  /** `all` holds the open connections of every process. */
+  constructor(overlay: Overlay, runtime: Runtime, all: Set<SqliteConnection>) {
+    this.#overlay = overlay
+    this.#runtime = runtime
+    this.#all = all
+    runtime.onExit(() => this.#own.forEach((connection) => this.close(connection)))
   }
-  return {
-    path: path.startsWith('/') ? fileURLToPath(`file:${path}`) : decodeURIComponent(path),
-    mode: query.slice('mode='.length) || 'rwc',
+
+  open<Native extends NativeDatabase>(
+    engine: SqliteEngine<Native>,
+    location: Location,
+  ): SqliteConnection<Native> {
+    if (!this.#runtime.isAlive) throw codedError('ERR_INVALID_STATE', 'The process has ended')
+
+    const connection = new SqliteConnection(this.#overlay, this.#runtime, engine, location)
+    this.#own.add(connection)
+    this.#all.add(connection)
+    return connection
   }
+
+  close(connection: SqliteConnection): void {
+    connection.release()
+    this.#own.delete(connection)
+    this.#all.delete(connection)
+  }
+}
+
+/** Makes each execution of a prepared statement an effect. */
+export function reportEffects<Statement extends object>(
+  connection: SqliteConnection,
+  statement: Statement,
+  sql: string,
+): Statement {
+  const summary = summarize(sql)
+
+  for (const name of ['run', 'get', 'all']) {
+    intercept(statement, name, (run, args) => connection.perform(summary, args, run))
+  }
+
+  intercept(statement, 'iterate', (run, args) => {
+    const iterator = connection.perform(summary, args, run) as Required<Iterator<unknown>>
+    connection.iterators.set(statement, iterator.return.bind(iterator))
+    intercept(iterator, 'next', (step) => connection.resume(summary, step))
+    intercept(iterator, 'return', (step) => connection.resume(summary, step))
+    return iterator
+  })
+  return statement
+}
+
+function intercept(
+  target: object,
+  name: string,
+  around: (run: () => unknown, args: unknown[]) => unknown,
+): void {
+  const method = Reflect.get(target, name) as Method
+  const value: Method = (...args) => around(() => method.apply(target, args), args)
+  Object.defineProperty(target, name, { value, writable: true, configurable: true })
 }
 
 function describeParameter(value: unknown): string {
@@ -167,8 +241,4 @@ function describeParameter(value: unknown): string {
   if (typeof value === 'string' || typeof value === 'bigint') return String(value)
   if (typeof value !== 'object' || value === null) return inspect(value)
   return Object.values(value).map(describeParameter).join(', ')
-}
-
-function sqliteError(errcode: number, errstr: string): Error {
-  return Object.assign(codedError('ERR_SQLITE_ERROR', errstr), { errcode, errstr })
 }

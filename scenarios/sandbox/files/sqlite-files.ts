@@ -46,21 +46,27 @@ export function queryCommitted(overlay: Overlay, path: string, sql: string): Que
   const entry = overlay.tryLocate(path, path)
   if (entry?.inode?.kind !== 'file') return null
 
+  const file = entry.inode
+  const privatePath = adoptDatabase(overlay, entry, file)
   try {
-    return query(adoptDatabase(overlay, entry, entry.inode), sql, false)
+    if ((file.library ?? loadSqlite()) === loadSqlite()) return query(privatePath, sql)
   } catch (error) {
     if ((error as { errcode?: number }).errcode !== SQLITE_BUSY) throw error
   }
 
-  // A process holds an exclusive lock.
+  // A process holds an exclusive lock, or another copy of SQLite may hold locks that ours cannot see.
   const copy = overlay.scratch.newPath()
-  copyDatabase(entry.inode, copy)
-  return query(copy, sql, true)
+  copyDatabase(file, copy)
+  try {
+    return query(copy, sql)
+  } finally {
+    fs.rmSync(copy)
+  }
 }
 
 /** Recovery from a journal needs a connection that is not read-only. */
-function query(path: string, sql: string, readOnly: boolean): QueryResult {
-  const database = new (loadSqlite().DatabaseSync)(path, { readOnly })
+function query(path: string, sql: string): QueryResult {
+  const database = new (loadSqlite().DatabaseSync)(path)
   try {
     database.exec('PRAGMA synchronous = OFF; PRAGMA query_only = ON')
     const statement = database.prepare(sql)

@@ -1,6 +1,6 @@
 // Replaces SQLite's sources of time and randomness. A function that a connection defines takes
 // precedence over the built-in one, also in column defaults, triggers and views.
-import type { DatabaseSync, SQLOutputValue, StatementSync } from 'node:sqlite'
+import type { DatabaseSync, FunctionOptions, SQLOutputValue, StatementSync } from 'node:sqlite'
 import type { Runtime } from '../runtime.ts'
 import { loadSqlite } from './sqlite-files.ts'
 
@@ -19,20 +19,28 @@ const KEYWORDS = { current_date: 'date', current_time: 'time', current_timestamp
 /** Indexes and generated columns accept only deterministic functions. */
 const TIME_OPTIONS = { varargs: true, deterministic: true, useBigIntArguments: true }
 
+export interface FunctionRegistry {
+  function(
+    name: string,
+    options: FunctionOptions,
+    fn: (...args: SQLOutputValue[]) => SQLOutputValue,
+  ): void
+}
+
 let unmodified: DatabaseSync | undefined
 const statements = new Map<string, StatementSync>()
 
-export function replaceFunctions(database: DatabaseSync, { clock, random }: Runtime): void {
+export function replaceFunctions(database: FunctionRegistry, { clock, random }: Runtime): void {
   const now = (): SQLOutputValue =>
     callBuiltIn('strftime', ['%Y-%m-%d %H:%M:%fZ', clock.wallMs() / 1000, 'unixepoch'])
 
-  database.function('random', () => random.bytes(8).readBigInt64BE())
-  database.function('randomblob', (size) =>
+  database.function('random', {}, () => random.bytes(8).readBigInt64BE())
+  database.function('randomblob', {}, (size) =>
     random.bytes(Math.max(1, Math.trunc(Number(size)) || 1)),
   )
 
   for (const [keyword, name] of Object.entries(KEYWORDS)) {
-    database.function(keyword, () => callBuiltIn(name, [now()]))
+    database.function(keyword, {}, () => callBuiltIn(name, [now()]))
   }
 
   for (const [name, positions] of Object.entries(TIME_ARGUMENTS)) {

@@ -1,14 +1,19 @@
 // Builds `node:sqlite` for one process.
-import type { DatabaseSyncOptions, StatementSync } from 'node:sqlite'
+import type { DatabaseSync as Native, DatabaseSyncOptions, StatementSync } from 'node:sqlite'
+import { fileURLToPath } from 'node:url'
 import type { Runtime } from '../runtime.ts'
 import { codedError } from '../coded-errors.ts'
 import { escapeMissing } from '../module-copy.ts'
 import { toPath } from './fs-arguments.ts'
 import { invalidType } from './fs-errors.ts'
-import type { Overlay } from './overlay.ts'
-import { SqliteConnection } from './sqlite-connection.ts'
+import {
+  reportEffects,
+  type Connections,
+  type Location,
+  type SqliteConnection,
+  type SqliteEngine,
+} from './sqlite-connection.ts'
 import { loadSqlite } from './sqlite-files.ts'
-import { summarize } from './sqlite-text.ts'
 
 type Method = (...args: unknown[]) => unknown
 
@@ -22,41 +27,11 @@ const FORWARDED = [
   'serialize',
 ]
 
-/** The open connections of one process. */
-class Connections {
-  readonly #overlay: Overlay
-  readonly #runtime: Runtime
-  readonly #own = new Set<SqliteConnection>()
-  readonly #all: Set<SqliteConnection>
-
-  constructor(overlay: Overlay, runtime: Runtime, all: Set<SqliteConnection>) {
-    this.#overlay = overlay
-    this.#runtime = runtime
-    this.#all = all
-    runtime.onExit(() => this.#own.forEach((connection) => this.close(connection)))
-  }
-
-  open(location: string, options: DatabaseSyncOptions): SqliteConnection {
-    if (!this.#runtime.isAlive) throw codedError('ERR_INVALID_STATE', 'The process has ended')
-
-    const connection = new SqliteConnection(this.#overlay, this.#runtime, location, options)
-    this.#own.add(connection)
-    this.#all.add(connection)
-    return connection
-  }
-
-  close(connection: SqliteConnection): void {
-    connection.release()
-    this.#own.delete(connection)
-    this.#all.delete(connection)
-  }
-}
-
 class Database {
   readonly #connections: Connections
-  readonly #location: string
-  readonly #options: DatabaseSyncOptions
-  #current: SqliteConnection | null = null
+  readonly #location: Location
+  readonly #engine: SqliteEngine<Native>
+  #current: SqliteConnection<Native> | null = null
 
   static {
     for (const name of FORWARDED) {
@@ -67,14 +42,14 @@ class Database {
     }
   }
 
-  constructor(connections: Connections, location: unknown, options: DatabaseSyncOptions) {
+  constructor(connections: Connections, location: Location, options: DatabaseSyncOptions) {
     this.#connections = connections
-    this.#location = location instanceof URL ? location.href : toPath(location)
-    this.#options = options
+    this.#location = location
+    this.#engine = createEngine(options)
     if (options.open !== false) this.open()
   }
 
-  get #connection(): SqliteConnection {
+  get #connection(): SqliteConnection<Native> {
     if (this.#current === null) throw codedError('ERR_INVALID_STATE', 'database is not open')
     return this.#current
   }
@@ -93,7 +68,7 @@ class Database {
 
   open(): void {
     if (this.isOpen) throw codedError('ERR_INVALID_STATE', 'database is already open')
-    this.#current = this.#connections.open(this.#location, this.#options)
+    this.#current = this.#connections.open(this.#engine, this.#location)
   }
 
   close(): void {
@@ -105,12 +80,16 @@ class Database {
     return name === 'main' ? this.#connection.path : null
   }
 
-  exec(sql: unknown): void {
-    this.#connection.exec(toSql(sql))
+  exec(script: unknown): void {
+    const connection = this.#connection
+    connection.exec(toSql(script), (sql) => connection.native.exec(sql))
   }
 
-  prepare(sql: unknown, ...options: []): StatementSync {
-    return reportEffects(this.#connection, this.#connection.prepare(toSql(sql), ...options))
+  prepare(text: unknown, ...options: []): StatementSync {
+    const connection = this.#connection
+    const sql = toSql(text)
+    const statement = connection.prepare(sql, () => connection.native.prepare(sql, ...options))
+    return reportEffects(connection, statement, statement.sourceSQL)
   }
 
   applyChangeset(...args: [Uint8Array]): boolean {
@@ -125,18 +104,15 @@ class Database {
   }
 }
 
-/** `all` holds the open connections of every process. */
-export function createSqliteModule(
-  overlay: Overlay,
-  runtime: Runtime,
-  all: Set<SqliteConnection>,
-): object {
+export function createSqliteModule(connections: Connections, runtime: Runtime): object {
   const real = loadSqlite()
-  const connections = new Connections(overlay, runtime, all)
 
   class DatabaseSync extends Database {
     constructor(location: unknown, options: DatabaseSyncOptions = {}) {
-      super(connections, location, options)
+      const text = location instanceof URL ? location.href : toPath(location)
+      const { path, mode } = parseLocation(text, runtime)
+      const isReadOnly = options.readOnly === true && mode !== 'memory'
+      super(connections, { path, mode: isReadOnly ? 'ro' : mode }, options)
     }
   }
   escapeMissing(DatabaseSync.prototype, real.DatabaseSync.prototype, 'DatabaseSync', runtime)
@@ -147,31 +123,31 @@ export function createSqliteModule(
   return sqlite
 }
 
-function reportEffects(connection: SqliteConnection, statement: StatementSync): StatementSync {
-  const summary = summarize(statement.sourceSQL)
+function createEngine(options: DatabaseSyncOptions): SqliteEngine<Native> {
+  const library = loadSqlite()
+  const overrides = { open: true, timeout: 0, allowExtension: false }
 
-  for (const name of ['run', 'get', 'all']) {
-    intercept(statement, name, (run, args) => connection.perform(summary, args, run))
+  return {
+    library,
+    open: (path, readOnly) =>
+      new library.DatabaseSync(path, { ...options, ...overrides, readOnly }),
+    createError: ({ errcode, message }) =>
+      Object.assign(codedError('ERR_SQLITE_ERROR', message), { errcode, errstr: message }),
   }
-
-  intercept(statement, 'iterate', (run, args) => {
-    const iterator = connection.perform(summary, args, run) as object
-    connection.iterated.add(statement)
-    intercept(iterator, 'next', (step) => connection.resume(summary, step))
-    intercept(iterator, 'return', (step) => connection.resume(summary, step))
-    return iterator
-  })
-  return statement
 }
 
-function intercept(
-  target: object,
-  name: string,
-  around: (run: () => unknown, args: unknown[]) => unknown,
-): void {
-  const method = Reflect.get(target, name) as Method
-  const value: Method = (...args) => around(() => method.apply(target, args), args)
-  Object.defineProperty(target, name, { value, writable: true, configurable: true })
+function parseLocation(location: string, runtime: Runtime): Location {
+  const uri = /^file:([^?#]*)\??([^#]*)/.exec(location)
+  if (uri === null) return { path: location, mode: 'rwc' }
+
+  const [, path = '', query = ''] = uri
+  if (!/^(?:mode=(?:ro|rw|rwc|memory))?$/.test(query)) {
+    runtime.escape(`SQLite URI parameters other than "mode" (${location})`)
+  }
+  return {
+    path: path.startsWith('/') ? fileURLToPath(`file:${path}`) : decodeURIComponent(path),
+    mode: query.slice('mode='.length) || 'rwc',
+  }
 }
 
 function toSql(sql: unknown): string {

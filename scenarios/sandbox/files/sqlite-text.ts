@@ -1,10 +1,23 @@
 // Classifies SQL statements by their text.
 const LEADING_TRIVIA = /^(?:[\s;]+|--[^\n]*|\/\*[^]*?(?:\*\/|$))*/
 const QUOTED_OR_COMMENT = /'[^']*'|"[^"]*"|`[^`]*`|\[[^\]]*\]|--[^\n]*|\/\*[^]*?(?:\*\/|$)/g
+const STATEMENT =
+  /(?:EXPLAIN\b[\w\s]*?)?CREATE\s+(?:TEMP\w*\s+)?TRIGGER\b[^]*?;\s*END\s*(?:;|$)|[^\s;][^;]*;?/gi
 
 /** Removes the white space, comments and empty statements before the first keyword. */
-export function skipTrivia(sql: string): string {
+function skipTrivia(sql: string): string {
   return sql.replace(LEADING_TRIVIA, '')
+}
+
+/** As in `sqlite3_complete`, a trigger ends only at `; END ;`, because its body has semicolons too. */
+export function splitStatements(script: string): readonly string[] {
+  const text = script.replace(/\0[^]*/, '')
+  const code = text.replace(QUOTED_OR_COMMENT, (token) =>
+    (/^[-/]/.test(token) ? ' ' : '_').repeat(token.length),
+  )
+  return Array.from(code.matchAll(STATEMENT), (match) =>
+    text.slice(match.index, match.index + match[0].length),
+  )
 }
 
 /** Returns a statement as one line, without comments. The functions below take this form. */
