@@ -8,15 +8,14 @@ import type { Descriptors } from './descriptors.ts'
 import type { FileInode } from './inode.ts'
 import type { Namespace } from './namespace.ts'
 
-type Method = (...args: unknown[]) => unknown
+type Options = Partial<Lmdb.RootDatabaseOptionsWithPath> & { readonly noSubdir?: boolean }
 
-const READS = new Set(
+const METHODS = new Set(
   [
     ['get', 'getBinary', 'getBinaryFast', 'doesExist', 'getRange', 'getKeys'],
-    ['getCount', 'getKeysCount', 'getStats'],
+    ['getCount', 'getKeysCount', 'getStats', 'putSync', 'removeSync', 'close'],
   ].flat(),
 )
-const WRITES = new Set(['transactionSync', 'putSync', 'removeSync'])
 
 export function createLmdbModule(
   real: typeof Lmdb,
@@ -25,8 +24,8 @@ export function createLmdbModule(
 ): Members {
   const { runtime } = namespace
 
-  function open(first: string | Lmdb.RootDatabaseOptions, second?: object): object {
-    const options = typeof first === 'string' ? { ...second, path: first } : first
+  function open(first: string | Options, second?: object): object {
+    const options: Options = typeof first === 'string' ? { ...second, path: first } : first
     const { path = '', noSubdir = extname(path) !== '' } = options
     if (!noSubdir) runtime.escape(`an LMDB database that is a directory (${path})`)
 
@@ -48,41 +47,46 @@ function adaptDatabase(
   file: FileInode,
 ): object {
   const { runtime, overlay } = namespace
-  let writeDepth = 0
-  let closed: Promise<void> | undefined
+  let isInTransaction = false
 
-  function call(name: string, args: unknown[]): unknown {
-    return (Reflect.get(database, name) as Method).apply(database, args)
-  }
-
-  function write(name: string, args: unknown[]): unknown {
-    if (writeDepth === 0) namespace.beforeChange('commit to', path, { syscall: 'write' })
+  function transactionSync(run: () => unknown): unknown {
+    if (isInTransaction) return database.transactionSync(run)
+    namespace.beforeChange('commit to', path, { syscall: 'write' })
     overlay.update(file, namespace.nowMs)
 
-    writeDepth++
+    isInTransaction = true
     try {
-      return call(name, args)
+      return database.transactionSync(() => {
+        const result = run()
+        // Its lock would block the thread that all processes share.
+        if (result instanceof Promise) runtime.escape('an asynchronous LMDB transaction')
+        if (!runtime.isAlive) throw new Error('The simulated process has ended')
+        return result
+      })
     } finally {
-      writeDepth--
-      if (!runtime.isAlive) void close()
+      isInTransaction = false
+      closeIfEnded()
     }
   }
 
-  /** If the process ends in a transaction, the exception first aborts that. */
-  function close(): Promise<void> | undefined {
-    if (writeDepth === 0) closed ??= database.close()
-    return closed
+  /** If the process ends in a transaction, the exception must first abort that. */
+  function closeIfEnded(): void {
+    const isOpen = Reflect.get(database, 'status') === 'open'
+    if (!runtime.isAlive && !isInTransaction && isOpen) void database.close()
   }
 
-  runtime.onExit(() => void close())
+  runtime.onExit(closeIfEnded)
   return new Proxy(database, {
     get(_, name: string) {
-      if (name === 'close') return close
-      if (READS.has(name)) return (...args: unknown[]) => call(name, args)
-      if (WRITES.has(name)) return (...args: unknown[]) => write(name, args)
+      const member: unknown = Reflect.get(database, name)
+      if (typeof member !== 'function') return member
+      if (name === 'transactionSync') return transactionSync
+      if (!METHODS.has(name)) return escaping(runtime, `a native addon (lmdb's ${name})`)
 
-      const isMethod = typeof Reflect.get(database, name) === 'function'
-      return isMethod ? escaping(runtime, `a native addon (lmdb's ${name})`) : undefined
+      return (...args: unknown[]): unknown => {
+        const run = (): unknown => member.apply(database, args)
+        return name.endsWith('Sync') && !isInTransaction ? transactionSync(run) : run()
+      }
     },
   })
 }

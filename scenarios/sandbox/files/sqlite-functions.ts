@@ -1,6 +1,12 @@
 // Replaces SQLite's sources of time and randomness. A function that a connection defines takes
 // precedence over the built-in one, also in column defaults, triggers and views.
-import type { DatabaseSync, FunctionOptions, SQLOutputValue, StatementSync } from 'node:sqlite'
+import type {
+  DatabaseSync,
+  FunctionOptions,
+  SQLInputValue,
+  SQLOutputValue,
+  StatementSync,
+} from 'node:sqlite'
 import type { Runtime } from '../runtime.ts'
 import { loadSqlite } from './sqlite-files.ts'
 
@@ -23,7 +29,7 @@ export interface FunctionRegistry {
   function(
     name: string,
     options: FunctionOptions,
-    fn: (...args: SQLOutputValue[]) => SQLOutputValue,
+    fn: (...args: SQLOutputValue[]) => SQLInputValue,
   ): void
 }
 

@@ -2,12 +2,7 @@
 const LEADING_TRIVIA = /^(?:[\s;]+|--[^\n]*|\/\*[^]*?(?:\*\/|$))*/
 const QUOTED_OR_COMMENT = /'[^']*'|"[^"]*"|`[^`]*`|\[[^\]]*\]|--[^\n]*|\/\*[^]*?(?:\*\/|$)/g
 const STATEMENT =
-  /(?:EXPLAIN\b[\w\s]*?)?CREATE\s+(?:TEMP\w*\s+)?TRIGGER\b[^]*?;\s*END\s*(?:;|$)|[^\s;][^;]*;?/gi
-
-/** Removes the white space, comments and empty statements before the first keyword. */
-function skipTrivia(sql: string): string {
-  return sql.replace(LEADING_TRIVIA, '')
-}
+  /[\s;]*(?:(?:EXPLAIN\b[\w\s]*?)?CREATE\s+(?:TEMP\w*\s+)?TRIGGER\b[^]*?;\s*END\s*(?:;|$)|[^\s;][^;]*;?)/giy
 
 /** As in `sqlite3_complete`, a trigger ends only at `; END ;`, because its body has semicolons too. */
 export function splitStatements(script: string): readonly string[] {
@@ -22,7 +17,8 @@ export function splitStatements(script: string): readonly string[] {
 
 /** Returns a statement as one line, without comments. The functions below take this form. */
 export function summarize(sql: string): string {
-  return skipTrivia(sql)
+  return sql
+    .replace(LEADING_TRIVIA, '')
     .replace(QUOTED_OR_COMMENT, (token) => (/^[-/]/.test(token) ? ' ' : token))
     .replace(/\s+/g, ' ')
     .replace(/[ ;]+$/, '')

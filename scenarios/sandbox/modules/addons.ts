@@ -15,7 +15,7 @@ export interface Addon {
 
 /** Checksums and codecs. The result of each synchronous call depends only on its arguments. */
 const PURE_ADDONS =
-  /^(@node-rs\/(crc32|xxhash)|(@napi-rs\/)?snappy|(@antoniomuso\/)?lz4-napi)(-(linux|darwin|win32)-[\w-]+)?$/
+  /^(@node-rs\/(crc32|xxhash)|(@napi-rs\/)?snappy|(@antoniomuso\/)?lz4-napi|msgpackr-extract)(-(linux|darwin|win32)-[\w-]+)?$/
 /** It selects the package's binary, for which it may start a child process to identify the C library. */
 const LOADER = /[\\/](?:node-)?index\.c?js$/
 
@@ -43,7 +43,7 @@ export function adaptAddon({ exports, adapter }: Addon, path: string, host: Modu
   for (const name of Object.keys(exports)) {
     const synchronous = exports[`${name}Sync`] as Method | undefined
     if (synchronous !== undefined) copy[name] = async (...args: unknown[]) => synchronous(...args)
-    else if (!/Sync$|^(crc32c?|xxh\d+)$/i.test(name)) {
+    else if (!/Sync$|^(crc32c?|xxh\d+|extractStrings)$/i.test(name)) {
       copy[name] = function () {
         host.escape(`a native addon (${name} of ${path})`)
       }

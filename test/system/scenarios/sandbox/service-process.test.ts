@@ -68,6 +68,11 @@ const LIKE_NODE: Record<string, string> = {
     process.getBuiltinModule('module').createRequire(__filename)('fs') === require('fs'))`,
   'gives generated code the same process': `log(new Function('return process')() === process,
     (0, eval)('globalThis.process') === process, require('vm').runInThisContext('process') === process)`,
+  'runs a vm.Script on its own clock': `const { Script } = require('vm')
+    const script = new Script('(function () { setTimeout(this, 1, process.pid) })', { filename: 'a.js' })
+    script.runInThisContext().call((pid) => log(pid === process.pid, Buffer.isBuffer(script.createCachedData())))`,
+  'has timers and clocks that do not look like mocks': `log(clearTimeout.name, String(Date.now),
+    typeof Object.getPrototypeOf(performance).now)`,
   'takes directories from its environment': `const os = require('os')
     Object.assign(process.env, { TMPDIR: '/a/', TEMP: '/a', HOME: '/home/b', USERPROFILE: '/home/b' })
     log(os.tmpdir(), os.homedir())`,
@@ -122,6 +127,7 @@ const ESCAPES: Record<string, string> = {
   'a worker thread': `new (require('worker_threads').Worker)('', { eval: true })`,
   'a native addon (a.node)': `process.dlopen({}, 'a.node')`,
   'crypto.generateKeyPairSync()': `require('crypto').generateKeyPairSync('ed25519')`,
+  'vm.Script.runInNewContext()': `new (require('vm').Script)('1').runInNewContext()`,
   'vm.runInNewContext()': `require('vm').runInNewContext('1')`,
 }
 

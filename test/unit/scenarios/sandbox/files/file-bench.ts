@@ -29,7 +29,7 @@ export class FileBench {
     return join(this.directory, name)
   }
 
-  start(): { fs: typeof fs; sqlite: typeof Sqlite; kill: () => void } {
+  start() {
     const { clock, network, random } = this.world.node('service').ports
     const exitListeners: (() => void)[] = []
     let isAlive = true
@@ -72,7 +72,14 @@ export class FileBench {
     }
 
     const modules = this.files.modulesFor(runtime)
-    return { fs: modules.fs!() as typeof fs, sqlite: modules.sqlite!() as typeof Sqlite, kill }
+    const adapt = <Addon>(name: string, real: Addon) =>
+      (modules[name]!() as (real: Addon) => Addon)(real)
+    return {
+      fs: modules.fs!() as typeof fs,
+      sqlite: modules.sqlite!() as typeof Sqlite,
+      adapt,
+      kill,
+    }
   }
 
   async finish<T>(promise: Promise<T>): Promise<T> {
