@@ -25,6 +25,7 @@ export class OutsideWorld implements AsyncDisposable {
       host: '127.0.0.1',
       port,
       protocol,
+      clock: this.#clock,
       hold: (work) => this.#held.push(work),
       trace: (digest) => this.trace.push(`${this.nowMs} ${digest}`),
       onInexact: (reason) => this.inexact.push(reason),
@@ -34,6 +35,10 @@ export class OutsideWorld implements AsyncDisposable {
 
   get nowMs() {
     return Math.round(this.#clock.monoMs())
+  }
+
+  get wallMs() {
+    return Math.floor(this.#clock.wallMs())
   }
 
   stream() {

@@ -17,6 +17,8 @@ export interface OutsideRequest {
   readonly data: string
   /** Inferred from the command, so a SELECT that calls a function counts as a read. */
   readonly isWrite: boolean
+  /** The complete text of an SQL statement. */
+  readonly sql?: string
 }
 
 export interface ClientMessage {
@@ -79,6 +81,7 @@ export function describeSql(sql: string, parameters: readonly string[] = []): Ou
   const code = stripLiterals(sql)
   return {
     kind: 'statement',
+    sql,
     summary: summarize(sql),
     data: parameters.length > 0 ? parameters.join(', ') : sql,
     isWrite: SQL_NESTED_WRITE.test(code) || !code.split(';').every((part) => SQL_READ.test(part)),

@@ -13,6 +13,7 @@ import {
   type Protocol,
   type Splitter,
 } from './protocols.ts'
+import { RedisClock } from './redis-clock.ts'
 import { RedisResponses } from './redis.ts'
 import {
   joinMessages,
@@ -20,6 +21,7 @@ import {
   responseTimeout,
   ServerSession,
 } from './server-session.ts'
+import { SqlClock } from './sql-clock.ts'
 
 const FIRST_LOCAL_PORT = 50_000
 const MAX_POLL_MS = 100
@@ -39,6 +41,8 @@ export interface OutsideServerOptions extends Address {
   readonly name: string
   /** Null to recognise it from the first connection. */
   readonly protocol: Protocol | null
+  /** The run's virtual time, on which Redis keys expire. */
+  readonly clock: Clock
   /** No scheduler event may run while `work` is pending. It never rejects. */
   hold(work: Promise<unknown>): void
   /** Receives a digest of each request and response. Equal databases give equal digests. */
@@ -74,17 +78,31 @@ interface InFlight {
 export class OutsideServer {
   /** All servers share the queue, so that the order of their responses does not depend on their speed. */
   static #queue: Promise<void> = Promise.resolve()
+  readonly name: string
   readonly #options: OutsideServerOptions
   readonly #links = new Set<Link>()
   readonly #inexactReasons = new Set<string>()
+  readonly #sqlClock = new SqlClock()
+  readonly #redisClock: RedisClock
+  #sqlClockUse: string | undefined
   #protocol: Protocol | null
   #state: 'open' | 'closed' | 'failed' = 'open'
   #nextId = 0
   #activity = 0
 
   constructor(options: OutsideServerOptions) {
+    this.name = options.name
     this.#options = options
     this.#protocol = options.protocol
+    this.#redisClock = new RedisClock({
+      ...options,
+      submit: (expire) => this.#submit(null, () => expire().then(() => void (this.#activity += 1))),
+    })
+  }
+
+  /** The first statement that has relied on the server's real clock. */
+  get clockUse(): string | undefined {
+    return this.#sqlClockUse ?? this.#redisClock.realTimeUse
   }
 
   /** Grows with each request, response and close. */
@@ -122,20 +140,21 @@ export class OutsideServer {
   }
 
   /** Resolves when the server has executed everything that was written, and has ended every session. */
-  close(): Promise<void> {
+  async close(): Promise<void> {
     if (this.#state === 'open') this.#state = 'closed'
-    return this.#enqueue(async () => {
+    await this.#enqueue(async () => {
       for (const link of this.#links) link.isClosing = true
       while (this.#links.size > 0) await this.#settle()
     })
+    await this.#redisClock.close().catch((error: Error) => this.#fail(error))
   }
 
   /** Holds virtual time until the change, and every request that it allows, has completed or blocked. */
-  #submit(link: Link, change: () => Promise<void> | void): void {
+  #submit(link: Link | null, change: () => Promise<void> | void): void {
     if (this.#state !== 'open') return
     const work = this.#enqueue(async () => {
       await change()
-      await this.#advance(link)
+      if (link !== null) await this.#advance(link)
       await this.#settle()
     })
     this.#options.hold(work)
@@ -229,6 +248,9 @@ export class OutsideServer {
       return
     }
 
+    if (link.inFlight !== null && session.reader instanceof RedisResponses)
+      await this.#redisClock.after(session.reader)
+
     this.#deliver(link)
     const isFinished = link.isClosing && link.unsent.length === 0
     if (isFinished || session.isClosed || session.reader?.isEnding) await this.#end(link)
@@ -237,7 +259,9 @@ export class OutsideServer {
   async #send(link: Link, message: ClientMessage): Promise<void> {
     const { reader } = link.session
     let timeoutMs: number | null = null
+    let sent = message
     if (reader instanceof RedisResponses) {
+      sent = await this.#redisClock.before(message, reader)
       timeoutMs = reader.blockingTimeoutMs(message.bytes)
       if (timeoutMs !== null && link.monitor === null) {
         link.monitor = new RedisMonitor()
@@ -245,7 +269,9 @@ export class OutsideServer {
       }
     }
 
-    const { summary = '', data = '', isWrite = false } = message.request ?? {}
+    const { summary = '', data = '', isWrite = false, sql } = message.request ?? {}
+    if (sql !== undefined && this.#sqlClock.isUsedBy(sql)) this.#sqlClockUse ??= `"${summary}"`
+
     const takesLocks =
       (isWrite && !/^commit/i.test(summary)) || /lock|for (?:update|share)/i.test(summary + data)
     link.inFlight = {
@@ -254,7 +280,7 @@ export class OutsideServer {
       graceMs: takesLocks ? GRACE_MS.lockingStatement : GRACE_MS.other,
       holders: [],
     }
-    link.session.send(message)
+    link.session.send(sent)
     this.#record(link, 'request', [summary, data])
   }
 

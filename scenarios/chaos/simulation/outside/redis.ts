@@ -22,7 +22,7 @@ const VOLATILE_COMMANDS = new Set(['INFO', 'HELLO', 'CLIENT', 'COMMAND'])
 const SUBSCRIPTION = /^([PS]?)(UN)?SUBSCRIBE$/
 const PING = encodeCommand('PING')
 
-interface Value {
+export interface Value {
   readonly type: string
   readonly text: string
   readonly items: readonly Value[]
@@ -57,9 +57,12 @@ export class RedisResponses implements ResponseReader {
   isEnding = false
   /** The command with which the client authenticated. */
   login: Buffer | null = null
+  database = '0'
+  isInTransaction = false
   #command = ''
   #awaited = 0
-  #isInTransaction = false
+  /** The database after the current command, if that succeeds. */
+  #selected = '0'
   #isResp3 = false
   /** Channels, patterns and shard channels, by the prefix of their commands. */
   readonly #subscriptions = new Map<string, Set<string>>()
@@ -69,7 +72,7 @@ export class RedisResponses implements ResponseReader {
   }
 
   get barrier(): Buffer | null {
-    return this.#isSubscribed && !this.#isInTransaction ? PING : null
+    return this.#isSubscribed && !this.isInTransaction ? PING : null
   }
 
   get #isSubscribed(): boolean {
@@ -78,7 +81,7 @@ export class RedisResponses implements ResponseReader {
 
   /** How long the command may block, which can be Infinity. Null if it never blocks. */
   blockingTimeoutMs(bytes: Buffer): number | null {
-    if (this.#isInTransaction) return null
+    if (this.isInTransaction) return null
 
     const { name, args } = commandOf(decode(bytes, 0))
     if (/^B[LZ]MPOP$/.test(name)) return Number(args[0]) * 1000 || Infinity
@@ -97,8 +100,10 @@ export class RedisResponses implements ResponseReader {
     this.isEnding = name === 'QUIT'
     if (name === 'AUTH' || (name === 'HELLO' && args.some((arg) => /^auth$/i.test(arg))))
       this.login = bytes
-    if (/^(?:MULTI|EXEC|DISCARD|RESET)$/.test(name)) this.#isInTransaction = name === 'MULTI'
+    if (/^(?:MULTI|EXEC|DISCARD|RESET)$/.test(name)) this.isInTransaction = name === 'MULTI'
     if (name === 'RESET') this.#subscriptions.clear()
+    this.#selected =
+      name === 'RESET' ? '0' : name === 'SELECT' ? `${Number(args[0])}` : this.database
 
     // The server confirms each channel separately. UNSUBSCRIBE without arguments means all of them.
     const prefix = SUBSCRIPTION.exec(name)?.[1]
@@ -125,15 +130,22 @@ export class RedisResponses implements ResponseReader {
       return { bytes, stable: bytes, isPush: true }
     }
 
+    if (value.type === '+') this.database = this.#selected
+
     // An attribute precedes the response that it describes.
     if (value.type !== '|') this.#awaited = subscription === null ? 0 : this.#awaited - 1
     return { bytes, stable: VOLATILE_COMMANDS.has(this.#command) ? value.type : bytes }
   }
 }
 
+/** Each character of a word is one byte, so that binary keys and values stay intact. */
 export function encodeCommand(...words: readonly string[]): Buffer {
-  const items = words.map((word) => `$${Buffer.byteLength(word)}\r\n${word}\r\n`)
-  return Buffer.from(`*${words.length}\r\n${items.join('')}`)
+  const items = words.map((word) => `$${word.length}\r\n${word}\r\n`)
+  return Buffer.from(`*${words.length}\r\n${items.join('')}`, 'latin1')
+}
+
+export function wordsOf(command: Buffer): string[] {
+  return decode(command, 0, 'latin1')?.items.map(({ text }) => text) ?? []
 }
 
 function commandOf(value: Value | null): { name: string; args: readonly string[] } {
@@ -141,7 +153,11 @@ function commandOf(value: Value | null): { name: string; args: readonly string[]
   return { name: name.toUpperCase(), args }
 }
 
-function decode(bytes: Buffer, start: number): Value | null {
+export function decode(
+  bytes: Buffer,
+  start: number,
+  encoding: BufferEncoding = 'utf8',
+): Value | null {
   const lineEnd = bytes.indexOf('\r\n', start)
   if (lineEnd < 0) return null
 
@@ -151,14 +167,14 @@ function decode(bytes: Buffer, start: number): Value | null {
   let end = lineEnd + 2
   if ('$=!'.includes(type) && size >= 0) {
     if (bytes.length < end + size + 2) return null
-    return { type, text: bytes.toString('utf8', end, end + size), items: [], end: end + size + 2 }
+    return { type, text: bytes.toString(encoding, end, end + size), items: [], end: end + size + 2 }
   }
   if (!'*~>%|'.includes(type)) return { type, text, items: [], end }
 
   const count = '%|'.includes(type) ? 2 * size : size
   const items: Value[] = []
   while (items.length < count) {
-    const item = decode(bytes, end)
+    const item = decode(bytes, end, encoding)
     if (item === null) return null
     items.push(item)
     end = item.end

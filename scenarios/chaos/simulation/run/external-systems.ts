@@ -13,6 +13,7 @@ import { sendRequest } from '../../external/http-workload.ts'
 import { readCommand, type OpenSink, type SinkRow } from '../../external/sink.ts'
 import { createRowMapper } from '../../external/sql-rows.ts'
 import { CallWorkload, type OpenWorkload, type WorkloadEvents } from '../../external/workload.ts'
+import type { ServerClockEntry } from '../../history/evidence.ts'
 import { SINK_URL } from '../../scenario-fields.ts'
 import type { HookCommand, HttpSink, HttpWorkload, Scenario, SqlSink } from '../../scenario.ts'
 import { OutsideServer } from '../outside/outside-server.ts'
@@ -50,6 +51,12 @@ export class ExternalSystems {
 
   constructor(options: ExternalOptions) {
     this.#options = options
+  }
+
+  get clockUses(): readonly Pick<ServerClockEntry, 'server' | 'use'>[] {
+    return this.#servers.flatMap(({ name, clockUse }) =>
+      clockUse === undefined ? [] : [{ server: name, use: clockUse }],
+    )
   }
 
   /** Without a server, no run changes anything, so the search runs the setup command only once. */
@@ -131,6 +138,7 @@ export class ExternalSystems {
       host,
       port,
       protocol,
+      clock: driver.ports.clock,
       hold: (work) => void driver.hold(work),
       trace: (digest) => driver.trace('server.exchange', digest),
       onInexact: (reason) => void this.inexact.add(reason),

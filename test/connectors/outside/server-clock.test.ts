@@ -1,0 +1,52 @@
+import { expect, it, onTestFinished } from 'vitest'
+import { assertSimulation, type SimulatedScenario } from '../../../scenarios/chaos/index.ts'
+import type { HookCommand, SqlSink } from '../../../scenarios/chaos/scenario.ts'
+import { startPostgres } from '../../launch/servers/database-servers.ts'
+import { PASSWORD, USER } from '../../launch/servers/external-server.ts'
+import { startRedis } from './redis-server.ts'
+
+const SEARCH = { pairs: 0, sample: 1, kinds: ['app-kill'], shrink: 0 } as const
+const RESET = `DROP TABLE IF EXISTS leases, ledger; CREATE TABLE ledger (id bigint PRIMARY KEY);
+  CREATE TABLE leases (id bigint PRIMARY KEY, at timestamptz DEFAULT now())`
+
+function createScenario(
+  url: string,
+  setup: string[],
+  sink: HookCommand | SqlSink,
+): SimulatedScenario {
+  return {
+    app: { command: ['node', 'lease.mjs'], cwd: new URL('services/', import.meta.url) },
+    input: 'orders',
+    baseline: false,
+    dependencies: { DATABASE_URL: url },
+    setup: { command: setup },
+    expect: { guarantee: 'exactly-once', sink },
+  }
+}
+
+it('passes a service that waits for a Redis lease after a crash', async () => {
+  const server = await startRedis()
+  onTestFinished(() => server.stop())
+  const url = `redis://default:${PASSWORD}@127.0.0.1:${server.port}`
+  const client = ['redis-cli', '--no-auth-warning', '-u', url]
+  const sink = { command: [...client, 'SMEMBERS', 'ledger'] }
+
+  const { runs } = await assertSimulation(createScenario(url, [...client, 'FLUSHDB'], sink), SEARCH)
+  expect(runs).toMatchObject([{ search: { isComplete: true } }])
+})
+
+it("is inconclusive for a lease on PostgreSQL's clock, and names the statement", async () => {
+  const server = await startPostgres()
+  onTestFinished(() => server.stop())
+  const url = `postgres://${USER}:${PASSWORD}@127.0.0.1:${server.port}/postgres`
+  const sink = { sql: 'SELECT id FROM ledger', database: url }
+
+  const search = assertSimulation(
+    createScenario(url, ['psql', '-Xq', '-c', RESET, url], sink),
+    SEARCH,
+  )
+  await expect(search).rejects.toMatchObject({ report: { verdict: 'inconclusive' } })
+  await expect(search).rejects.toThrow(
+    /"INSERT INTO leases .* real clock of DATABASE_URL.* in real time/,
+  )
+})
