@@ -63,6 +63,15 @@ export interface CheckEntry {
   readonly detail: string
 }
 
+/** In a simulation: the service has relied on the clock of a real server. */
+export interface ServerClockEntry {
+  readonly kind: 'server-clock'
+  readonly atMs: number
+  readonly server: string
+  /** Usually a statement, in quotes. */
+  readonly use: string
+}
+
 interface MessageEntry<Kind> {
   readonly kind: Kind
   readonly atMs: number
@@ -81,6 +90,7 @@ export type Evidence =
   | TimeoutEntry
   | CheckEntry
   | CrashLoopEntry
+  | ServerClockEntry
   | MessageEntry<'error'>
   | MessageEntry<'warning'>
   | MessageEntry<'untested'>

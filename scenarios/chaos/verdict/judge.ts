@@ -19,6 +19,7 @@ import { explainDelivery, plainViolation } from './explain.ts'
 import { Findings } from './findings.ts'
 import { findRiskySettings } from './risky-settings.ts'
 import type { Rules } from './rules.ts'
+import { allowForServerClock } from './server-clock.ts'
 import { describeStall, diagnoseStall, explainCrashLoop, explainStall } from './stall.ts'
 
 export type Conclusion =
@@ -80,7 +81,7 @@ export function judge(history: History, rules: Rules): Judgement {
     : comparisons?.tallies
   const wasForced = eventsOf(history, 'forced-stop').length > 0
 
-  return {
+  const judgement = {
     conclusion,
     tallies: tallies ?? [],
     checks: customChecks,
@@ -95,6 +96,7 @@ export function judge(history: History, rules: Rules): Judgement {
       ...(wasForced ? [UNTESTED_SHUTDOWN] : []),
     ],
   }
+  return allowForServerClock(judgement, history)
 }
 
 /** Combines the parts of a schedule, and requires that their faults together have tested enough. */

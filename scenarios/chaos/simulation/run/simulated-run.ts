@@ -178,6 +178,7 @@ export class SimulatedRun {
     }
 
     for (const message of this.#listWarnings()) this.#history.add({ kind: 'warning', message })
+    for (const use of this.#external.clockUses) this.#history.add({ kind: 'server-clock', ...use })
 
     const history = this.#history.end()
     const { traceHash } = this.#driver
