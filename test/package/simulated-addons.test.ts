@@ -57,7 +57,7 @@ db.pragma('journal_mode = WAL')
 db.exec('CREATE TABLE IF NOT EXISTS seen (id PRIMARY KEY); CREATE TABLE IF NOT EXISTS moves (id)')
 
 function move(id) {
-  if (db.prepare('INSERT OR IGNORE INTO seen VALUES (?)').run(id).changes === 0) return
+  if (db.prepare('INSERT OR IGNORE INTO seen VALUES (?)').bind(id).run().changes === 0) return
   db.prepare('INSERT INTO moves VALUES (?)').run(id)
 }
 const store = process.argv[2] === 'transaction' ? db.transaction(move) : move
@@ -89,6 +89,7 @@ describe('a simulated service with better-sqlite3', () => {
   it('loses a record between two statements', async () => {
     const output = await project.run(`${search} -- node stock.cjs`, 1)
     expect(output).toMatch(/killed after stock\.cjs:10 ran .*, before stock\.cjs:11 ran/)
+    expect(output).toContain('marked-before-processing')
     expect(output).toContain('The replay was exact')
   })
 

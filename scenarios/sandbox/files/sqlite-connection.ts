@@ -211,13 +211,22 @@ export function reportEffects<Statement extends object>(
   sql: string,
 ): Statement {
   const summary = summarize(sql)
+  let bound: unknown[] | undefined
+
+  if ('bind' in statement) {
+    intercept(statement, 'bind', (run, args) => {
+      const result = run()
+      bound = args
+      return result
+    })
+  }
 
   for (const name of ['run', 'get', 'all']) {
-    intercept(statement, name, (run, args) => connection.perform(summary, args, run))
+    intercept(statement, name, (run, args) => connection.perform(summary, bound ?? args, run))
   }
 
   intercept(statement, 'iterate', (run, args) => {
-    const iterator = connection.perform(summary, args, run) as Required<Iterator<unknown>>
+    const iterator = connection.perform(summary, bound ?? args, run) as Required<Iterator<unknown>>
     connection.iterators.set(statement, iterator.return.bind(iterator))
     intercept(iterator, 'next', (step) => connection.resume(summary, step))
     intercept(iterator, 'return', (step) => connection.resume(summary, step))
