@@ -1,10 +1,23 @@
 // In a simulation, a real server's clock hardly moves and is years away from the service's. A lease or a
 // retry time on that clock can then last forever or end at once, which no real process would see.
 import { eventsOf, type History } from '../history/history.ts'
-import type { Judgement } from './judge.ts'
+import type { StallReport, Violation } from '../report.ts'
+
+/** The part of a judgement that this rule reads. */
+interface Judged {
+  readonly conclusion:
+    | { readonly verdict: 'pass' }
+    | { readonly verdict: 'fail'; readonly violation: Violation }
+    | {
+        readonly verdict: 'inconclusive' | 'error'
+        readonly reason: string
+        readonly stall?: StallReport
+      }
+  readonly untested: readonly string[]
+}
 
 /** Makes a violation inconclusive if the service has relied on a server's clock. */
-export function allowForServerClock(judgement: Judgement, history: History): Judgement {
+export function allowForServerClock<T extends Judged>(judgement: T, history: History): T {
   const [first] = eventsOf(history, 'server-clock')
   if (first === undefined) return judgement
 

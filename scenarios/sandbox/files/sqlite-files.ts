@@ -60,7 +60,7 @@ export function queryCommitted(overlay: Overlay, path: string, sql: string): Que
   try {
     return query(copy, sql)
   } finally {
-    fs.rmSync(copy)
+    fs.unlinkSync(copy)
   }
 }
 

@@ -1,6 +1,6 @@
 // Decides what happens to a native addon. One that is not listed here ends the run.
 import { createRequire } from 'node:module'
-import type { ModuleHost } from './module-context.ts'
+import type { ProcessContext } from '../process/context.ts'
 import type { PackageScope } from './package-scope.ts'
 
 type Exports = Readonly<Record<string, unknown>>
@@ -36,7 +36,11 @@ export function loadAddon(path: string, scope: PackageScope | null): Addon | nul
 }
 
 /** A process's version of an addon, in which nothing runs on the thread pool. */
-export function adaptAddon({ exports, adapter }: Addon, path: string, host: ModuleHost): unknown {
+export function adaptAddon(
+  { exports, adapter }: Addon,
+  path: string,
+  host: Pick<ProcessContext, 'builtin' | 'escape'>,
+): unknown {
   if (adapter !== null) return (host.builtin(adapter) as Method)(exports)
 
   const copy = { ...exports }
