@@ -22,6 +22,7 @@ import { Findings } from './findings.ts'
 import { listUnfollowed } from './leftovers.ts'
 import { findRiskySettings } from './risky-settings.ts'
 import type { Rules } from './rules.ts'
+import { allowForServerClock } from './server-clock.ts'
 import { describeStall, diagnoseStall, explainCrashLoop, explainStall } from './stall.ts'
 
 export type Conclusion =
@@ -91,7 +92,7 @@ export function judge(history: History, rules: Rules): Judgement {
     : comparisons?.tallies
   const wasForced = eventsOf(history, 'forced-stop').length > 0
 
-  return {
+  const judgement = {
     conclusion,
     tallies: tallies ?? [],
     checks: customChecks,
@@ -109,6 +110,7 @@ export function judge(history: History, rules: Rules): Judgement {
     longestDelayMs:
       rules.app === 'command' && rules.targets.length > 0 ? findLongestDelayMs(history) : undefined,
   }
+  return allowForServerClock(judgement, history)
 }
 
 /** Combines the parts of a schedule, and requires that their faults together have tested enough. */

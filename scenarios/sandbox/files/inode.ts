@@ -1,6 +1,7 @@
 // The entries of the overlay, and their metadata as `stat` and `readdir` report it.
 import fs from 'node:fs'
 import process from 'node:process'
+import type { Runtime } from '../runtime.ts'
 import type { FileContent } from './file-content.ts'
 
 export interface Metadata {
@@ -9,6 +10,8 @@ export interface Metadata {
   ino: number | null
   readonly birthtimeMs: number
   isChanged: boolean
+  /** The open file that has an advisory lock, and its process. */
+  lock?: { readonly owner: object; readonly runtime: Runtime } | undefined
   /** Only the permission bits. */
   mode: number
   uid: number
@@ -22,7 +25,8 @@ export interface Metadata {
 export type Device = 'null' | 'zero' | 'random' | 'output' | 'unsupported'
 
 export type Body =
-  | { readonly kind: 'file'; readonly content: FileContent; isDatabase?: boolean }
+  /** `library` is the copy of SQLite with which the service has opened the file. */
+  | { readonly kind: 'file'; readonly content: FileContent; isDatabase?: boolean; library?: object }
   /** A null entry hides the real entry of that name. */
   | { readonly kind: 'directory'; readonly entries: Map<string, Inode | null> }
   | { readonly kind: 'symlink'; readonly target: string }
