@@ -29,6 +29,7 @@ import { judge } from './verdict/judge.ts'
 import { BaselineWatch } from './watch/baseline-watch.ts'
 import { awaitFirstOutput } from './watch/first-output.ts'
 import { Traffic } from './watch/traffic.ts'
+import { findChanges } from './setup/find-changes.ts'
 
 const WARM_UP_MS = 500
 /** Longer than the clients' default session timeouts, which a group may have to wait for. */
@@ -113,6 +114,7 @@ class AppRun {
   async run(): Promise<RunResult> {
     const { seed, signal, viewer, scenario } = this.#options
     const history = this.#history
+    let reason: unknown
     try {
       await this.#environment.start(seed, this.#clock.signal, (event) => this.#onEvent(event))
       this.#watch = await viewer?.watchCluster(this.#environment.cluster, {
@@ -121,7 +123,7 @@ class AppRun {
       })
       await this.#clock.unlessAborted(this.#test())
     } catch (thrown) {
-      const reason: unknown = this.#clock.signal.aborted ? this.#clock.signal.reason : thrown
+      reason = this.#clock.signal.aborted ? this.#clock.signal.reason : thrown
       history.add({
         kind: reason instanceof AppFailure ? 'crash-loop' : 'error',
         message: messageOf(reason),
@@ -156,6 +158,16 @@ class AppRun {
       figures: this.#figures,
       learned: this.#learned,
       crashes: this.#session?.app.crashes ?? 0,
+      changes: findChanges({
+        scenario,
+        rules,
+        judgement,
+        history: { events, faults, contents },
+        traffic: this.#traffic,
+        app: this.#session?.app,
+        thrown: reason,
+        workloadStatus: this.#session?.workload?.lastStatus,
+      }),
     }
   }
 

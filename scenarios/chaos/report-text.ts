@@ -4,6 +4,7 @@ import { describeClient } from './history/clients.ts'
 import { formatFigures } from './figures.ts'
 import type {
   NegativeControlReport,
+  NextCommand,
   ReplayReport,
   RunReport,
   SearchReport,
@@ -71,9 +72,14 @@ export function formatRun(run: RunReport): string {
         ? [describeShrunk(shrunk, faults.length)]
         : []),
     ...((violation ?? replay) ? [`Rerun: ${run.rerun}`] : []),
+    ...(run.next ? [formatNext(run.next)] : []),
   ]
   // The application's output may contain colours and cursor movements.
   return stripVTControlCharacters(sections.join('\n\n'))
+}
+
+export function formatNext({ reasons, command }: NextCommand): string {
+  return [...reasons, `Next: ${command}`].join('\n')
 }
 
 export function formatControl(control: NegativeControlReport, seed: number): string {

@@ -3,6 +3,7 @@
 import type { LaggingPartition } from '../../platform/causes/stalled-application.ts'
 import type { RecordPosition } from '../../platform/history/entries.ts'
 import type { Cause } from '../../platform/causes/record-rule.ts'
+import type { CommandChange } from './setup/command-change.ts'
 
 /**
  * `fail` is a violated expectation. `error` means that the run could not test the application.
@@ -58,8 +59,19 @@ export interface RunReport {
   readonly crashes: number
   /** The smallest schedule that was found to cause the same violation; null without shrinking. */
   readonly shrunk: ShrunkSchedule | null
+  /** After a mistake in the setup of `kafkette chaos`: the command to run instead. */
+  readonly next?: NextCommand
+  /** @internal The CLI turns these into `next`. */
+  readonly changes?: readonly CommandChange[]
   /** A command or a call that repeats the run, with the shrunk schedule if there is one. */
   readonly rerun: string
+}
+
+export interface NextCommand {
+  /** Why the command differs, and what its placeholders stand for, as sentences. */
+  readonly reasons: readonly string[]
+  /** A line for the shell, without secrets. */
+  readonly command: string
 }
 
 export interface SearchReport {

@@ -66,6 +66,8 @@ export class Traffic {
   /** The topics that the application has produced to, and fetched from. */
   readonly written = new Set<string>()
   readonly fetched = new Set<string>()
+  /** The topics in its Metadata requests. */
+  readonly requested = new Set<string>()
   /** Infinity until the first Fetch request, and if requests are not watched. */
   lastFetchMs = Infinity
   readonly #seen = new Set<RequestName>()
@@ -209,6 +211,7 @@ export class Traffic {
     const open = this.#journal.addRequest({ ...observed, atMs, site }, request)
     this.#open.set(observed, { ...request, ...open })
 
+    if (request.api === 'Metadata') for (const { name } of observed.topics) this.requested.add(name)
     if (request.fetcher !== null) {
       this.lastFetchMs = atMs
       for (const { id, name } of observed.topics) {

@@ -1,8 +1,7 @@
 import type { SimNode } from '../../../../src/sim/sim-node.ts'
 import type { ApiName } from '../../../../src/wire/request.ts'
 import type { ServiceProcess } from '../../../sandbox/service-process.ts'
-
-const OUTPUT_CHARS = 2000
+import { OUTPUT_CHARS } from '../../app/fold-output.ts'
 
 /** One copy of the service, on a machine of its own. */
 export interface SimulatedInstance {

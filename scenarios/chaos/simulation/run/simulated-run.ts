@@ -39,6 +39,7 @@ import { SimulatedApp } from './simulated-app.ts'
 import { SimulatedKafka } from './simulated-kafka.ts'
 import type { RealRegistry } from './real-registry.ts'
 import { Sample, type SampleOptions } from './sample.ts'
+import { findChanges } from '../../setup/find-changes.ts'
 
 const POLL_MS = 100
 /** Virtual time is cheap, so a baseline waits this long for the outputs of a periodic job. */
@@ -167,10 +168,12 @@ export class SimulatedRun {
   /** `onEnd` is called before the processes are killed. */
   async run(onEnd?: () => void): Promise<SimulatedResult> {
     const { clock } = this.#driver
+    let thrown: unknown
     try {
       this.#kafka.start(this.#brokers)
       await this.#driver.run(this.#test())
     } catch (error) {
+      thrown = error
       this.#history.add({
         kind: error instanceof AppFailure ? 'crash-loop' : 'error',
         message: messageOf(error),
@@ -188,8 +191,19 @@ export class SimulatedRun {
     await this.#external.close()
     this.#files.dispose()
 
+    const judgement = judge(history, this.#rules)
     return {
-      judgement: judge(history, this.#rules),
+      judgement,
+      changes: findChanges({
+        scenario: this.#options.subject.scenario,
+        rules: this.#rules,
+        judgement,
+        history,
+        traffic: this.#traffic,
+        app: this.#app,
+        thrown,
+        workloadStatus: this.#sample.workload?.lastStatus,
+      }),
       rules: this.#rules,
       faults: history.faults,
       endMs: clock.nowMs(),
