@@ -61,7 +61,17 @@ export async function sendRequest(
   }
   const problem = await within(limits, ended).finally(() => sent.destroy())
   if (status !== undefined && status >= 200 && status < 300) return true
-  throw hookError(String(status ?? problem ?? `no response within ${formatMs(REQUEST_TIMEOUT_MS)}`))
+  if (status !== undefined) throw new StatusError(status)
+  throw hookError(problem ?? `no response within ${formatMs(REQUEST_TIMEOUT_MS)}`)
+}
+
+export class StatusError extends Error {
+  readonly status: number
+
+  constructor(status: number) {
+    super(String(status))
+    this.status = status
+  }
 }
 
 function fillIn(template: string, { id, port }: WorkloadItem): string {

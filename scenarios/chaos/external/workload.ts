@@ -6,13 +6,15 @@ import { formatMs } from '../format-ms.ts'
 import type { HookCommand, Workload, WorkloadItem } from './external-types.ts'
 import { HookProcess, type HookContext } from './hook-command.ts'
 import { findIdProblem, hookError, LineParser, OutputLimits, type SinkRow } from './hook-output.ts'
-import { checkWorkloadUrl, sendRequest } from './http-workload.ts'
+import { checkWorkloadUrl, sendRequest, StatusError } from './http-workload.ts'
 
 const MAX_CALLS = 32
 const PROBLEM_CHARS = 300
 
 export interface OpenWorkload {
   readonly isBusy: boolean
+  /** The last HTTP status that rejected an offer. */
+  readonly lastStatus?: number
   /** Why the latest offer was not accepted. For a command, it is the end of its standard error. */
   readonly lastProblem: string | null
   offer(id: string): void
@@ -51,6 +53,7 @@ type CallLimits = WaitLimits & { readonly signal: AbortSignal }
 /** Makes one call for each ID. */
 export class CallWorkload implements OpenWorkload {
   lastProblem: string | null = null
+  lastStatus?: number
   readonly #name: string
   readonly #call: Call
   readonly #context: CallLimits
@@ -106,6 +109,7 @@ export class CallWorkload implements OpenWorkload {
       result = await this.#call(item, this.#signal)
     } catch (error) {
       problem = messageOf(error)
+      if (error instanceof StatusError) this.lastStatus = error.status
     }
     if (this.#signal.aborted) return
     this.lastProblem = result === false ? problem.slice(0, PROBLEM_CHARS) : null

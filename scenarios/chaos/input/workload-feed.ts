@@ -55,6 +55,10 @@ export class WorkloadFeed implements Source {
     })
   }
 
+  get lastStatus(): number | undefined {
+    return this.#workload.lastStatus
+  }
+
   /** Why the service last rejected an ID. */
   describeProblem(): readonly string[] {
     const { lastProblem } = this.#workload

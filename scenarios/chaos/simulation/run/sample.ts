@@ -47,6 +47,7 @@ export interface SampleOptions {
 export class Sample {
   /** Whether its inputs had all of their outputs while faults could fire. */
   isDelivered = false
+  workload: WorkloadFeed | undefined
   readonly #options: SampleOptions
 
   constructor(options: SampleOptions) {
@@ -136,6 +137,7 @@ export class Sample {
       },
     )
 
+    this.workload = feed
     feed.pause()
     await feed.mark(plan.records)
     this.#options.driver.spawn(feed.run())
