@@ -8,7 +8,7 @@ import {
   settings,
 } from '../../../fixture/internal.ts'
 import { parseDurationMs, type Duration } from '../../../src/base/duration.ts'
-import { ConfigError, messageOf } from '../../../src/base/errors.ts'
+import { messageOf } from '../../../src/base/errors.ts'
 import { parseNodeCommand, type NodeCommand } from '../../sandbox/modules/node-command.ts'
 import { directoryOf } from '../app/app-process.ts'
 import { mainOptions, withDefaults } from '../environment.ts'
@@ -21,6 +21,7 @@ import { protocolOf } from './outside/protocols.ts'
 import type { KafkaSettings } from './run/simulated-kafka.ts'
 import type { SimulatedScenario } from './simulation-options.ts'
 import { DEFAULT_TIMEOUT } from '../app-run.ts'
+import { NotSimulatedError } from '../../sandbox/not-simulated-error.ts'
 
 const FIELDS = new Set([
   'name',
@@ -69,7 +70,7 @@ export function subjectOf(
   const app = commandOf(scenario)
   const unsupported = findUnsupported(given as Scenario)
   if (app === null || unsupported !== undefined) {
-    throw new ConfigError(
+    throw new NotSimulatedError(
       `a simulation does not support ${unsupported ?? 'an app that is not a command'}; remove it, or run in real time`,
     )
   }
@@ -78,7 +79,7 @@ export function subjectOf(
     try {
       protocolOf(address)
     } catch (error) {
-      throw new ConfigError(`the dependency ${name}: ${messageOf(error)}`)
+      throw new NotSimulatedError(`the dependency ${name}: ${messageOf(error)}`)
     }
   }
 

@@ -4,6 +4,7 @@ import { basename, resolve } from 'node:path'
 import { parseEnv } from 'node:util'
 import { ConfigError } from '../../../src/base/errors.ts'
 import { findPackage } from './package-scope.ts'
+import { NotSimulatedError } from '../not-simulated-error.ts'
 
 type Env = Readonly<Record<string, string>>
 
@@ -89,7 +90,7 @@ export function parseNodeCommand(
 }
 
 function unsupported(problem: string): ConfigError {
-  return new ConfigError(
+  return new NotSimulatedError(
     `--simulate ${problem}. Build the service first and run node directly, as in "node dist/main.js", or omit --simulate to run in real time.`,
   )
 }
@@ -231,7 +232,7 @@ function parseLauncher(
   const unknown = flags.find((flag) => !isSupported(flag, launcher))
   if (unknown !== undefined) {
     const origin = ownFlags.includes(unknown) ? launcher : 'NODE_OPTIONS'
-    throw new ConfigError(
+    throw new NotSimulatedError(
       `--simulate does not support the ${origin} flag ${unknown.text}. Remove the flag, or omit --simulate to run in real time.`,
     )
   }

@@ -5,6 +5,7 @@ import { REAL_TIME_ADVICE } from './messages.ts'
 import { decodeProbe, encodeProbe, PostgresResponses } from './postgres.ts'
 import { encodeCommand, RedisResponses } from './redis.ts'
 import { ServerSession } from './server-session.ts'
+import { NotSimulatedError } from '../../../sandbox/not-simulated-error.ts'
 
 /** `unknown` means that another connection may hold a lock, and that the server cannot be asked. */
 export type Progress = 'running' | 'blocked' | 'unknown'
@@ -31,7 +32,9 @@ export async function checkLocks(
     const row = decodeProbe(await idle.probe(encodeProbe(sql)))
     if (idle.isClosed) return fallback
     if (row === null)
-      throw new Error(`the server rejected pg_blocking_pids(); allow it or ${REAL_TIME_ADVICE}`)
+      throw new NotSimulatedError(
+        `the server rejected pg_blocking_pids(); allow it or ${REAL_TIME_ADVICE}`,
+      )
 
     const [own, ...blockerIds] = row.slice(1, -1).split(',').map(Number)
     // A connection pooler gives its clients process IDs of its own.
@@ -74,7 +77,7 @@ export class RedisMonitor {
 async function clientCommand(session: ServerSession, ...args: readonly string[]): Promise<string> {
   const response = String(await session.probe(encodeCommand('CLIENT', ...args)))
   if (!response.startsWith('-')) return response
-  throw new Error(
+  throw new NotSimulatedError(
     `a blocking command needs CLIENT ${args[0]}, which the server rejected (${response.slice(1).trim()}); allow it or ${REAL_TIME_ADVICE}`,
   )
 }

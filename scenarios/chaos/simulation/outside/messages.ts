@@ -1,4 +1,5 @@
 // The types and helpers that the protocols of outside servers share.
+import { NotSimulatedError } from '../../../sandbox/not-simulated-error.ts'
 
 export const REAL_TIME_ADVICE = 'run in real time, without --simulate'
 
@@ -86,7 +87,7 @@ export function describeSql(sql: string, parameters: readonly string[] = []): Ou
 }
 
 export function unsupported(feature: string): Error {
-  return new Error(
+  return new NotSimulatedError(
     `the connection uses ${feature}, which cannot be simulated; disable it or ${REAL_TIME_ADVICE}`,
   )
 }

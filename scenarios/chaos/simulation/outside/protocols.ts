@@ -13,6 +13,7 @@ import { MysqlRequests } from './mysql-requests.ts'
 import { MysqlResponses } from './mysql-responses.ts'
 import { isPostgresStartup, PostgresRequests, PostgresResponses } from './postgres.ts'
 import { RedisRequests, RedisResponses } from './redis.ts'
+import { NotSimulatedError } from '../../../sandbox/not-simulated-error.ts'
 
 export type { ClientMessage } from './messages.ts'
 export type Protocol = 'postgres' | 'mysql' | 'redis' | 'http'
@@ -91,7 +92,7 @@ export class Splitter {
     if (this.#reader === null) {
       if (bytes.length < SIGNATURE_BYTES) return null
       const found = recognise(bytes)
-      if (found === null) return this.#reject(bytes, new Error(UNKNOWN_PROTOCOL))
+      if (found === null) return this.#reject(bytes, new NotSimulatedError(UNKNOWN_PROTOCOL))
       if (found === 'tls') return this.#reject(bytes, unsupported('TLS'))
 
       this.protocol ??= found
@@ -111,9 +112,12 @@ export class Splitter {
     } catch (cause) {
       return this.#reject(
         bytes,
-        new Error(`cannot decode the service's ${this.protocol} request; ${REAL_TIME_ADVICE}`, {
-          cause,
-        }),
+        Object.assign(
+          new NotSimulatedError(
+            `cannot decode the service's ${this.protocol} request; ${REAL_TIME_ADVICE}`,
+          ),
+          { cause },
+        ),
       )
     }
   }

@@ -9,6 +9,7 @@ import {
   type ResponseReader,
   type ServerMessage,
 } from './messages.ts'
+import { NotSimulatedError } from '../../../sandbox/not-simulated-error.ts'
 
 export const RESPONSE_LIMIT_MS = 60_000
 
@@ -150,7 +151,7 @@ export function joinMessages(messages: readonly ServerMessage[]): Buffer {
 }
 
 export function responseTimeout(): Error {
-  return new Error(
+  return new NotSimulatedError(
     `no complete response within ${RESPONSE_LIMIT_MS / 1000} s; check that no other client holds a lock, or ${REAL_TIME_ADVICE}`,
   )
 }

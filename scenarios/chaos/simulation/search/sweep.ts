@@ -10,6 +10,7 @@ import type { PlannedFault, RunPlan } from '../run-plan.ts'
 import type { SimulationOptions } from '../simulation-options.ts'
 import type { Subject } from '../subject.ts'
 import type { Trial } from './session.ts'
+import { NotSimulatedError } from '../../../sandbox/not-simulated-error.ts'
 
 /** After this many draws in a row that repeat a pair, nearly all pairs have been tried. */
 const MAX_REPEATS = 1000
@@ -43,7 +44,7 @@ export function selectKinds({
     (name) => !SIMULATED_KINDS.some((kind) => resolve(name).includes(kind)),
   )
   if (lacking !== undefined) {
-    throw new ConfigError(
+    throw new NotSimulatedError(
       `the fault "${lacking}" requires a run in real time; a simulation has ${SIMULATED_KINDS.join(', ')}`,
     )
   }
