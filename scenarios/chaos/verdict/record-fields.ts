@@ -13,7 +13,10 @@ const VALUE = '(value)'
 export function fieldsOf(item: Item, id: string | null, ignored: readonly string[] = []): Fields {
   const fields = new Map<string, string>()
   const set = (path: string, text: string): void =>
-    void fields.set(path, id === null ? text : text.replaceAll(id, '{id}'))
+    void fields.set(
+      path,
+      id === null ? text : text.replaceAll(id, '{id}').replaceAll(/(?<!\d)0+\{id\}/g, '{id}'),
+    )
   const add = (path: string, value: unknown, depth: number): void => {
     if (ignored.some((pattern) => matchesPath(pattern, path))) return
     const children = typeof value === 'object' && value !== null ? Object.entries(value) : []

@@ -21,6 +21,7 @@ import {
   type StallRule,
 } from '../../../platform/causes/stalled-application.ts'
 import { LAG_PATTERNS } from '../../../platform/causes/lagging-consumer.ts'
+import { foldOutput } from '../app/fold-output.ts'
 
 const MAX_PARTITIONS = 12
 
@@ -61,7 +62,7 @@ export function describeStall(
   lines.push(...details)
   if (lastCrash === null) return lines.join('\n')
 
-  const output = lastCrash.output.replaceAll(/^/gm, '  ')
+  const output = foldOutput(lastCrash.output)
   const isNew = lastCrash.output !== '' && !lines.join('\n').includes(output)
   lines.push(`The last crash was at ${formatMs(lastCrash.atMs)}: ${lastCrash.message}`)
   if (isNew) lines.push('The output of that process ends with:', output)
