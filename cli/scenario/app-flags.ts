@@ -56,7 +56,7 @@ export function processOptions(): readonly Option[] {
   return [
     new Option(
       '--env <name=value>',
-      'set a variable, in which {bootstrap}, {registry}, {instance} and {port} are replaced; may be repeated',
+      'set a variable, in which {bootstrap}, {broker}, {registry}, {sink}, {instance} and {port} are replaced; may be repeated',
     ).argParser(addVariable),
     new Option(
       '--timeout <time>',

@@ -11,6 +11,7 @@ import { ConfigError } from '../../src/base/errors.ts'
 import { HIDDEN, redactHttpHeader } from '../../src/base/redaction.ts'
 import type { AppFlags } from './app-flags.ts'
 import type { RunFlags } from './run-flags.ts'
+import { NotSimulatedError } from '../../scenarios/sandbox/not-simulated-error.ts'
 
 export interface ChaosFlags extends RunFlags, AppFlags {
   readonly compose?: readonly string[]
@@ -201,7 +202,8 @@ export function checkFlags(flags: ChaosFlags): void {
   for (const [name, others] of CONFLICTS) {
     const other = others.find(has)
     if (has(name) && other !== undefined) {
-      throw new ConfigError(`${flagOf(name)} and ${flagOf(other)} cannot be combined`)
+      const Conflict = name === 'simulate' ? NotSimulatedError : ConfigError
+      throw new Conflict(`${flagOf(name)} and ${flagOf(other)} cannot be combined`)
     }
   }
   for (const [name, others] of REQUIRED_BY) {
@@ -239,6 +241,11 @@ export function checkFlags(flags: ChaosFlags): void {
   if (!isConnect && !has('output') && !has('sink') && !has('sinkSql') && !has('sinkHttp')) {
     throw new ConfigError('--no-baseline requires --output or a sink')
   }
+}
+
+/** The flags that cannot be used without this one. */
+export function flagsRequiring(flag: string): readonly string[] {
+  return REQUIRED_BY.flatMap(([name, others]) => (flagOf(name) === flag ? others.map(flagOf) : []))
 }
 
 /** The given flags that define the scenario, and are not among `ORIGINAL_FLAGS`. */

@@ -11,6 +11,7 @@ import { quoteWord } from './quote-word.ts'
 import type { RunFlags } from './run-flags.ts'
 import { viewRuns, type ViewContext } from './view-runs.ts'
 import { redactCommand } from '../../src/base/redaction.ts'
+import { nextCommand, type CommandLine } from './next-command.ts'
 
 const EXIT_CODES = { pass: 0, fail: 1, error: 2, inconclusive: 2 } as const
 
@@ -27,6 +28,7 @@ export async function runAndReport(
   scenario: Scenario,
   flags: Flags,
   words: readonly string[],
+  line?: CommandLine,
 ): Promise<void> {
   const { seed, runs, only, shrink, repeats, negativeControls, clusters } = flags
   const rerun: RunOptions['rerun'] = (ofSeed, numbers) =>
@@ -35,7 +37,7 @@ export async function runAndReport(
 
   // The dashboard that the scenario asks for is served like that of the flag, at one URL for all runs.
   const { dashboard, ...cluster } = scenario.cluster ?? {}
-  await reportRun(flags, { http: checkHttpOption('dashboard', dashboard) }, (hooks) =>
+  await reportRun(flags, { http: checkHttpOption('dashboard', dashboard), line }, (hooks) =>
     runScenario({ ...scenario, cluster }, { ...options, ...hooks }),
   )
 }
@@ -43,12 +45,25 @@ export async function runAndReport(
 /** Shows the progress of a run, prints its report and sets the exit code. */
 export async function reportRun(
   flags: RunFlags,
-  context: ViewContext,
+  { line, ...context }: ViewContext & { readonly line?: CommandLine },
   start: Start,
 ): Promise<void> {
   // An unwritable file should not waste a long run, nor a stale file survive an interrupted one.
   if (flags.junit !== undefined) writeOutput('--junit', flags.junit, '')
-  await viewRuns(flags, context, (viewer) => run(start, flags, viewer))
+  await viewRuns(flags, context, (viewer) =>
+    run(async (hooks) => addNextCommand(await start(hooks), line), flags, viewer),
+  )
+}
+
+/** A scenario file has no command line to change. */
+function addNextCommand(report: ScenarioReport, line: CommandLine | undefined): ScenarioReport {
+  const runs = report.runs.map(({ changes, ...each }) => {
+    const isSetupError =
+      each.verdict === 'error' && each.faults.every(({ firedMs }) => firedMs === null)
+    if (line === undefined || (changes === undefined && !isSetupError)) return each
+    return { ...each, next: nextCommand(line, changes ?? []) }
+  })
+  return { ...report, runs }
 }
 
 /** Returns false if it was interrupted. */

@@ -1,30 +1,73 @@
 import { assertRuntimeSupports } from '../../src/real/runtime-limits.ts'
 import { BLOCKED_WARNING, ignoreWarnings } from '../ignore-warnings.ts'
-import { readChaosSettings } from './chaos-compose.ts'
+import { readChaosSettings, type ChaosSettings } from './chaos-compose.ts'
 import { checkFlags, scenarioWords, type ChaosFlags } from './chaos-flags.ts'
 import { chaosScenario } from './chaos-scenario.ts'
 import { chooseSchedule } from './chaos-schedule.ts'
 import { runAndReport } from './run-and-report.ts'
+import type { Scenario } from '../../scenarios/chaos/index.ts'
+import { formatNext } from '../../scenarios/chaos/report-text.ts'
+import { changesOf, REAL_TIME } from '../../scenarios/chaos/setup/command-change.ts'
+import { readVariables } from '../../scenarios/chaos/setup/variables.ts'
+import { hasErrorCode, isError } from '../../src/base/errors.ts'
+import { varySamples } from './chaos-records.ts'
+import { nextCommand, type CommandLine } from './next-command.ts'
 
 /** `typed` is the command line between `chaos` and `--`. */
 export async function runChaos(
   command: readonly string[],
-  given: ChaosFlags,
+  flags: ChaosFlags,
   typed: readonly string[],
 ): Promise<void> {
+  const line = { typed, flags, command }
   ignoreWarnings(BLOCKED_WARNING)
+
+  try {
+    await run(line)
+  } catch (error) {
+    const changes =
+      hasErrorCode(error, 'UNSUPPORTED') && flags.simulate ? [REAL_TIME] : changesOf(error)
+    if (changes.length > 0 && isError(error))
+      error.message += `\n${formatNext(nextCommand(line, changes))}`
+    throw error
+  }
+}
+
+async function run(line: CommandLine): Promise<void> {
+  const { typed, flags: given, command } = line
   checkFlags(given)
 
   if (given.simulate === true) {
     assertRuntimeSupports('service-simulation')
     const { runSimulation } = await import('./run-simulation.ts')
     const { flags, settings } = await readChaosSettings(given)
-    return runSimulation(chaosScenario(command, flags, settings, process.env), flags, command)
+    return runSimulation(buildScenario(command, flags, settings), flags, line)
   }
 
   const { flags: scheduled, notice } = chooseSchedule(given, typed)
   const { flags, settings } = await readChaosSettings(scheduled)
-  const scenario = chaosScenario(command, flags, settings, process.env)
+  const scenario = buildScenario(command, flags, settings)
   if (notice !== undefined) process.stderr.write(`${notice}\n`)
-  await runAndReport(scenario, flags, ['chaos', ...scenarioWords(flags), '--', ...command])
+  await runAndReport(scenario, flags, ['chaos', ...scenarioWords(flags), '--', ...command], line)
+}
+
+function buildScenario(
+  command: readonly string[],
+  flags: ChaosFlags,
+  settings: ChaosSettings,
+): Scenario {
+  const variables = readVariables()
+  const database = flags.database && (variables[flags.database] ?? flags.database)
+  const varied = varySamples(flags, settings.records)
+  if (varied === null) return chaosScenario(command, { ...flags, database }, settings, variables)
+
+  process.stderr.write(`${varied.notice}\n`)
+  // The runner finds a generated ID anywhere, so `--match` has only chosen the field that varies.
+  const match = flags.outputMatch && (flags.match ?? varied.place)
+  return chaosScenario(
+    command,
+    { ...flags, database, match },
+    { ...settings, records: varied.records },
+    variables,
+  )
 }

@@ -3,12 +3,13 @@ import { simulate } from '../../scenarios/chaos/simulation/simulate.ts'
 import type { SimulatedScenario } from '../../scenarios/chaos/simulation/simulation-options.ts'
 import { scenarioWords, SEARCH_FLAGS, type ChaosFlags } from './chaos-flags.ts'
 import { rerunCommand, reportRun } from './run-and-report.ts'
+import type { CommandLine } from './next-command.ts'
 
 /** Runs `kafkette chaos --simulate`, prints its report and sets the exit code. */
 export async function runSimulation(
   given: Scenario,
   flags: ChaosFlags,
-  command: readonly string[],
+  line: CommandLine,
 ): Promise<void> {
   const { faults: _, ...scenario } = given
   const { seed, runs, budget, pairs, sample, jobs, replay, shrink } = flags
@@ -25,13 +26,13 @@ export async function runSimulation(
       replay: undefined,
     })
     return rerunCommand(
-      ['chaos', '--simulate', ...words, '--', ...command],
+      ['chaos', '--simulate', ...words, '--', ...line.command],
       ofSeed,
       value === null ? [] : ['--replay', value],
     )
   }
 
-  await reportRun(flags, { isSimulated: true }, (hooks) =>
+  await reportRun(flags, { isSimulated: true, line }, (hooks) =>
     simulate(scenario as SimulatedScenario, { ...search, ...faults, ...hooks, rerun }),
   )
 }

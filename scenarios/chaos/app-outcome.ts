@@ -15,6 +15,7 @@ import { coverageOf } from './verdict/coverage.ts'
 import { combine, type Judgement } from './verdict/judge.ts'
 import type { Rules } from './verdict/rules.ts'
 import { checkOf } from './verdict/tally.ts'
+import type { CommandChange } from './setup/command-change.ts'
 
 export type RunOutcome = Omit<RunReport, 'shrunk' | 'rerun'>
 
@@ -41,6 +42,8 @@ export interface RunResult {
   /** Present after a complete baseline run. */
   readonly learned: Learned | undefined
   readonly crashes: number
+  /** What may correct a mistake in the setup. */
+  readonly changes: readonly CommandChange[]
 }
 
 /** Combines the parts of a schedule into a report without secrets. */
@@ -62,6 +65,7 @@ export function reportResults(
     ...report,
     missed: report.missed && redact(report.missed),
   })
+  const changes = results.find((each) => each.changes.length > 0)?.changes
   const coverage = coverageOf(faults).map(redactMissed)
 
   return {
@@ -83,6 +87,9 @@ export function reportResults(
     ...(warnings.length > 0 && { warnings: warnings.map(redact) }),
     ...(rules.hasRequests && { observed: mergeUse(results.map(({ observed }) => observed)) }),
     ...(figures !== undefined && { figures }),
+    ...(changes !== undefined && {
+      changes: changes.map((each) => ({ ...each, reason: each.reason && redact(each.reason) })),
+    }),
     crashes: results.reduce((sum, { crashes }) => sum + crashes, 0),
   }
 }

@@ -5,6 +5,7 @@ import { isGenerated, periodOf, type InputPlan } from './input/input-records.ts'
 import { comparisonsOf, inputOf } from './scenario-fields.ts'
 import type { Scenario } from './scenario.ts'
 import type { OutputModel } from './verdict/target.ts'
+import { findIdChange } from './setup/output-changes.ts'
 
 /** Three times the longest cycle that a model recognizes. */
 const SAMPLE_RECORDS = 120
@@ -43,7 +44,10 @@ export async function learnBaseline(
     for (const [index, first] of observations.entries()) {
       const others = runs.slice(1).flatMap((each) => each.observations[index] ?? [])
       const lesson = learn([first, ...others], extent)
-      if ('problem' in lesson) return { ...outcome, verdict: 'inconclusive', error: lesson.problem }
+      if ('problem' in lesson) {
+        const changes = lesson.changes ?? [findIdChange(scenario)]
+        return { ...outcome, verdict: 'inconclusive', error: lesson.problem, changes }
+      }
       models.push(lesson)
     }
     return {

@@ -65,6 +65,10 @@ export function describeMatch(match: RecordMatch): string {
   return match.startsWith('header:') ? `header ${name}` : match
 }
 
+export function isDeadLetterName(topic: string): boolean {
+  return /(?:^|[._-])(?:dlq|dlt|dead[._-]?letters?)(?:[._-]|$)/i.test(topic)
+}
+
 /** Quotes user data for a message. */
 export function quote(text: string): string {
   return JSON.stringify(text.length > SHOWN_LENGTH ? `${text.slice(0, SHOWN_LENGTH)}...` : text)

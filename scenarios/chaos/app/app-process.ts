@@ -4,9 +4,9 @@ import { LaunchedProcess, type Command } from '../../../fixture/launch/process/l
 import { guardGroup, signalProcess } from '../../../src/real/process-tree.ts'
 import { commandSpawner, killWindowsTree } from '../../../src/real/user-command.ts'
 import type { HookCommand } from '../external/external-types.ts'
+import { OUTPUT_CHARS } from './fold-output.ts'
 
 const HAS_GROUPS = process.platform !== 'win32'
-const OUTPUT_CHARS = 2000
 
 /**
  * One incarnation of the application, or a hook's command. Signals go to its process group, because

@@ -9,6 +9,8 @@ import { actsOnApp, inputOf } from '../scenario-fields.ts'
 import type { RunContext, Scenario } from '../scenario.ts'
 import type { Conclusion, Judgement } from '../verdict/judge.ts'
 import { exponentialBackoffMs } from '../../../src/base/backoff.ts'
+import type { Address } from '../../../src/ports/network.ts'
+import { foldOutput } from './fold-output.ts'
 
 /** The default `terminationGracePeriodSeconds` of Kubernetes. */
 export const GRACE_MS = 30_000
@@ -51,6 +53,27 @@ export interface Application {
   /** The process groups that it runs in, if they are its own. */
   listProcesses?(): readonly number[]
   listPorts?(): readonly number[]
+  /** Call this after `stop`. */
+  findClues?(): Clues
+}
+
+/** What a command has shown about its setup. */
+export interface Clues {
+  /** The end of its output. */
+  readonly output: string
+  /** The files of its own that it has loaded, as one text; null in real time. */
+  readonly source: string | null
+  /** `{port}` stands for the port in its variable `PORT`. */
+  readonly listeningPorts: readonly string[]
+  /** In real time on Linux, the remote ports of its last connections. */
+  readonly peerPorts: readonly number[]
+  /** Its connections to addresses that the simulation does not have. */
+  readonly strays: readonly Stray[]
+}
+
+export interface Stray extends Address {
+  /** `server` has a protocol that a simulation may support, and `foreign` has another. */
+  readonly kind: 'broker' | 'registry' | 'server' | 'foreign'
 }
 
 export interface Restart {
@@ -118,7 +141,14 @@ export function isUnderFault({ faults }: Recorder): boolean {
 }
 
 export function quoteOutput(output: string): readonly string[] {
-  return output === '' ? [] : [`Its output ends with:\n${output.replaceAll(/^/gm, '  ')}`]
+  const folded = foldOutput(output)
+  return folded === '' ? [] : [`Its output ends with:\n${folded}`]
+}
+
+/** For `Clues`. A service that listens on its `PORT` needs no other. */
+export function namePorts(ports: Iterable<number>, own: number | undefined): readonly string[] {
+  const all = [...ports]
+  return own !== undefined && all.includes(own) ? ['{port}'] : all.map(String)
 }
 
 interface Life {

@@ -1,5 +1,6 @@
 import { CommandApp, type AppOptions } from './app.ts'
 import type { AppCommand } from '../scenario.ts'
+import { SINK_URL } from '../scenario-fields.ts'
 
 /** One copy of an application that is a command. It keeps its number and its port across restarts. */
 export class Instance {
@@ -57,6 +58,8 @@ export function instanceEnvironment(
     ['instance', `${number}`],
     ['port', `${port}`],
     ['bootstrap', clusterEnv['KAFKA_BOOTSTRAP_SERVERS']],
+    ['broker', clusterEnv['KAFKA_BOOTSTRAP_SERVERS']?.split(',')[0]],
+    ['sink', clusterEnv[SINK_URL]],
     ['registry', clusterEnv['SCHEMA_REGISTRY_URL']],
   ])
   // `${port}` belongs to the application, as in a Spring property.

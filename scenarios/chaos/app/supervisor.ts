@@ -5,11 +5,13 @@ import {
   AppFailure,
   countCrash,
   isUnderFault,
+  namePorts,
   requireFault,
   restartDelayMs,
   quoteOutput,
   type Application,
   type ApplicationOptions,
+  type Clues,
   type Pacing,
   type Restart,
 } from './application.ts'
@@ -21,6 +23,12 @@ import { formatMs } from '../format-ms.ts'
 import { commandOf, hasKinds, isInline } from '../scenario-fields.ts'
 import type { AppCommand } from '../scenario.ts'
 import { lacksGracefulStop } from '../faults/platform-limits.ts'
+import {
+  findGroupMembers,
+  readResources,
+  type Resources,
+} from '../../../src/real/linux-processes.ts'
+import { hasFired } from '../history/fault-record.ts'
 
 const NOTICE_MS = 10_000
 const HANG_MS = 5000
@@ -53,6 +61,7 @@ export class Supervisor implements Application {
   #hangs = 0
   #function: FunctionApp | null = null
   #lastToExit: Instance | undefined
+  #lastResources: Resources | undefined
   #isStopped = false
 
   constructor(options: ApplicationOptions) {
@@ -241,6 +250,11 @@ export class Supervisor implements Application {
   /** A function gets the scenario's timeout instead of `graceMs`, because it cannot be killed. */
   async stop(graceMs: number): Promise<void> {
     this.#isStopped = true
+    if (process.platform === 'linux' && !this.#options.history.faults.some(hasFired)) {
+      const pids = findGroupMembers(this.listProcesses()).map(({ pid }) => pid)
+      this.#lastResources ??= await readResources(pids)
+    }
+
     await Promise.all(this.instances.map((instance) => this.end(instance, graceMs)))
     if (this.#function === null) return
 
@@ -259,6 +273,18 @@ export class Supervisor implements Application {
     const named = this.instances.find((each) => this.nameOf(each) === name)
     const output = (named ?? this.#lastToExit ?? this.instances[0])?.app.output ?? ''
     return quoteOutput(output)
+  }
+
+  findClues(): Clues {
+    const { listeningPorts = [], peerPorts = [] } = this.#lastResources ?? {}
+    const instance = this.#lastToExit ?? this.instances[0]
+    return {
+      output: instance?.app.output ?? '',
+      source: null,
+      listeningPorts: namePorts(listeningPorts, instance?.port),
+      peerPorts,
+      strays: [],
+    }
   }
 
   onFault(): void {

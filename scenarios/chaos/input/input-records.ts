@@ -6,7 +6,11 @@ import type { Input } from '../scenario.ts'
 
 export type InputRecord = string | RecordToProduce
 
-const PLACEHOLDER = '{id}'
+/** As the whole value of a field that has a schema, this becomes a number. */
+export const NUMERIC_ID = '{id:number}'
+const PLACEHOLDER = /\{id(?::12|:number)?\}/
+/** The IDs differ in length, but the last group of a UUID has 12 digits. */
+const PADDED_ID = /\{id:12\}|(?<=[\da-f]{8}(?:-[\da-f]{4}){3}-)0+\{id\}(?![\da-f])/gi
 const UNDECODABLE_EVERY = 10
 /** The ID follows, so that a dead letter with only the original value can be recognized. */
 const UNDECODABLE = '\xff{"truncated":'
@@ -92,12 +96,14 @@ export function isUndecodable(record: InputRecord): boolean {
 }
 
 function hasPlaceholder(value: unknown): boolean {
-  if (typeof value === 'string') return value.includes(PLACEHOLDER)
+  if (typeof value === 'string') return PLACEHOLDER.test(value)
   return isContainer(value) && Object.values(value).some(hasPlaceholder)
 }
 
 function withId(value: unknown, id: number): unknown {
-  if (typeof value === 'string') return value.replaceAll(PLACEHOLDER, `${id}`)
+  if (value === NUMERIC_ID) return id
+  if (typeof value === 'string')
+    return value.replaceAll(PADDED_ID, `${id}`.padStart(12, '0')).replaceAll('{id}', `${id}`)
   if (!isContainer(value) || !hasPlaceholder(value)) return value
   if (Array.isArray(value)) return value.map((each) => withId(each, id))
   return Object.fromEntries(Object.entries(value).map(([name, each]) => [name, withId(each, id)]))

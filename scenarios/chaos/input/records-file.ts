@@ -9,8 +9,10 @@ import { countJsonValues } from '../../../src/base/json-limits.ts'
 import { parseRecordJson } from '../../../src/base/record-json.ts'
 import { budget, tooLarge } from '../../../src/real/memory-budget.ts'
 import { MAX_RECORDS } from '../limits.ts'
+import { attempt } from '../../../src/base/attempt.ts'
 
 const MAX_FILE_MIB = 64
+const MAX_DOCUMENT_CHARS = 100_000
 const MAX_DEPTH = 100
 /** The heap for a JSON value while its line is parsed, and afterwards unless it becomes text. */
 const PARSED_VALUE_BYTES = 400
@@ -21,26 +23,25 @@ type Part = 'key' | 'value'
 type Parts = Readonly<Partial<Record<Part | 'headers', unknown> & Record<`${Part}Base64`, string>>>
 
 const base64 = v.custom<string>(isBase64, expected('a Base64 string'))
-const lineSchema = v.pipe(
-  plainObject,
-  object({
-    value: v.optional(v.unknown()),
-    valueBase64: v.optional(base64),
-    key: v.optional(v.unknown()),
-    keyBase64: v.optional(base64),
-    headers: v.optional(
-      v.pipe(
-        plainObject,
-        v.record(v.string(), v.union([v.string(), v.number()], expected('a string'))),
-      ),
+const FIELDS = {
+  value: v.optional(v.unknown()),
+  valueBase64: v.optional(base64),
+  key: v.optional(v.unknown()),
+  keyBase64: v.optional(base64),
+  headers: v.optional(
+    v.pipe(
+      plainObject,
+      v.record(v.string(), v.union([v.string(), v.number()], expected('a string'))),
     ),
-    partition: v.optional(integer(0)),
-  }),
-)
+  ),
+  partition: v.optional(integer(0)),
+}
+const lineSchema = v.pipe(plainObject, object(FIELDS))
 
 /**
  * Reads records from a JSON Lines file in UTF-8, or in UTF-16 with a byte order mark. Blank lines are
- * skipped. `keyBase64` and `valueBase64` give binary data. A part that has a schema in `options` is
+ * skipped. A small file may instead be one JSON document, with a record or an array of records. An
+ * object without the field `value` is itself the value. `keyBase64` and `valueBase64` give binary data. A part that has a schema in `options` is
  * returned as a plain value for `k.produce` to serialize, and any other as text. Throws `ConfigError`
  * with the line number for an invalid record.
  */
@@ -48,7 +49,7 @@ export function readRecordsFile(
   path: string,
   options: ProduceOptions = {},
 ): readonly RecordToProduce[] {
-  const text = readText(path)
+  const text = toJsonLines(readText(path))
   const lines: { readonly line: string; readonly where: string }[] = []
   let number = 1
   // Splitting would create a string for each of millions of lines.
@@ -87,9 +88,30 @@ function readText(path: string): string {
   }
 }
 
-function parseLine(line: string, where: string, options: ProduceOptions): RecordToProduce {
+function toJsonLines(text: string): string {
+  const isOneLine = /^\s*\{.*\s*$/.test(text.slice(0, MAX_DOCUMENT_CHARS))
+  if (text.length > MAX_DOCUMENT_CHARS || isOneLine) return text
+
+  const lines = attempt(() =>
+    [JSON.parse(text, keepNumbers)].flat().map((each) => JSON.stringify(each)),
+  )
+  return lines?.join('\n') ?? text
+}
+
+/** Beside `value`, an unknown field is more likely a mistake, unless the record has an ID and no key. */
+function isBareValue(json: unknown): boolean {
+  const names = v.is(plainObject, json) ? Object.keys(json as object) : []
+  const unknown = names.filter((name) => !Object.hasOwn(FIELDS, name))
+  if (!names.includes('value') && !names.includes('valueBase64')) return unknown.length > 0
+  return !names.includes('key') && unknown.some((name) => /id$/i.test(name))
+}
+
+function parseLine(given: string, where: string, options: ProduceOptions): RecordToProduce {
   try {
-    const fields: unknown = JSON.parse(line)
+    const json: unknown = JSON.parse(given)
+    const isBare = isBareValue(json)
+    const fields: unknown = isBare ? { value: json } : json
+    const line = isBare ? `{"value":${given}}` : given
     if (isTooDeep(fields, MAX_DEPTH)) throw new Error(`it is nested more than ${MAX_DEPTH} levels`)
     assertValid(lineSchema, fields, 'record')
     if (!('value' in fields || 'valueBase64' in fields))
@@ -134,7 +156,7 @@ function textOf(value: unknown): string | null {
 }
 
 /** Keeps the digits of each number, which may be an int64 or a decimal with trailing zeros. */
-function keepNumbers(_key: string, value: unknown, context?: { source?: string }): unknown {
+export function keepNumbers(_key: string, value: unknown, context?: { source?: string }): unknown {
   return typeof value === 'number' && context?.source !== undefined
     ? rawJson(context.source)
     : value

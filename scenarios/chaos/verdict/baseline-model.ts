@@ -1,7 +1,8 @@
 // Learns the outputs of each input from runs without faults.
 import { ConfigError } from '../../../src/base/errors.ts'
 import { describeField, fieldsOf, findDifference, type Fields } from './record-fields.ts'
-import { idOf, quote, type Item } from '../record-id.ts'
+import { idOf, isDeadLetterName, quote, type Item } from '../record-id.ts'
+import { GIVE_RECORDS, RESET_STATE, type CommandChange } from '../setup/command-change.ts'
 import type { Final, Output, OutputModel, Target } from './target.ts'
 
 /** The longest cycle of IDs in which a filter or a route is recognized, such as `id % 10`. */
@@ -17,7 +18,13 @@ export interface Observation {
 }
 
 /** A model, or why the observations do not determine one. */
-export type Lesson = OutputModel | { readonly problem: string }
+export type Lesson = OutputModel | Problem
+
+interface Problem {
+  readonly problem: string
+  /** Absent if the outputs lack the IDs, where the remedy depends on the input. */
+  readonly changes?: readonly CommandChange[]
+}
 
 /** Fields take several times the memory of a record, so `flatten` computes them on demand. */
 type Sample = { readonly id: string; readonly outputs: readonly Item[]; readonly target: Target }
@@ -43,10 +50,12 @@ export function learn(
   if (lacksValues(primary) && target.isSink && (values !== undefined || target.isFinal)) {
     throw new ConfigError(`${target.name} lists only IDs, so there are no values to compare`)
   }
-  const isDeadLetter = ({ topic }: Item): boolean => target.isDeadLetter(topic)
+  const isDeadLetter = ({ topic }: Item): boolean =>
+    target.isDeadLetter(topic) || isDeadLetterName(topic)
   if (target.place === '*' && primary.every(isDeadLetter)) {
     return {
       problem: `the application wrote only dead letters, to ${quote(primary[0]?.topic ?? '')}, so its main path would not be tested. Give it valid input with --records`,
+      changes: [GIVE_RECORDS],
     }
   }
   if (isAggregate(first)) {
@@ -75,7 +84,7 @@ function learnOutputs(
   const cycle = period === null ? null : findCycle(samples, period)
   if (cycle === undefined) {
     const problem = `${NOT_REPEATABLE}, because the ID does not determine the outputs. ${summarize(samples)}`
-    return { problem }
+    return { problem, changes: [RESET_STATE] }
   }
   const classOf = (id: string): string => (cycle === null ? id : `${Number(id) % cycle}`)
   const classes = Map.groupBy(samples, ({ id }) => classOf(id))
@@ -85,7 +94,7 @@ function learnOutputs(
       if (sample === undefined) continue
       if (routeOf(sample) !== routeOf(other)) {
         const text = `record ${quote(sample.id)} had ${describeRoute(sample)} in one run, and ${describeRoute(other)} in the next`
-        return { problem: `${NOT_REPEATABLE}: ${text}. ${RESET}` }
+        return { problem: `${NOT_REPEATABLE}: ${text}. ${RESET}`, changes: [RESET_STATE] }
       }
       for (const field of differingFields(flatten(sample), flatten(other)))
         varying.set(field, sample.id)
@@ -93,7 +102,7 @@ function learnOutputs(
   }
   const [unstable] = varying
   if (values === 'baseline' && unstable !== undefined) {
-    return { problem: describeVarying([...varying.keys()], `record ${quote(unstable[1])}`) }
+    return describeVarying([...varying.keys()], `record ${quote(unstable[1])}`)
   }
   // Without these fields, a duplicate of one output could hide the loss of its sibling.
   const telling = new Set(samples.flatMap(tellingFields).filter((field) => !varying.has(field)))
@@ -103,6 +112,9 @@ function learnOutputs(
   if (repeated !== undefined) {
     return {
       problem: `even without faults, record ${quote(repeated.id)} had ${describeRoute(repeated)}, and nothing tells the copies apart. That violates exactly-once delivery, unless they differ in a field or column that the output does not show`,
+      changes: [
+        { reason: 'The next command allows copies.', add: [['--expect', 'at-least-once']] },
+      ],
     }
   }
 
@@ -182,7 +194,7 @@ export function isAggregate(observation: Observation): boolean {
 function learnFinals([first, ...others]: readonly [Observation, ...Observation[]]): Lesson {
   const isDeclared = first.target.comparison.guarantee === 'final-value'
   const objection = isDeclared ? null : findObjection(first)
-  if (objection !== null) return { problem: `${objection}. ${AGGREGATE_HINT}` }
+  if (objection !== null) return objection
   const finals = finalsOf(first.target, first.outputs)
   const { length } = primaryOf(first)
   const isCountFixed = others.every((each) => primaryOf(each).length === length)
@@ -195,7 +207,7 @@ function learnFinals([first, ...others]: readonly [Observation, ...Observation[]
       }
       const fields = [...a.keys(), ...b.keys()]
       const varying = new Set(fields.filter((name) => a.get(name) !== b.get(name)))
-      if (varying.size > 0) return { problem: describeVarying([...varying], key) }
+      if (varying.size > 0) return describeVarying([...varying], key)
     }
   }
   return {
@@ -212,11 +224,11 @@ function learnFinals([first, ...others]: readonly [Observation, ...Observation[]
 }
 
 /** Says why the outputs may not be an aggregate. Their final values would then hide most losses. */
-function findObjection(observation: Observation): string | null {
+function findObjection(observation: Observation): Problem | null {
   const { target, inputs } = observation
   const outputs = primaryOf(observation)
   if (outputs.every(({ keyBytes }) => keyBytes === null)) {
-    return 'the outputs have neither a key nor the ID of an input'
+    return { problem: `the outputs have neither a key nor the ID of an input. ${AGGREGATE_HINT}` }
   }
   const columnsOf = (items: readonly Item[]): readonly (readonly [string, Set<string>])[] => {
     const columns = new Map<string, Set<string>>()
@@ -233,10 +245,24 @@ function findObjection(observation: Observation): string | null {
   for (const [name, found] of columnsOf(outputs)) {
     const [source] = unique.find(([, all]) => [...found].every((text) => all.has(text))) ?? []
     if (source !== undefined && found.size === outputs.length) {
-      return `${describeField(name)} of each output is ${describeField(source)} of one input`
+      return {
+        problem: `${describeField(name)} of each output is ${describeField(source)} of one input. ${AGGREGATE_HINT}`,
+        changes: [
+          {
+            add: [
+              ['--match', matchOf(source)],
+              ['--output-match', matchOf(name)],
+            ],
+          },
+        ],
+      }
     }
   }
   return null
+}
+
+function matchOf(field: string): string {
+  return field.startsWith('(') ? field.slice(1, -1) : `json:${field}`
 }
 
 export function primaryOf({ target, outputs }: Observation): readonly Item[] {
@@ -329,12 +355,16 @@ function tellingFields(sample: Sample): readonly string[] {
   )
 }
 
-function describeVarying(fields: readonly string[], where: string): string {
+function describeVarying(fields: readonly string[], where: string): Problem {
   const names = fields.slice(0, 5).map(describeField).join(' and ')
-  const hint = fields.some((field) => !field.startsWith('('))
-    ? `Ignore a field with --ignore-field. ${RESET}`
-    : RESET
-  return `${NOT_REPEATABLE}: ${names} of ${where} changed between two runs. ${hint}`
+  const add = fields
+    .filter((field) => !field.startsWith('('))
+    .map((field) => ['--ignore-field', field] as const)
+  const hint = add.length > 0 ? `Ignore a field with --ignore-field. ${RESET}` : RESET
+  return {
+    problem: `${NOT_REPEATABLE}: ${names} of ${where} changed between two runs. ${hint}`,
+    changes: [add.length > 0 ? { add } : RESET_STATE],
+  }
 }
 
 function describeRoute({ outputs }: Sample): string {

@@ -6,7 +6,8 @@ import { textOf } from '../../../platform/history/records/record-text.ts'
 import type { RecordContent } from '../../../platform/history/entries.ts'
 import type { Comparison, DeliveryExpectation, SinkExpectation } from '../scenario.ts'
 
-const ID_AS_NUMBER = /(?<!\d)[1-9]\d{7,9}(?!\d)/g
+/** Zeros may pad an ID to a fixed width, as in a UUID. */
+const ID_AS_NUMBER = /(?<=(?<!\d)0{0,8})[1-9]\d{7,9}(?!\d)/g
 const ID_AS_WORD = /(?<![\da-z])[1-9]\d{7,9}(?![\da-z])/gi
 
 /** An output, with only the fields that are compared. */

@@ -1,5 +1,5 @@
 // Opens the sinks and the proxies of a run, and reads the application's outputs.
-import { ConfigError, messageOf } from '../../../src/base/errors.ts'
+import { messageOf } from '../../../src/base/errors.ts'
 import type { RunEnvironment } from '../environment.ts'
 import { DependencyProxy } from '../external/dependency-proxy.ts'
 import type { HookContext } from '../external/hook-command.ts'
@@ -9,6 +9,7 @@ import { comparisonsOf, SINK_URL } from '../scenario-fields.ts'
 import type { DeliveryExpectation, Scenario } from '../scenario.ts'
 import { Target, type TargetOptions } from '../verdict/target.ts'
 import { HeldRecords } from './held-records.ts'
+import { RESET_STATE, SetupError } from '../setup/command-change.ts'
 
 export interface OutputsOptions {
   readonly scenario: Scenario
@@ -87,8 +88,9 @@ export class Outputs {
     const stale = ids.find((id) => earlier.has(id) || earlier.has(target.aliasOf(id)))
     if (stale === undefined && !target.isFinal) return
     const what = stale === undefined ? 'rows' : `the ID ${quote(stale)}`
-    throw new ConfigError(
+    throw new SetupError(
       `${target.name} already had ${what} before the run, which could hide a loss; empty it with --setup`,
+      RESET_STATE,
     )
   }
 

@@ -1,9 +1,13 @@
 // Connects a new process of the service to the network, the files and the effect log of its run.
-import { KafketteError } from '../../../../src/base/errors.ts'
+import { ConfigError } from '../../../../src/base/errors.ts'
 import type { CallSites } from '../../../sandbox/diagnostics/call-sites.ts'
 import type { FileSystem } from '../../../sandbox/files/file-system.ts'
 import type { Program } from '../../../sandbox/modules/program.ts'
 import { ServiceProcess } from '../../../sandbox/service-process.ts'
+import { NotSimulatedError } from '../../../sandbox/not-simulated-error.ts'
+import type { SourceLine } from '../../../sandbox/runtime.ts'
+import type { Stray } from '../../app/application.ts'
+import type { Recorder } from '../../history/recorder.ts'
 import type { Driver } from './driver.ts'
 import { formatSite, type EffectLog } from './effect-log.ts'
 import type { Incarnation } from './incarnation.ts'
@@ -12,6 +16,7 @@ import type { ServiceNetwork } from './service-network.ts'
 /** What the processes of a run share. */
 export interface Surroundings {
   readonly driver: Driver
+  readonly history: Recorder
   readonly program: Program
   readonly files: FileSystem
   readonly network: ServiceNetwork
@@ -32,8 +37,26 @@ export function createProcess(
   surroundings: Surroundings,
   { pid, env, onExit }: Launch,
 ): ServiceProcess {
-  const { driver, program, files, network, effects, callSites, onOutput } = surroundings
+  const { driver, history, program, files, network, effects, callSites, onOutput } = surroundings
   const { ports, name } = owner.instance.machine
+  const subjectAt = (site: SourceLine | null): string =>
+    site === null ? 'the service' : formatSite(site, program.command.cwd)
+
+  const onEscape = (need: string, site: SourceLine | null): void => {
+    const text = `${subjectAt(site)} needs ${need}. The simulator cannot provide that; run the service in real time, without --simulate`
+    driver.clock.abort(new NotSimulatedError(text))
+  }
+
+  const onStray = ({ kind, host, port }: Stray, site: SourceLine | null): void => {
+    const start = `${subjectAt(site)} connects to ${host}:${port}`
+    if (kind === 'foreign') onEscape(`the protocol of the server at ${host}:${port}`, site)
+    else if (kind === 'server')
+      driver.clock.abort(new ConfigError(`${start}, which no --proxy names`))
+    else if (kind === 'registry')
+      driver.clock.abort(new ConfigError(`${start}, where no schema registry listens`))
+    // The run continues, so that it also shows any other mistake in the setup.
+    else history.add({ kind: 'error', message: `${start}, where no broker listens without --port` })
+  }
 
   return new ServiceProcess({
     program,
@@ -44,9 +67,9 @@ export function createProcess(
     hostname: name,
     ports: {
       ...ports,
-      network: network.mount(owner, ports),
+      network: network.mount(owner, ports, onStray),
     },
-    canReach: (address) => network.canReach(owner, address),
+    canReach: (address) => network.canReach(address),
     beforeEffect: ({ data, ...effect }) =>
       effects.add(owner, { effect, data }).fate.kind === 'fail' ? 'error' : 'proceed',
     onOutput: (text) => {
@@ -55,10 +78,6 @@ export function createProcess(
     },
     onExit: ({ code, signal }) =>
       onExit(signal === null ? `exited with code ${code}` : `was killed by ${signal}`),
-    onEscape: (need, site) => {
-      const subject = site === null ? 'the service' : formatSite(site, program.command.cwd)
-      const text = `${subject} needs ${need}. The simulator cannot provide that; run the service in real time, without --simulate`
-      driver.clock.abort(new KafketteError('APPLICATION', text))
-    },
+    onEscape,
   })
 }

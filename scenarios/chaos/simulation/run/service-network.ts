@@ -7,7 +7,7 @@ import type {
   Network,
 } from '../../../../src/ports/network.ts'
 import type { NodePorts } from '../../../../src/ports/ports.ts'
-import type { Runtime } from '../../../sandbox/runtime.ts'
+import type { Runtime, SourceLine } from '../../../sandbox/runtime.ts'
 import { activeController } from '../../../simulator/cluster/cluster-metadata.ts'
 import type { Scenario } from '../../scenario.ts'
 import { createSplitter, type Protocol } from '../outside/protocols.ts'
@@ -25,12 +25,19 @@ import {
 } from './tapped-connection.ts'
 import type { SimulatedKafka } from './simulated-kafka.ts'
 import { CLIENT_PORT } from '../../../simulator/plan/cluster-nodes.ts'
+import { readHeader } from '../../../../platform/history/messages/decode.ts'
+import type { Stray } from '../../app/application.ts'
+import { isLocalHost, KAFKA_PORT } from '../../setup/address-changes.ts'
 
 export const LOCALHOST = '127.0.0.1'
-const LOCAL_NAMES = new Set(['', 'localhost', '0.0.0.0', '::1', '[::1]', '::'])
 const STATUS_LINE = /^HTTP\/1\.[01] (\d{3})/
+const REGISTRY_REQUEST = /^\w+ \/(?:schemas|subjects|config)\//
+/** A client that is silent for this long waits for the server's greeting, as with MySQL. */
+const GREETING_MS = 500
 
 export type Connect = (ports: NodePorts, handler: ConnectionHandler) => Connection
+
+type OnStray = (stray: Stray, site: SourceLine | null) => void
 
 interface Route {
   readonly connect: Connect
@@ -38,10 +45,13 @@ interface Route {
 }
 
 export class ServiceNetwork {
+  readonly strays: Stray[] = []
   readonly #effects: EffectLog
   readonly #brokers: BrokerTap
   readonly #routes = new Map<string, Route>()
   readonly #hosts = new Set([LOCALHOST])
+  #firstBroker: Route | undefined
+  #hasFixedBrokers = false
   #channels = 0
 
   constructor(effects: EffectLog, brokers: BrokerTap) {
@@ -56,6 +66,7 @@ export class ServiceNetwork {
   ): void {
     const nameOf = (id: string): string =>
       activeController(cluster)?.image.topicsById.get(id)?.name ?? id
+    this.#hasFixedBrokers = (port ?? advertisedHost) !== undefined
 
     for (const [index, address] of addresses.entries()) {
       const route: Route = {
@@ -64,7 +75,8 @@ export class ServiceNetwork {
       }
 
       this.#add(address, route)
-      if ((port ?? advertisedHost) === undefined) continue
+      this.#firstBroker ??= route
+      if (!this.#hasFixedBrokers) continue
 
       for (const host of [LOCALHOST, advertisedHost ?? LOCALHOST]) {
         this.#add({ host, port: (port ?? CLIENT_PORT) + index }, route)
@@ -76,22 +88,20 @@ export class ServiceNetwork {
     this.#add(address, { connect, createSplitter: () => createDependencySplitter(name, protocol) })
   }
 
-  canReach(sender: Incarnation, { host, port }: Parameters<Runtime['canReach']>[0]): boolean {
-    if (port === undefined) return this.#hosts.has(normalize(host))
-    return (
-      this.#routes.has(keyOf({ host, port })) ||
-      (normalize(host) === LOCALHOST && sender.listening.has(port))
-    )
+  /** A connection to an unknown address opens too, because its first bytes show what the service expects. */
+  canReach({ host, port }: Parameters<Runtime['canReach']>[0]): boolean {
+    return port !== undefined || this.#hosts.has(normalize(host))
   }
 
   /** The network of one process. */
-  mount(sender: Incarnation, ports: NodePorts): Network {
+  mount(sender: Incarnation, ports: NodePorts, onStray: OnStray): Network {
     return {
       connect: (address, handler) => {
-        const route = this.#routes.get(keyOf(address))
-        if (route === undefined)
+        const known = this.#routes.get(keyOf(address))
+        if (known === undefined && isLocalHost(address.host) && sender.listening.has(address.port))
           return ports.network.connect({ host: LOCALHOST, port: address.port }, handler)
 
+        const route = known ?? this.#routeStray(address, sender, ports, onStray)
         const tap = this.#tap(sender, ports, route.createSplitter(), (inner) =>
           route.connect(ports, inner),
         )
@@ -112,6 +122,37 @@ export class ServiceNetwork {
         })
       },
     }
+  }
+
+  /** Only a Kafka client gets through. With `--port`, any address that it has is a bootstrap server. */
+  #routeStray(
+    address: Address,
+    sender: Incarnation,
+    { clock }: NodePorts,
+    onStray: OnStray,
+  ): Route {
+    const broker = present(this.#firstBroker, 'the first broker')
+    const split = broker.createSplitter()
+    const site = sender.process.callSite()
+    let kind: Stray['kind'] | undefined
+
+    const identify = (found: Stray['kind']): void => {
+      if (kind !== undefined) return
+      kind = found
+      if (kind === 'broker' && this.#hasFixedBrokers) return
+
+      this.strays.push({ ...address, kind })
+      onStray({ ...address, kind }, site)
+    }
+    clock.after(GREETING_MS, 'stray.silent', () =>
+      identify(KAFKA_PORT.test(`${address.port}`) ? 'broker' : 'server'),
+    )
+
+    const splitFirst: Splitter = (bytes) => {
+      identify(kind ?? recognizeClient(bytes))
+      return kind === 'broker' ? split(bytes) : []
+    }
+    return { connect: broker.connect, createSplitter: () => splitFirst }
   }
 
   #add(address: Address, route: Route): void {
@@ -156,8 +197,17 @@ export class ServiceNetwork {
 }
 
 function normalize(host: string): string {
-  const name = host.toLowerCase()
-  return LOCAL_NAMES.has(name) ? LOCALHOST : name
+  return isLocalHost(host) ? LOCALHOST : host.toLowerCase()
+}
+
+function recognizeClient(bytes: Buffer): Stray['kind'] {
+  const splitter = createSplitter(null)
+  splitter.push(bytes)
+  if (splitter.error === null)
+    return REGISTRY_REQUEST.test(bytes.toString('latin1')) ? 'registry' : 'server'
+
+  const isKafka = bytes.readInt32BE() < bytes.length && readHeader(bytes.subarray(4)) !== null
+  return isKafka ? 'broker' : 'foreign'
 }
 
 function keyOf({ host, port }: Address): string {

@@ -1,18 +1,21 @@
+import { readFileSync } from 'node:fs'
+import { attempt } from '../../../../src/base/attempt.ts'
 import { KafketteError } from '../../../../src/base/errors.ts'
 import {
   countCrash,
   isUnderFault,
+  namePorts,
   quoteOutput,
   restartDelayMs,
   withOutput,
   type Application,
+  type Clues,
   type Pacing,
   type Restart,
 } from '../../app/application.ts'
 import { instanceEnvironment } from '../../app/instance.ts'
 import type { ProcessEntry } from '../../history/evidence.ts'
 import { hasFired } from '../../history/fault-record.ts'
-import type { Recorder } from '../../history/recorder.ts'
 import { quote } from '../../record-id.ts'
 import { commandOf, inputOf } from '../../scenario-fields.ts'
 import type { Scenario } from '../../scenario.ts'
@@ -33,7 +36,6 @@ const CONSUMER_APIS = ['Fetch', 'JoinGroup', 'Heartbeat', 'ConsumerGroupHeartbea
 export interface SimulatedAppOptions extends Surroundings {
   readonly scenario: Scenario
   readonly kafka: SimulatedKafka
-  readonly history: Recorder
   readonly timeoutMs: number
   readonly log: (text: string) => void
 }
@@ -186,6 +188,20 @@ export class SimulatedApp implements Application {
 
   describeOutput(): readonly string[] {
     return quoteOutput((this.#lastToCrash ?? this.instances[0]?.current)?.output ?? '')
+  }
+
+  findClues(): Clues {
+    const { program, network } = this.#options
+    const last = this.#lastToCrash ?? this.instances[0]?.current
+    const texts = program.ownFiles.map((path) => attempt(() => readFileSync(path, 'utf8')))
+
+    return {
+      output: last?.output ?? '',
+      source: texts.join('\n'),
+      listeningPorts: namePorts(last?.listening ?? [], last?.instance.port),
+      peerPorts: [],
+      strays: network.strays,
+    }
   }
 
   #launch(instance: SimulatedInstance): Incarnation {

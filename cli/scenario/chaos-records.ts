@@ -1,0 +1,51 @@
+import type { RecordToProduce } from '../../fixture/index.ts'
+import { isGenerated } from '../../scenarios/chaos/input/input-records.ts'
+import { toTemplate } from '../../scenarios/chaos/input/sample-record.ts'
+import { describeMatch } from '../../scenarios/chaos/record-id.ts'
+import { SetupError } from '../../scenarios/chaos/setup/command-change.ts'
+import type { ChaosFlags } from './chaos-flags.ts'
+
+/** In real time, a list is divided among the faults and the markers. */
+const MIN_LIST = { simulated: 2, realTime: 10 }
+
+interface Samples {
+  readonly records: readonly RecordToProduce[]
+  readonly place: ChaosFlags['match']
+  readonly notice: string
+}
+
+/**
+ * Makes templates of records that cannot be used as a list, because they are too few or have no keys.
+ * Returns null for any other file. Throws `ConfigError` if a record has no ID.
+ */
+export function varySamples(
+  { input: topic = '', match, expect, simulate, records: path }: ChaosFlags,
+  records: readonly RecordToProduce[] | undefined,
+): Samples | null {
+  if (records === undefined || isGenerated({ topic, records }) || expect === 'final-value')
+    return null
+
+  const lacksIds = match === undefined && records.every(({ key }) => key === null)
+  if (!lacksIds && records.length >= MIN_LIST[simulate === true ? 'simulated' : 'realTime'])
+    return null
+
+  const templates = records.map((record, index) => {
+    const template = toTemplate(record, topic, match)
+    if (template !== null) return template
+
+    throw new SetupError(
+      `record ${index + 1} of ${path} has no ${match === undefined ? 'field that looks like an ID' : describeMatch(match)}`,
+      {
+        reason: 'Replace PATH with a string or an integer field that the outputs keep.',
+        add: [['--match', 'json:PATH']],
+      },
+    )
+  })
+
+  const places = [...new Set(templates.flatMap((each) => each.places))]
+  return {
+    records: templates.map(({ record }) => record),
+    place: places[0],
+    notice: `Repeating ${path} with a new ID in ${places.join(', ')}. To choose another field, pass --match json:PATH.`,
+  }
+}

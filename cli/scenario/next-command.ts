@@ -1,0 +1,87 @@
+// Applies the changes that a setup error asks for to the user's own command line.
+import type { NextCommand } from '../../scenarios/chaos/report.ts'
+import type { CommandChange, Flag } from '../../scenarios/chaos/setup/command-change.ts'
+import { HIDDEN, redactCommand } from '../../src/base/redaction.ts'
+import { flagsRequiring, scenarioWords, type ChaosFlags } from './chaos-flags.ts'
+import { quoteWord } from './quote-word.ts'
+
+const FLAG = /^(--[a-z-]+)(?:=(.*))?$/s
+const REPEATABLE =
+  /^--(?:output|env|proxy|topic|dead-letter|ignore-\w+|allow-untested|workload-header)$/
+const SHOW_OUTPUT: CommandChange = {
+  reason: "Correct the problem above. The next command also shows all of the application's output.",
+  add: [['--verbose']],
+}
+
+export interface CommandLine {
+  /** The words between `chaos` and `--`, and their meaning. */
+  readonly typed: readonly string[]
+  readonly flags: ChaosFlags
+  readonly command: readonly string[]
+}
+
+export function nextCommand(line: CommandLine, known: readonly CommandChange[]): NextCommand {
+  const changes = known.length > 0 ? known : [SHOW_OUTPUT]
+  // These two flags have secrets that their syntax does not reveal.
+  const { user, workloadHeader } = line.flags
+  const hidden = groupFlags(scenarioWords({ user, workloadHeader }))
+  let flags = [
+    ...groupFlags(line.typed).filter(([name]) => !hidden.some(([each]) => each === name)),
+    ...hidden,
+  ]
+
+  for (const { add = [], remove = [] } of changes) {
+    const dependent = remove.flatMap(([name]) => flagsRequiring(name).map((each): Flag => [each]))
+    flags = flags.filter((flag) => ![...remove, ...dependent].some((each) => isNamed(flag, each)))
+
+    for (const flag of add) {
+      const [name, value] = flag
+      const replaced: Flag = REPEATABLE.test(name) ? [name, value?.split('=')[0]] : [name]
+      const index = flags.findIndex((each) => isNamed(each, replaced))
+      flags = index < 0 ? [...flags, flag] : flags.with(index, flag)
+    }
+  }
+
+  const own = flags.flatMap((flag) => flag.filter((word) => word !== undefined))
+  const words = ['npx', 'kafkette', 'chaos', ...own, '--', ...line.command]
+  const command = redactCommand(words)
+    .map((safe, index) =>
+      safe === words[index] ? quoteWord(safe) : quoteSecret(words[index] ?? '', safe),
+    )
+    .join(' ')
+
+  const reasons = changes.flatMap(({ reason }) => reason ?? [])
+  if (command.includes(HIDDEN)) reasons.push(`Replace ${HIDDEN} with the secret.`)
+  return { reasons, command }
+}
+
+function groupFlags(words: readonly string[]): readonly Flag[] {
+  const flags: [string, string?][] = []
+  for (const word of words) {
+    const [, name, value] = FLAG.exec(word) ?? []
+    const last = flags.at(-1)
+    if (name === undefined && last !== undefined) last[1] = word
+    else flags.push([name ?? word, value])
+  }
+  return flags
+}
+
+function isNamed([name, value]: Flag, [wanted, variable]: Flag): boolean {
+  return name === wanted && (variable === undefined || value?.split('=')[0] === variable)
+}
+
+/** A secret that the shell took from a variable becomes that variable again. */
+function quoteSecret(word: string, redacted: string): string {
+  const candidates = Object.entries(process.platform === 'win32' ? {} : process.env)
+  const longestFirst = candidates.toSorted(([, a = ''], [, b = '']) => b.length - a.length)
+
+  for (const [name, value = ''] of longestFirst.filter(([each]) => /^[A-Z]\w*$/i.test(each))) {
+    const parts = word.split(value)
+    // The variable must cover all that is hidden, and the text around it must be known to be safe.
+    const isSafe = redacted.startsWith(parts[0] ?? '') && redacted.endsWith(parts[1] ?? '')
+    if (value !== '' && parts.length === 2 && isSafe)
+      return parts.map((part) => part && quoteWord(part)).join(`"$${name}"`)
+  }
+
+  return quoteWord(redacted)
+}

@@ -1,0 +1,38 @@
+// Shortens the end of an application's output, so that an error fits on one screen.
+import { stripVTControlCharacters } from 'node:util'
+import { redactText } from '../../../src/base/redaction.ts'
+
+/** How much of the output of a process is kept. */
+export const OUTPUT_CHARS = 2000
+const MAX_ROWS = 9
+const COLUMNS = 120
+/** The message of a structured log line often begins after the first row. */
+const MAX_LINE_CHARS = 2 * COLUMNS - 30
+/** Numbers, and words with a digit, such as the parts of a timestamp or a UUID. */
+const VARYING = /\b[\da-f]{4,}\b|\w*\d\w*/gi
+/** Punctuation, Node's version, and the stack frames of Node and of libraries. */
+const NOISE = /^[\s^{}[\](),]*$|^Node\.js v\d|^\s+at .*(?:node:|node_modules|<anonymous>\))/
+const PROBLEM = /error|exception|fail|invalid|fatal/i
+
+/** Indents the lines. Of those that differ only in timestamps or IDs, it keeps the last. */
+export function foldOutput(output: string): string {
+  const lines = redactText(stripVTControlCharacters(output)).split(/\r?\n/)
+  // The first line has lost its beginning if the output was longer than the limit.
+  const whole = lines.length > 1 && output.length > OUTPUT_CHARS - 10 ? lines.slice(1) : lines
+  const groups = Map.groupBy(
+    whole.filter((line) => !NOISE.test(line)),
+    (line) => line.replaceAll(VARYING, '0'),
+  )
+  const folded = [...groups.values()].map((group) => {
+    const line = group.at(-1) ?? ''
+    const text = line.length > MAX_LINE_CHARS ? `${line.slice(0, MAX_LINE_CHARS)}...` : line
+    return `  ${text}${group.length > 1 ? ` (${group.length} times)` : ''}`
+  })
+
+  let rows = 0
+  const byImportance = [...folded.filter((line) => PROBLEM.test(line)), ...folded.toReversed()]
+  const kept = [...new Set(byImportance)].filter(
+    (line) => (rows += Math.ceil(line.length / COLUMNS)) <= MAX_ROWS,
+  )
+  return folded.filter((line) => kept.includes(line)).join('\n')
+}

@@ -1,0 +1,128 @@
+// Turns a real record into a template, by finding its ID and varying it within its format.
+import type { RecordToProduce } from '../../../fixture/index.ts'
+import { attempt } from '../../../src/base/attempt.ts'
+import type { RecordMatch } from '../scenario.ts'
+import { NUMERIC_ID } from './input-records.ts'
+import { keepNumbers } from './records-file.ts'
+
+const UUID = /^[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}$/i
+/** Such as an ObjectId or a ULID. */
+const TOKEN = /^(?=.*[a-z])(?=.*\d)[\da-z]{16,}$/i
+const ID_NAME = /(?:^|[._-])(?:id|uuid|key)$|[a-z](?:Id|ID|Uuid|Key|Number|_number)$/
+/** A shorter ID could equal an unrelated field, such as a quantity. */
+const DISTINCTIVE_CHARS = 6
+
+interface Field {
+  readonly place: RecordMatch
+  readonly text: string
+}
+
+export interface Template {
+  readonly record: RecordToProduce
+  /** The places that vary, starting with the chosen one. */
+  readonly places: readonly RecordMatch[]
+}
+
+/** Returns null if the record has no field that looks like an ID, or none at `match`. */
+export function toTemplate(
+  sample: RecordToProduce,
+  topic: string,
+  match?: RecordMatch,
+): Template | null {
+  const fields: Field[] = []
+  mapFields(sample, (field) => void fields.push(field))
+  const ids =
+    match === undefined ? findIds(fields, topic) : fields.filter(({ place }) => place === match)
+  if (ids.length === 0) return null
+
+  const places = new Set(ids.map(({ place }) => place))
+  const record = mapFields(sample, ({ place, text }) => {
+    const id = ids.find((each) =>
+      each.text.length >= DISTINCTIVE_CHARS
+        ? text.includes(each.text)
+        : text === each.text && (place === each.place || /^key$|^header:.*id$/i.test(place)),
+    )
+    if (id === undefined) return undefined
+
+    places.add(place)
+    return text.replaceAll(id.text, () => vary(id.text))
+  })
+  return { record, places: [...places] }
+}
+
+/**
+ * A service may deduplicate by the ID of the event and store by that of its subject, so both vary.
+ * Other IDs may refer to existing rows, so they vary only if the record has nothing better.
+ */
+function findIds(fields: readonly Field[], topic: string): readonly Field[] {
+  const subjects = topic.toLowerCase().match(/[a-z]{3,}?(?=s?(?![a-z]))/g) ?? []
+  const owner = ['event', 'message', 'idempotency', ...subjects].join('|')
+  const own = new RegExp(
+    `^json:(?:(?:data|payload|after|${owner})\\.)*(?:${owner})?_?(?:id|uuid|key)$`,
+    'i',
+  )
+  const ownHeader = /^header:(?:x-|ce[_-])?(?:event|message|idempotency)?[_-]?(?:id|key)$/i
+
+  const inValue = fields.filter(({ place }) => place.startsWith('json:'))
+  const key = fields.find(({ place }) => place === 'key')
+  const owned = inValue.filter(({ place }) => own.test(place))
+  const candidates = inValue.filter(({ place, text }) => ID_NAME.test(place) || UUID.test(text))
+  const other = candidates.find(({ text }) => text === key?.text) ?? candidates[0] ?? key
+
+  const chosen = owned.length > 0 || other === undefined ? owned : [other]
+  return [...chosen, ...fields.filter(({ place }) => ownHeader.test(place))]
+}
+
+function vary(id: string): string {
+  if (UUID.test(id)) return `${id.slice(0, -12)}{id:12}`
+  // The letter separates the ID from any digits before it.
+  if (TOKEN.test(id)) return `${id.slice(0, -13)}${/[a-z]/.test(id) ? 'a' : 'A'}{id:12}`
+  return /\d/.test(id) ? id.replace(/\d+(?=\D*$)/, '{id}') : id.replace(/(?=@)|$/, '-{id}')
+}
+
+/** Copies a record. `replace` may return a new text for a string or an integer in it. */
+function mapFields(
+  record: RecordToProduce,
+  replace: (field: Field) => string | undefined,
+): RecordToProduce {
+  const visit = (value: unknown, place: string, prefix: string): unknown => {
+    const text = typeof value === 'string' ? value : integerText(value)
+    if (text !== null) {
+      const varied = replace({ place: place as RecordMatch, text })
+      return varied === '{id}' && typeof value !== 'string' ? NUMERIC_ID : (varied ?? value)
+    }
+    if (
+      typeof value !== 'object' ||
+      value === null ||
+      ArrayBuffer.isView(value) ||
+      'rawJSON' in value
+    )
+      return value
+
+    const entries = Object.entries(value).map(
+      ([name, each]) => [name, visit(each, prefix + name, `${prefix}${name}.`)] as const,
+    )
+    return Array.isArray(value) ? entries.map(([, each]) => each) : Object.fromEntries(entries)
+  }
+
+  // A part without a schema is text, which may be JSON.
+  const visitPart = (part: unknown, place: string, prefix: string): unknown => {
+    const isJson = typeof part === 'string' && /^\s*[[{]/.test(part)
+    const json = isJson ? attempt((): unknown => JSON.parse(part, keepNumbers)) : null
+    if (json === null) return visit(part, place, prefix)
+    return JSON.stringify(visit(json, place, prefix)).replaceAll(`"${NUMERIC_ID}"`, '{id}')
+  }
+
+  return {
+    ...record,
+    key: visitPart(record.key, 'key', 'key.'),
+    value: visitPart(record.value, 'value', 'json:'),
+    headers: visit(record.headers, '', 'header:'),
+  } as RecordToProduce
+}
+
+function integerText(value: unknown): string | null {
+  const isNumber = typeof value === 'number' || typeof value === 'bigint'
+  const text = isNumber ? String(value) : (value as { rawJSON?: unknown } | null)?.rawJSON
+  return typeof text === 'string' && /^\d+$/.test(text) ? text : null
+}

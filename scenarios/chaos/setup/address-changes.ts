@@ -1,0 +1,148 @@
+// Finds the flags that lead a service to the brokers, the schema registry and its own servers.
+import { attempt } from '../../../src/base/attempt.ts'
+import type { Address } from '../../../src/ports/network.ts'
+import type { Clues } from '../app/application.ts'
+import { splitAddress } from '../external/dependency-address.ts'
+import { commandOf } from '../scenario-fields.ts'
+import type { Scenario } from '../scenario.ts'
+import type { CommandChange, Flag } from './command-change.ts'
+import type { Variables } from './variables.ts'
+
+/** 9092 and its usual variants, such as 9094 and 29092. */
+export const KAFKA_PORT = /^(?:[1-5]?909[1-9]|\d\d092)$/
+export const REGISTRY_CLIENT = /schema.?registry|magic byte/i
+const BROKER_VARIABLE = /\b(?:[A-Z_]*KAFKA[A-Z_]*(?:BROKER|SERVER|URL)|BROKER|BOOTSTRAP_SERVER)S?\b/
+const ADDRESS = /(?<![\w.-])([a-z][\w.-]*|[\d.]{7,15}):(\d{4,5})\b/gi
+const ADDRESS_LIST = /^[\w.-]+:\d+(?:, ?[\w.-]+:\d+)*$/
+const DATABASE_URL = /^(?:postgres|postgresql|mysql|mariadb|redis):\/\//
+const DATABASE_HOST = /(?:DB|DATABASE|PG|POSTGRES|MYSQL|REDIS)_?HOST$/
+const LOCAL_NAMES = new Set(['', 'localhost', '127.0.0.1', '0.0.0.0', '::1', '[::1]', '::'])
+const REGISTRY_PORT = 8081
+
+export interface Surroundings extends Clues {
+  readonly scenario: Scenario
+  readonly variables: Variables
+}
+
+export function isLocalHost(host: string): boolean {
+  return LOCAL_NAMES.has(host.toLowerCase())
+}
+
+/** `hasConnected` is whether a broker has received a request. */
+export function findBrokerChange(
+  { scenario, variables, strays, peerPorts, source, output }: Surroundings,
+  hasConnected: boolean,
+): CommandChange | null {
+  const seen = strays.find(({ kind }) => kind === 'broker')
+  const isSettled = hasConnected || (source ?? '').includes('KAFKA_BOOTSTRAP_SERVERS')
+  if (scenario.cluster?.port !== undefined || (seen === undefined && isSettled)) return null
+
+  const holder = Object.entries(variables).find(
+    ([name, value = '']) =>
+      ADDRESS_LIST.test(value) &&
+      (source?.includes(name) ?? true) &&
+      (seen ? value.includes(`${seen.host}:${seen.port}`) : BROKER_VARIABLE.test(name)),
+  )
+  if (holder !== undefined) return setBrokerVariable(...holder)
+
+  const evidence = [...peerPorts.map((port) => `localhost:${port}`), output, source].join(' ')
+  const address =
+    seen ??
+    [...evidence.matchAll(ADDRESS)]
+      .map(([, host = '', port]) => ({ host, port: Number(port) }))
+      .find(({ port }) => KAFKA_PORT.test(`${port}`))
+  if (address !== undefined) return listenAt(address, source !== null)
+
+  const [name] = BROKER_VARIABLE.exec(`${source ?? ''} ${output}`) ?? []
+  const isSet = commandOf(scenario)?.env?.[name ?? ''] !== undefined
+  return name === undefined || isSet ? null : setBrokerVariable(name)
+}
+
+/** A service whose variable has one address may not split a list. */
+function setBrokerVariable(name: string, value = ''): CommandChange {
+  return {
+    reason: `The application takes its brokers from ${name}.`,
+    add: [['--env', `${name}=${value.includes(',') ? '{bootstrap}' : '{broker}'}`]],
+  }
+}
+
+function listenAt({ host, port }: Address, isSimulated: boolean): CommandChange {
+  const isLocal = isLocalHost(host)
+  const demand = isLocal ? 'That port must be free' : `${host} must resolve to this machine`
+  const advertised: readonly Flag[] = isLocal ? [] : [['--advertised-host', host]]
+
+  return {
+    reason: `The application has the fixed broker address ${host}:${port}.${isSimulated ? '' : ` ${demand}.`}`,
+    add: [['--port', `${port}`], ...advertised],
+  }
+}
+
+export function findRegistryChange(surroundings: Surroundings): CommandChange | null {
+  const { scenario, strays, source, output } = surroundings
+  if (!REGISTRY_CLIENT.test(`${source ?? ''} ${output}`)) return null
+
+  const reason = 'The application uses a schema registry.'
+  const stray = strays.find(({ kind }) => kind === 'registry')
+  const name = Object.entries(surroundings.variables).find(
+    ([each, value]) =>
+      each !== 'SCHEMA_REGISTRY_URL' && /SCHEMA_?REG/.test(each) && value?.startsWith('http'),
+  )?.[0]
+  if (name !== undefined) return { reason, add: [['--registry'], ['--env', `${name}={registry}`]] }
+  if (stray === undefined && scenario.cluster?.registry) return null
+
+  const isFixed = stray !== undefined || (source ?? output).includes(`:${REGISTRY_PORT}`)
+  const port: readonly Flag[] = isFixed
+    ? [['--registry-port', `${stray?.port ?? REGISTRY_PORT}`]]
+    : []
+  return { reason, add: [['--registry'], ...port] }
+}
+
+/** A run ends at the first unknown server, so this adds the databases in the service's other variables. */
+export function findProxyChange(surroundings: Surroundings): CommandChange | null {
+  const { scenario, strays, source } = surroundings
+  const stray = strays.find(({ kind }) => kind === 'server')
+  if (stray === undefined) return null
+
+  const declared = listServers(surroundings)
+  const first = declared.find((each) => isSameAddress(each, stray)) ?? {
+    ...stray,
+    proxy: `SERVER_${stray.port}=${stray.host}:${stray.port}`,
+  }
+  const known = Object.values(scenario.dependencies ?? {}).map(splitAddress)
+  const others = declared.filter(({ name, isDatabase }) => isDatabase && source?.includes(name))
+  const servers = [first, ...others].filter(
+    (each, index, all) => ![...known, ...all.slice(0, index)].some((it) => isSameAddress(it, each)),
+  )
+
+  const addresses = servers.map(({ host, port }) => `${host}:${port}`).join(' and ')
+  return {
+    reason: `The next command needs a running server at ${addresses}, and its writes there are real.`,
+    add: servers.map(({ proxy }) => ['--proxy', proxy]),
+  }
+}
+
+interface DeclaredServer extends Address {
+  readonly name: string
+  /** The value of `--proxy`. */
+  readonly proxy: string
+  readonly isDatabase: boolean
+}
+
+/** The addresses in one variable, and those in a pair such as `DB_HOST` and `DB_PORT`. */
+function listServers({ scenario, variables }: Surroundings): readonly DeclaredServer[] {
+  return Object.entries(variables).flatMap(([name, value = '']) => {
+    const port = name.endsWith('HOST') ? variables[name.replace(/HOST$/, 'PORT')] : undefined
+    const address = attempt(() => splitAddress(port === undefined ? value : `${value}:${port}`))
+    if (address === null) return []
+
+    // `--proxy` sets its variable, which must not replace a bare host or the value of an `--env`.
+    const isFree = port === undefined && commandOf(scenario)?.env?.[name] === undefined
+    const alias = `${name.replace(/_?(?:HOST|URL)$/, '')}_SERVER=${address.host}:${address.port}`
+    const isDatabase = DATABASE_URL.test(value) || DATABASE_HOST.test(name)
+    return { ...address, name, proxy: isFree ? name : alias, isDatabase }
+  })
+}
+
+function isSameAddress(a: Address, b: Address): boolean {
+  return a.port === b.port && (a.host === b.host || (isLocalHost(a.host) && isLocalHost(b.host)))
+}

@@ -1,0 +1,44 @@
+// Describes how the command line must change after a mistake in the setup. The CLI prints the result.
+import { ConfigError } from '../../../src/base/errors.ts'
+import { NotSimulatedError } from '../../sandbox/not-simulated-error.ts'
+
+/** A value that only the user knows is a placeholder in capitals, such as `FILE`. */
+export type Flag = readonly [name: string, value?: string]
+
+export interface CommandChange {
+  /** A sentence for the user. */
+  readonly reason?: string
+  /** Each replaces the user's flag of that name, unless the flag may be repeated. */
+  readonly add?: readonly Flag[]
+  /** With a value, only the flag that sets the variable of that name is removed. */
+  readonly remove?: readonly Flag[]
+}
+
+export const REAL_TIME: CommandChange = { remove: [['--simulate']] }
+
+export const GIVE_RECORDS: CommandChange = {
+  reason:
+    'The application may need real input instead of {"id":ID}. Save one real record as JSON in FILE.',
+  add: [['--records', 'FILE']],
+}
+
+export const RESET_STATE: CommandChange = {
+  reason: 'Replace COMMAND with a shell command that removes the state of earlier runs.',
+  add: [['--setup', 'COMMAND']],
+}
+
+export class SetupError extends ConfigError {
+  readonly changes: readonly CommandChange[]
+
+  constructor(message: string, ...changes: readonly CommandChange[]) {
+    super(message)
+    this.changes = changes
+  }
+}
+
+/** The changes that an error or one of its causes asks for. */
+export function changesOf(error: unknown): readonly CommandChange[] {
+  if (error instanceof SetupError) return error.changes
+  if (error instanceof NotSimulatedError) return [REAL_TIME]
+  return error instanceof Error ? changesOf(error.cause) : []
+}

@@ -1,0 +1,174 @@
+// Derives the next command from everything that a run has shown, so that one command has all changes.
+import type { Application } from '../app/application.ts'
+import { hasFired } from '../history/fault-record.ts'
+import { eventsOf, type History } from '../history/history.ts'
+import { quote } from '../record-id.ts'
+import { commandOf, inputOf } from '../scenario-fields.ts'
+import type { HttpWorkload, Scenario } from '../scenario.ts'
+import type { Judgement } from '../verdict/judge.ts'
+import type { Rules } from '../verdict/rules.ts'
+import type { Traffic } from '../watch/traffic.ts'
+import {
+  findBrokerChange,
+  findProxyChange,
+  findRegistryChange,
+  type Surroundings,
+} from './address-changes.ts'
+import { changesOf, REAL_TIME, type CommandChange } from './command-change.ts'
+import { findIdChange, findOutputChanges, GIVE_BODY } from './output-changes.ts'
+import { readVariables } from './variables.ts'
+import { MismatchError } from '../watch/first-output.ts'
+
+/** Twice the default commit interval of the usual clients. */
+const COMMIT_MS = 10_000
+/** A route in the log of NestJS, or in the source of an Express or Fastify service. */
+const POST_ROUTE =
+  /Mapped \{(\/[\w/-]*), POST\}|\b(?:app|server|fastify)\.post\(\s*['"](\/[\w/-]*)['"]/
+
+const ALLOW_NO_COMMITS: CommandChange = {
+  reason:
+    'The application never commits. The next command accepts that, and leaves its commits untested.',
+  add: [['--allow-untested', 'commits']],
+}
+
+const GIVE_VARIABLE: CommandChange = {
+  reason:
+    'The application has not connected. If it lacks a setting, replace NAME=VALUE; {bootstrap} is the brokers.',
+  add: [['--env', 'NAME=VALUE']],
+}
+
+export interface EndedRun {
+  readonly scenario: Scenario
+  readonly history: History
+  readonly rules: Rules
+  readonly judgement: Judgement
+  readonly traffic: Traffic
+  readonly app: Application | undefined
+  /** What ended the run, if it was an error. */
+  readonly thrown: unknown
+  /** The last HTTP status that rejected a request of the workload. */
+  readonly workloadStatus: number | undefined
+}
+
+export function findChanges(run: EndedRun): readonly CommandChange[] {
+  const { scenario, history, judgement, app, thrown } = run
+  const { verdict } = judgement.conclusion
+  const clues = verdict === 'pass' || verdict === 'fail' ? undefined : app?.findClues?.()
+  const asked = changesOf(thrown)
+  if (clues === undefined) return asked
+
+  const commits = neverCommits(run) ? [ALLOW_NO_COMMITS] : []
+  if (history.faults.some(hasFired)) return [...asked, ...commits]
+
+  const variables = { ...readVariables(), ...commandOf(scenario)?.env, ...scenario.dependencies }
+  const surroundings = { ...clues, scenario, variables }
+  const hasConnected = eventsOf(history, 'client').length > 0
+  const proxies = findProxyChange(surroundings)
+  // The simulator has ended such a run, so an output or a request may only have been late.
+  const isCutShort = asked.includes(REAL_TIME) || clues.strays.some(({ kind }) => kind !== 'broker')
+
+  const changes = [
+    ...asked,
+    findBrokerChange(surroundings, hasConnected),
+    findRegistryChange(surroundings),
+    proxies,
+    findPortChange(run, surroundings),
+    ...(isCutShort || asked.length > 0 ? [] : findFlowChanges(run, surroundings)),
+    ...commits,
+  ].filter((change) => change !== null)
+  const hasStarted = eventsOf(history, 'process').length > 0
+  return changes.length === 0 && hasStarted && !hasConnected ? [GIVE_VARIABLE] : changes
+}
+
+function findFlowChanges(run: EndedRun, surroundings: Surroundings): readonly CommandChange[] {
+  const { scenario, history, rules, traffic, workloadStatus } = run
+  const input = inputOf(scenario)
+  if (input !== null && !traffic.fetched.has(input.topic))
+    return findInputChanges(input.topic, traffic, surroundings)
+  if (input === null && history.contents.inputs.length === 0)
+    return workloadStatus === undefined ? [] : [findRequestChange(workloadStatus, surroundings)]
+
+  const empty = rules.targets.filter((target, index) => {
+    const outputs = history.contents.outputs[index] ?? []
+    return !outputs.some(({ topic }) => target.isPrimary(topic) && !target.isDeadLetter(topic))
+  })
+  if (empty.length > 0) return findOutputChanges(surroundings, history, empty)
+  return run.thrown instanceof MismatchError ? [findIdChange(scenario)] : []
+}
+
+/** A client that does not allow automatic creation asks for its topics, but never fetches from them. */
+function findInputChanges(
+  input: string,
+  { fetched, requested }: Traffic,
+  surroundings: Surroundings,
+): readonly CommandChange[] {
+  const topics = [...new Set([...fetched, ...requested])].filter((topic) => topic !== '')
+  const [first, ...others] = topics.includes(input)
+    ? [input, ...topics.filter((each) => each !== input)]
+    : topics
+  const [port] = surroundings.listeningPorts
+  if (first === undefined) {
+    const url = `http://127.0.0.1:${port}${findRoute(surroundings)}`
+    const reason =
+      'The application consumes no topic, but listens on a port. The URL must accept an input.'
+    return port === undefined
+      ? []
+      : [{ reason, remove: [['--input']], add: [['--workload-http', url]] }]
+  }
+
+  const missing = others.filter((topic) => surroundings.scenario.topics?.[topic] === undefined)
+  if (first === input && missing.length === 0) return []
+
+  const use = fetched.size > 0 ? 'fetches from' : 'asks for'
+  const reason = `The application ${use} ${(fetched.size > 0 ? [...fetched] : topics).map(quote).join(', ')}.`
+  return [
+    { reason, add: [['--input', first], ...missing.map((topic) => ['--topic', topic] as const)] },
+  ]
+}
+
+/** A service that has not begun to listen may still show its port in its source. */
+function findPortChange(
+  { history, workloadStatus }: EndedRun,
+  { scenario, listeningPorts, source }: Surroundings,
+): CommandChange | null {
+  const { url } = (scenario.workload ?? {}) as Partial<HttpWorkload>
+  const port = listeningPorts[0] ?? /\.listen\(\s*(\d+)\b/.exec(source ?? '')?.[1]
+  const hasResponded = workloadStatus !== undefined || history.contents.inputs.length > 0
+  if (url === undefined || port === undefined || hasResponded) return null
+
+  const moved = url.replace(/(?::(?:\d+|\{port\}))?(?=(?<!:|:\/)\/|$)/, `:${port}`)
+  const reason = `The service listens on ${port === '{port}' ? 'the port in PORT' : `port ${port}`}.`
+  return moved === url ? null : { reason, add: [['--workload-http', moved]] }
+}
+
+function findRequestChange(status: number, surroundings: Surroundings): CommandChange {
+  if (status === 401 || status === 403) {
+    const reason = 'Replace TOKEN with the credentials that the service requires.'
+    return { reason, add: [['--workload-header', 'Authorization: TOKEN']] }
+  }
+  if (status !== 404 && status !== 405) return GIVE_BODY
+
+  const { url } = surroundings.scenario.workload as HttpWorkload
+  const [origin] = /^\w+:\/\/[^/]*/.exec(url) ?? []
+  return {
+    reason: 'The service has no such route. The URL needs the path that accepts an input.',
+    add: [['--workload-http', `${origin}${findRoute(surroundings)}`]],
+  }
+}
+
+function findRoute({ source, output }: Surroundings): string {
+  const [, logged, declared] = POST_ROUTE.exec(`${output} ${source}`) ?? []
+  return logged ?? declared ?? '/PATH'
+}
+
+function neverCommits({ history, rules }: EndedRun): boolean {
+  const [fetch] = eventsOf(history, 'fetch')
+  const waitedMs = (history.events.at(-1)?.atMs ?? 0) - (fetch?.atMs ?? Infinity)
+
+  return (
+    waitedMs > COMMIT_MS &&
+    history.contents.outputs.some(({ length }) => length > 0) &&
+    eventsOf(history, 'commit').length === 0 &&
+    !rules.allowUntested.includes('commits')
+  )
+}
