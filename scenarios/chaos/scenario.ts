@@ -127,8 +127,9 @@ export interface AppCommand {
   /** Default: the current directory. */
   readonly cwd?: string | URL
   /**
-   * More variables. In a value, `{bootstrap}` stands for the bootstrap servers, `{registry}` for the
-   * registry's URL, `{instance}` for the instance's number and `{port}` for a free port of its own.
+   * More variables. In a value, `{bootstrap}` stands for the bootstrap servers, `{broker}` for the first
+   * of them, `{registry}` for the registry's URL, `{sink}` for that of the HTTP sink, `{instance}` for
+   * the instance's number and `{port}` for a free port of its own.
    */
   readonly env?: Readonly<Record<string, string>>
   /**

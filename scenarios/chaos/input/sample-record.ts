@@ -9,6 +9,7 @@ const UUID = /^[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}$/i
 /** Such as an ObjectId or a ULID. */
 const TOKEN = /^(?=.*[a-z])(?=.*\d)[\da-z]{16,}$/i
 const ID_NAME = /(?:^|[._-])(?:id|uuid|key)$|[a-z](?:Id|ID|Uuid|Key|Number|_number)$/
+const EVENT_NAMES = ['event', 'message', 'idempotency', 'correlation', 'request']
 /** A shorter ID could equal an unrelated field, such as a quantity. */
 const DISTINCTIVE_CHARS = 6
 
@@ -56,12 +57,12 @@ export function toTemplate(
  */
 function findIds(fields: readonly Field[], topic: string): readonly Field[] {
   const subjects = topic.toLowerCase().match(/[a-z]{3,}?(?=s?(?![a-z]))/g) ?? []
-  const owner = ['event', 'message', 'idempotency', ...subjects].join('|')
+  const owner = [...EVENT_NAMES, ...subjects].join('|')
   const own = new RegExp(
     `^json:(?:(?:data|payload|after|${owner})\\.)*(?:${owner})?_?(?:id|uuid|key)$`,
     'i',
   )
-  const ownHeader = /^header:(?:x-|ce[_-])?(?:event|message|idempotency)?[_-]?(?:id|key)$/i
+  const ownHeader = new RegExp(`^header:(?:x-|ce[_-])?(?:${EVENT_NAMES.join('|')})?[_-]?(?:id|key)$`, 'i')
 
   const inValue = fields.filter(({ place }) => place.startsWith('json:'))
   const key = fields.find(({ place }) => place === 'key')

@@ -11,7 +11,7 @@ import type { Variables } from './variables.ts'
 /** 9092 and its usual variants, such as 9094 and 29092. */
 export const KAFKA_PORT = /^(?:[1-5]?909[1-9]|\d\d092)$/
 export const REGISTRY_CLIENT = /schema.?registry|magic byte/i
-const BROKER_VARIABLE = /\b(?:[A-Z_]*KAFKA[A-Z_]*(?:BROKER|SERVER|URL)|BROKER|BOOTSTRAP_SERVER)S?\b/
+const BROKER_VARIABLE = /\b(?:[A-Z_]*KAFKA[A-Z_]*(?:BROKER|SERVER|UR[IL])|BROKER|BOOTSTRAP_SERVER)S?\b/
 const ADDRESS = /(?<![\w.-])([a-z][\w.-]*|[\d.]{7,15}):(\d{4,5})\b/gi
 const ADDRESS_LIST = /^[\w.-]+:\d+(?:, ?[\w.-]+:\d+)*$/
 const DATABASE_URL = /^(?:postgres|postgresql|mysql|mariadb|redis):\/\//
@@ -117,6 +117,8 @@ export function findProxyChange(surroundings: Surroundings): CommandChange | nul
   const addresses = servers.map(({ host, port }) => `${host}:${port}`).join(' and ')
   return {
     reason: `The next command needs a running server at ${addresses}, and its writes there are real.`,
+    // Runs that share a server must not overlap.
+    remove: [['--jobs']],
     add: servers.map(({ proxy }) => ['--proxy', proxy]),
   }
 }

@@ -1,0 +1,84 @@
+// Confluent's client is a native addon, so it runs only in real time. The test builds it against
+// conda-forge's librdkafka, because its install script would download a binary from GitHub.
+import { existsSync } from 'node:fs'
+import { join } from 'node:path'
+import { beforeAll, describe, expect, it } from 'vitest'
+import { installNpmPackages } from '../launch/npm-packages.ts'
+import { UserProject } from './support/user-project.ts'
+import { nodeDirectory } from './support/workspace.ts'
+
+const LIBRDKAFKA = 'librdkafka=2.14.1'
+const CHAOS = 'npx kafkette chaos --input orders --output invoices --shrink 0'
+
+function relay(client: string) {
+  return `const { Kafka } = require(${JSON.stringify(client)}).KafkaJS
+const kafka = new Kafka({ kafkaJS: { brokers: process.env.KAFKA_BOOTSTRAP_SERVERS.split(',') } })
+const consumer = kafka.consumer({ kafkaJS: { groupId: 'relay', fromBeginning: true } })
+const producer = kafka.producer()
+
+process.once('SIGTERM', async () => {
+  await consumer.disconnect()
+  await producer.disconnect()
+  process.exit(0)
+})
+
+async function forward({ message: { key, value } }) {
+  const sent = producer.send({ topic: 'invoices', messages: [{ key, value }] })
+  if (process.argv.includes('--unawaited')) sent.catch(console.error)
+  else await sent
+}
+
+producer.connect().then(async () => {
+  await consumer.connect()
+  await consumer.subscribe({ topics: ['orders'] })
+  await consumer.run({ eachMessage: forward })
+})`
+}
+
+/** Builds the client for the project's Node release, once, and returns its directory. */
+async function buildClient(project: UserProject) {
+  const prefix = await installNpmPackages(join(import.meta.dirname, 'confluent-client'))
+  const client = join(prefix, 'node_modules/@confluentinc/kafka-javascript')
+  const library = join(prefix, 'librdkafka')
+  const marker = join(client, `built-for-${(await project.run('node --version')).trim()}`)
+  if (existsSync(marker)) return client
+
+  await project.run(`
+    micromamba create --yes --quiet --prefix '${library}' --channel conda-forge ${LIBRDKAFKA}
+    cd '${client}'
+    rm -f built-for-*
+    export BUILD_LIBRDKAFKA=0 CXXFLAGS='-O0 -I${library}/include/librdkafka'
+    export LDFLAGS='-L${library}/lib -Wl,-rpath,${library}/lib'
+    '${prefix}/node_modules/.bin/node-gyp' rebuild --nodedir='${nodeDirectory(22)}/..'
+    touch '${marker}'`)
+  return client
+}
+
+describe('@confluentinc/kafka-javascript', () => {
+  let project: UserProject
+
+  beforeAll(async () => {
+    project = await UserProject.shared(22)
+    project.write('relay.cjs', relay(await buildClient(project)))
+  })
+
+  it('is rejected by a simulation, whose next command finds an unawaited send', async () => {
+    const rest = '--faults fatal-error -- node relay.cjs --unawaited'
+    const rejection = await project.run(`${CHAOS} --simulate --jobs 1 --pairs 0 ${rest}`, 2)
+    expect(rejection).toMatch(/needs .*native addon/)
+
+    const next = /(?<=^Next: ).*/m.exec(rejection)?.[0] ?? expect.fail(rejection)
+    expect(next).toBe(`${CHAOS} ${rest}`)
+    expect(await project.run(next, 1)).toMatch(/was lost[^]*Cause: unawaited-send/)
+  })
+
+  it('passes in real time if it awaits the send', async () => {
+    const kinds = 'app-kill,fatal-error,lost-response'
+    const report = await project.run(`${CHAOS} --faults ${kinds} -- node relay.cjs`)
+
+    const fired = /(?<=Fired: ).*/.exec(report)?.[0].split(', ')
+    expect(fired?.sort()).toEqual(kinds.split(','))
+    expect(report).toContain('Client: confluent-kafka-javascript')
+    expect(report).toMatch(/verdict: pass\n$/)
+  })
+})
