@@ -20,6 +20,7 @@ import {
   responseTimeout,
   ServerSession,
 } from './server-session.ts'
+import { NotSimulatedError } from '../../../sandbox/not-simulated-error.ts'
 
 const FIRST_LOCAL_PORT = 50_000
 const MAX_POLL_MS = 100
@@ -168,10 +169,9 @@ export class OutsideServer {
     await session.waitUntil(() => session.unread.length > 4, GREETING.realMs)
     if (isMysqlGreeting(session.unread)) this.#useProtocol(link, 'mysql')
     else if (!session.isClosed) {
+      if (session.unread.length > 0) throw new NotSimulatedError(UNKNOWN_PROTOCOL)
       throw new Error(
-        session.unread.length > 0
-          ? UNKNOWN_PROTOCOL
-          : 'cannot recognise the protocol of an idle connection; use a URL such as redis://HOST:PORT',
+        'cannot recognise the protocol of an idle connection; use a URL such as redis://HOST:PORT',
       )
     }
   }
