@@ -4,7 +4,7 @@ import { redactText } from '../../../src/base/redaction.ts'
 
 /** How much of the output of a process is kept. */
 export const OUTPUT_CHARS = 2000
-const MAX_ROWS = 9
+const MAX_ROWS = 8
 const COLUMNS = 120
 /** The message of a structured log line often begins after the first row. */
 const MAX_LINE_CHARS = 2 * COLUMNS - 30

@@ -11,7 +11,8 @@ import type { Variables } from './variables.ts'
 /** 9092 and its usual variants, such as 9094 and 29092. */
 export const KAFKA_PORT = /^(?:[1-5]?909[1-9]|\d\d092)$/
 export const REGISTRY_CLIENT = /schema.?registry|magic byte/i
-const BROKER_VARIABLE = /\b(?:[A-Z_]*KAFKA[A-Z_]*(?:BROKER|SERVER|UR[IL])|BROKER|BOOTSTRAP_SERVER)S?\b/
+const BROKER_VARIABLE =
+  /\b(?:[A-Z_]*KAFKA[A-Z_]*(?:BROKER|SERVER|UR[IL])|BROKER|BOOTSTRAP_SERVER)S?\b/
 const ADDRESS = /(?<![\w.-])([a-z][\w.-]*|[\d.]{7,15}):(\d{4,5})\b/gi
 const ADDRESS_LIST = /^[\w.-]+:\d+(?:, ?[\w.-]+:\d+)*$/
 const DATABASE_URL = /^(?:postgres|postgresql|mysql|mariadb|redis):\/\//
@@ -35,7 +36,8 @@ export function findBrokerChange(
 ): CommandChange | null {
   const seen = strays.find(({ kind }) => kind === 'broker')
   const isSettled = hasConnected || (source ?? '').includes('KAFKA_BOOTSTRAP_SERVERS')
-  if (scenario.cluster?.port !== undefined || (seen === undefined && isSettled)) return null
+  const takesAnyAddress = source !== null && scenario.cluster?.port !== undefined
+  if (takesAnyAddress || (seen === undefined && isSettled)) return null
 
   const holder = Object.entries(variables).find(
     ([name, value = '']) =>
@@ -79,10 +81,10 @@ function listenAt({ host, port }: Address, isSimulated: boolean): CommandChange 
 
 export function findRegistryChange(surroundings: Surroundings): CommandChange | null {
   const { scenario, strays, source, output } = surroundings
-  if (!REGISTRY_CLIENT.test(`${source ?? ''} ${output}`)) return null
+  const stray = strays.find(({ kind }) => kind === 'registry')
+  if (stray === undefined && !REGISTRY_CLIENT.test(`${source ?? ''} ${output}`)) return null
 
   const reason = 'The application uses a schema registry.'
-  const stray = strays.find(({ kind }) => kind === 'registry')
   const name = Object.entries(surroundings.variables).find(
     ([each, value]) =>
       each !== 'SCHEMA_REGISTRY_URL' && /SCHEMA_?REG/.test(each) && value?.startsWith('http'),
@@ -121,6 +123,14 @@ export function findProxyChange(surroundings: Surroundings): CommandChange | nul
     remove: [['--jobs']],
     add: servers.map(({ proxy }) => ['--proxy', proxy]),
   }
+}
+
+/** In real time, a service reaches a proxy only through its variable. */
+export function dropUnreadProxies({ scenario, source }: Surroundings): CommandChange {
+  const unread = Object.entries(scenario.dependencies ?? {}).filter(
+    ([name, address]) => ADDRESS_LIST.test(address) && !source?.includes(name),
+  )
+  return { remove: unread.map(([name]) => ['--proxy', name]) }
 }
 
 interface DeclaredServer extends Address {

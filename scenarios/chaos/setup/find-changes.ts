@@ -1,5 +1,7 @@
 // Derives the next command from everything that a run has shown, so that one command has all changes.
+import { ConfigError } from '../../../src/base/errors.ts'
 import type { Application } from '../app/application.ts'
+import { HookError } from '../external/hook-output.ts'
 import { hasFired } from '../history/fault-record.ts'
 import { eventsOf, type History } from '../history/history.ts'
 import { quote } from '../record-id.ts'
@@ -9,6 +11,7 @@ import type { Judgement } from '../verdict/judge.ts'
 import type { Rules } from '../verdict/rules.ts'
 import type { Traffic } from '../watch/traffic.ts'
 import {
+  dropUnreadProxies,
   findBrokerChange,
   findProxyChange,
   findRegistryChange,
@@ -17,13 +20,15 @@ import {
 import { changesOf, REAL_TIME, type CommandChange } from './command-change.ts'
 import { findIdChange, findOutputChanges, GIVE_BODY } from './output-changes.ts'
 import { readVariables } from './variables.ts'
-import { MismatchError } from '../watch/first-output.ts'
+import { mainOptions } from '../environment.ts'
 
 /** Twice the default commit interval of the usual clients. */
 const COMMIT_MS = 10_000
 /** A route in the log of NestJS, or in the source of an Express or Fastify service. */
 const POST_ROUTE =
   /Mapped \{(\/[\w/-]*), POST\}|\b(?:app|server|fastify)\.post\(\s*['"](\/[\w/-]*)['"]/
+/** The decorator of a NestJS handler, with its topic or the name of a constant. */
+const NEST_HANDLER = /(?:Event|Message)Pattern\)?\(\s*(?:['"]([\w.-]+)['"]|(?:\w+\.)*(\w+))/g
 
 const ALLOW_NO_COMMITS: CommandChange = {
   reason:
@@ -55,7 +60,7 @@ export function findChanges(run: EndedRun): readonly CommandChange[] {
   const { verdict } = judgement.conclusion
   const clues = verdict === 'pass' || verdict === 'fail' ? undefined : app?.findClues?.()
   const asked = changesOf(thrown)
-  if (clues === undefined) return asked
+  if (clues === undefined || thrown instanceof HookError) return asked
 
   const commits = neverCommits(run) ? [ALLOW_NO_COMMITS] : []
   if (history.faults.some(hasFired)) return [...asked, ...commits]
@@ -63,7 +68,6 @@ export function findChanges(run: EndedRun): readonly CommandChange[] {
   const variables = { ...readVariables(), ...commandOf(scenario)?.env, ...scenario.dependencies }
   const surroundings = { ...clues, scenario, variables }
   const hasConnected = eventsOf(history, 'client').length > 0
-  const proxies = findProxyChange(surroundings)
   // The simulator has ended such a run, so an output or a request may only have been late.
   const isCutShort = asked.includes(REAL_TIME) || clues.strays.some(({ kind }) => kind !== 'broker')
 
@@ -71,20 +75,27 @@ export function findChanges(run: EndedRun): readonly CommandChange[] {
     ...asked,
     findBrokerChange(surroundings, hasConnected),
     findRegistryChange(surroundings),
-    proxies,
+    asked.includes(REAL_TIME) ? dropUnreadProxies(surroundings) : findProxyChange(surroundings),
     findPortChange(run, surroundings),
     ...(isCutShort || asked.length > 0 ? [] : findFlowChanges(run, surroundings)),
     ...commits,
   ].filter((change) => change !== null)
-  const hasStarted = eventsOf(history, 'process').length > 0
-  return changes.length === 0 && hasStarted && !hasConnected ? [GIVE_VARIABLE] : changes
+  const topics = findTopicChange(run, clues.source ?? '', changes)
+  if (topics !== null) return [...changes, topics]
+
+  const hasLoaded =
+    eventsOf(history, 'process').length > 0 && !/MODULE_NOT_FOUND|ENOENT/.test(clues.output)
+  return changes.length === 0 && hasLoaded && !hasConnected ? [GIVE_VARIABLE] : changes
 }
 
-function findFlowChanges(run: EndedRun, surroundings: Surroundings): readonly CommandChange[] {
+function findFlowChanges(
+  run: EndedRun,
+  surroundings: Surroundings,
+): readonly (CommandChange | null)[] {
   const { scenario, history, rules, traffic, workloadStatus } = run
   const input = inputOf(scenario)
   if (input !== null && !traffic.fetched.has(input.topic))
-    return findInputChanges(input.topic, traffic, surroundings)
+    return [findInputChange(input.topic, traffic, surroundings)]
   if (input === null && history.contents.inputs.length === 0)
     return workloadStatus === undefined ? [] : [findRequestChange(workloadStatus, surroundings)]
 
@@ -93,37 +104,53 @@ function findFlowChanges(run: EndedRun, surroundings: Surroundings): readonly Co
     return !outputs.some(({ topic }) => target.isPrimary(topic) && !target.isDeadLetter(topic))
   })
   if (empty.length > 0) return findOutputChanges(surroundings, history, empty)
-  return run.thrown instanceof MismatchError ? [findIdChange(scenario)] : []
+  return run.thrown instanceof ConfigError ? [findIdChange(scenario)] : []
 }
 
-/** A client that does not allow automatic creation asks for its topics, but never fetches from them. */
-function findInputChanges(
+function findInputChange(
   input: string,
   { fetched, requested }: Traffic,
   surroundings: Surroundings,
-): readonly CommandChange[] {
-  const topics = [...new Set([...fetched, ...requested])].filter((topic) => topic !== '')
-  const [first, ...others] = topics.includes(input)
-    ? [input, ...topics.filter((each) => each !== input)]
-    : topics
-  const [port] = surroundings.listeningPorts
-  if (first === undefined) {
-    const url = `http://127.0.0.1:${port}${findRoute(surroundings)}`
-    const reason =
-      'The application consumes no topic, but listens on a port. The URL must accept an input.'
-    return port === undefined
-      ? []
-      : [{ reason, remove: [['--input']], add: [['--workload-http', url]] }]
+): CommandChange | null {
+  const topics = [...(fetched.size > 0 ? fetched : requested)]
+  const [first] = topics
+  if (topics.includes(input)) return null
+  if (first !== undefined) {
+    const reason = `The application ${fetched.size > 0 ? 'fetches from' : 'asks for'} ${topics.map(quote).join(', ')}.`
+    return { reason, add: [['--input', first]] }
   }
 
-  const missing = others.filter((topic) => surroundings.scenario.topics?.[topic] === undefined)
-  if (first === input && missing.length === 0) return []
+  const [port] = surroundings.listeningPorts
+  if (port === undefined) return null
+  return {
+    reason:
+      'The application consumes no topic, but listens on a port. The URL must accept an input.',
+    remove: [['--input']],
+    add: [['--workload-http', `http://127.0.0.1:${port}${findRoute(surroundings)}`]],
+  }
+}
 
-  const use = fetched.size > 0 ? 'fetches from' : 'asks for'
-  const reason = `The application ${use} ${(fetched.size > 0 ? [...fetched] : topics).map(quote).join(', ')}.`
-  return [
-    { reason, add: [['--input', first], ...missing.map((topic) => ['--topic', topic] as const)] },
-  ]
+/** Many consumers exit or wait for ever if one of their topics does not exist yet. */
+function findTopicChange(
+  { scenario, traffic }: EndedRun,
+  source: string,
+  others: readonly CommandChange[],
+): CommandChange | null {
+  if (traffic.fetched.size > 0 || traffic.written.size > 0) return null
+
+  const handled = [...source.matchAll(NEST_HANDLER)].flatMap(([, literal, constant]) => {
+    const definition = new RegExp(`\\b${constant}\\b["'\\]]*\\s*[:=]\\s*["']([\\w.-]+)["']`)
+    return literal ?? definition.exec(source)?.[1] ?? []
+  })
+  const named = others.flatMap(({ add = [] }) => add.map(([, value]) => value))
+  const existing = new Set([...Object.keys(mainOptions(scenario).topics ?? {}), ...named])
+  const missing = [...new Set([...traffic.requested, ...handled]).difference(existing)]
+  if (missing.length === 0) return null
+
+  return {
+    reason: 'The application uses topics that do not exist when it starts.',
+    add: missing.map((topic) => ['--topic', topic]),
+  }
 }
 
 /** A service that has not begun to listen may still show its port in its source. */

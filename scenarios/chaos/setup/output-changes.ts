@@ -3,10 +3,10 @@ import { eventsOf, type History } from '../history/history.ts'
 import { findTopicRoles } from '../history/topic-use.ts'
 import { isDeadLetterName, quote } from '../record-id.ts'
 import { inputOf } from '../scenario-fields.ts'
+import type { Scenario } from '../scenario.ts'
 import type { Target } from '../verdict/target.ts'
 import { REGISTRY_CLIENT, type Surroundings } from './address-changes.ts'
 import { GIVE_RECORDS, type CommandChange, type Flag } from './command-change.ts'
-import type { Scenario } from '../scenario.ts'
 
 const INSERT = /^(?:INSERT|REPLACE)\b[\w ]*? INTO\s+([^\s(]+)\s*\(([^)]*)/i
 const HTTP_WRITE = /^(?:POST|PUT|PATCH|DELETE) \S+/
@@ -33,16 +33,17 @@ export function findOutputChanges(
   }
 
   const ids = history.contents.inputs.map((input) => empty[0]?.inputId(input) ?? '')
-  const writes = eventsOf(history, 'effect').flatMap(({ isWrite, data }) => (isWrite ? data : []))
-  const ofInputs = writes.filter((data) => ids.some((id) => data.includes(id)))
-  const sink = findSink(surroundings, [...ofInputs, ...writes], ids, hasSink)
+  const write = eventsOf(history, 'effect').find(
+    ({ data }) =>
+      (INSERT.test(data) || HTTP_WRITE.test(data)) && ids.some((id) => data.includes(id)),
+  )
+  const sink = findSink(surroundings, write?.data ?? '', ids, hasSink)
   const hasCrashed = eventsOf(history, 'process').some(({ crash }) => crash !== undefined)
-  const hasWorked =
-    sink !== null && !hasCrashed && (surroundings.source === null || ofInputs.length > 0)
+  const hasRejected = hasCrashed || deadLetters.length > 0
 
   const input = inputOf(scenario)
   const changes = sink === null ? [] : [sink]
-  if (hasWorked && deadLetters.length === 0) return changes
+  if (sink !== null && !hasRejected) return changes
   if (input === null) return [...changes, GIVE_BODY]
 
   if (
@@ -51,8 +52,7 @@ export function findOutputChanges(
   )
     changes.push(GIVE_SCHEMA)
   if (input.records === undefined) changes.push(GIVE_RECORDS)
-  else if (changes.length === 0)
-    changes.push(hasCrashed || deadLetters.length > 0 || hasSink ? FIX_RECORDS : GIVE_SINK)
+  else if (changes.length === 0) changes.push(hasRejected || hasSink ? FIX_RECORDS : GIVE_SINK)
 
   const undeclared = deadLetters.filter((topic) => !empty.some((each) => each.isDeadLetter(topic)))
   return [...changes, { add: undeclared.map((topic) => ['--dead-letter', topic]) }]
@@ -93,16 +93,15 @@ const GIVE_SINK: CommandChange = {
   add: [['--sink', 'COMMAND']],
 }
 
-/** `writes` are the statements and calls of a simulation. In real time, only a connection shows a database. */
+/** `write` is a simulated statement or call with an input's ID. In real time, there are only connections. */
 function findSink(
   { scenario, variables, peerPorts, source }: Surroundings,
-  writes: readonly string[],
+  write: string,
   ids: readonly string[],
   hasSink: boolean,
 ): CommandChange | null {
   const remove: Flag[] = [['--output'], ['--sink'], ['--sink-sql'], ['--database'], ['--sink-http']]
   const dependencies = Object.entries(scenario.dependencies ?? {})
-  const write = writes.find((each) => INSERT.test(each) || HTTP_WRITE.test(each)) ?? ''
 
   const [call] = HTTP_WRITE.exec(write) ?? []
   const [name, url] = dependencies.find(([, address]) => address.startsWith('http:')) ?? []
@@ -121,7 +120,8 @@ function findSink(
 
   const [, file] = /['"]([\w./-]+\.(?:db|sqlite3?))['"]/.exec(source ?? '') ?? []
   const [variable = 'URL'] =
-    Object.entries(variables).find(([, value = '']) => SQL_URL.test(value)) ?? []
+    [...dependencies, ...Object.entries(variables)].find(([, value = '']) => SQL_URL.test(value)) ??
+    []
   const query = `SELECT ${findIdColumn(write, ids) ?? 'ID_COLUMN'} FROM ${table ?? 'TABLE'}`
   return {
     reason: `The application ${table === undefined ? 'uses a database' : `inserts into ${table}`}. The query must return the ID of each stored input.`,

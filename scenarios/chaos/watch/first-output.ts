@@ -57,12 +57,10 @@ export async function awaitFirstOutput(options: FirstOutputOptions, hint: string
   }
 }
 
-export class MismatchError extends ConfigError {}
-
 export function mismatchError(target: Target, [sample]: readonly Item[]): ConfigError {
   const text = textOf(sample?.keyBytes ?? null)
   const key = text === null ? 'no key' : `the ${target.isSink ? 'ID' : 'key'} ${quote(text)}`
-  return new MismatchError(
+  return new ConfigError(
     `no record in ${target.name} matches an input record by ${target.describeOutputId()}; ` +
       `the first has ${key} and the value ${quote(textOf(sample?.bytes ?? null) ?? 'null')}. ` +
       'Match records by the key, header or JSON field that the application preserves',

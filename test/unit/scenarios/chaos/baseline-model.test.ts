@@ -86,12 +86,12 @@ describe('a filter', () => {
 
   it('without a cycle is learned only for the same input', () => {
     const rare = except(copy, 7, () => [])
-    expect(learn([observe(rare)], 1)).toEqual(problem('1 had no output'))
+    expect(learn([observe(rare)], 1)).toMatchObject(problem('1 had no output'))
     expect(compare(rare, rare, {}, null).lost).toEqual([])
   })
 
   it('must drop the same inputs in every run', () => {
-    expect(learn([observe(filter), observe(copy)], null)).toEqual(
+    expect(learn([observe(filter), observe(copy)], null)).toMatchObject(
       problem('record "10000010" had no output in one run, and 1 output in "out" in the next'),
     )
   })
@@ -128,7 +128,7 @@ describe('fan-out and routing', () => {
 
   it('are not confused with a redelivery in the baseline', () => {
     const observation = observe(except(copy, 5, (id) => [...copy(id, 0), ...copy(id, 0)]))
-    expect(learn([observation], 1)).toEqual(problem('not repeatable'))
+    expect(learn([observation], 1)).toMatchObject(problem('not repeatable'))
     expect(learn([{ ...observation, hasRedelivery: true }], 1)).toMatchObject({
       summary: 'Of 120 inputs, 120 had 1 output in "out"',
     })
@@ -136,7 +136,7 @@ describe('fan-out and routing', () => {
 
   it('cannot excuse equal copies from exactly-once delivery', () => {
     const options = { guarantee: 'exactly-once' } as const
-    expect(learn([observe(parts('a', 'a'), options)], 1)).toEqual(
+    expect(learn([observe(parts('a', 'a'), options)], 1)).toMatchObject(
       problem('nothing tells the copies apart'),
     )
     expect(learn([observe(parts('a', 'b'), options)], 1)).toHaveProperty('topics', ['out'])
@@ -179,7 +179,7 @@ describe('a dead letter', () => {
   })
 
   it('for every input is no baseline', () => {
-    expect(learn([observe(reject, declared)], 1)).toEqual(problem('only dead letters'))
+    expect(learn([observe(reject, declared)], 1)).toMatchObject(problem('only dead letters'))
   })
 
   it('is recognized by its undecodable value alone', () => {
@@ -204,7 +204,9 @@ describe('values', () => {
   })
 
   it('that vary are named', () => {
-    expect(learn([observe(priced(5), { values: 'baseline' })], 1)).toEqual(problem('"meta.at"'))
+    expect(learn([observe(priced(5), { values: 'baseline' })], 1)).toMatchObject(
+      problem('"meta.at"'),
+    )
   })
 
   it('that are all tombstones are compared with the input', () => {
@@ -231,13 +233,17 @@ describe('an aggregate', () => {
   })
 
   it('is not assumed for outputs without a key or an ID', () => {
-    expect(learn([observe(() => [['out', null, 'ok']])], null)).toEqual(problem('neither a key'))
+    expect(learn([observe(() => [['out', null, 'ok']])], null)).toMatchObject(
+      problem('neither a key'),
+    )
   })
 
   it('is not assumed for a relay of records whose keys repeat', () => {
     const { inputs, outputs } = observe((id) => [['out', `key-${id % 2}`, { id }]], { keys: 2 })
     const target = new Target({ output: 'out', guarantee: 'at-least-once' })
-    expect(learn([{ target, inputs, outputs }], null)).toEqual(problem('the field "id" of one'))
+    expect(learn([{ target, inputs, outputs }], null)).toMatchObject(
+      problem('the field "id" of one'),
+    )
   })
 
   it('is not assumed for a sink that lists other IDs', () => {

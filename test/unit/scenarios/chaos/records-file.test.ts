@@ -53,8 +53,22 @@ it.each([
 })
 
 it.each([
+  ['a bare value', '{"id":9007199254740993,"price":1.50}'],
+  ['an indented value', '{\r\n  "id": 9007199254740993,\r\n  "price": 1.50\r\n}\r\n'],
+  ['an indented record', '{\n  "value": {\n    "id": 9007199254740993, "price": 1.50 }\n}'],
+  ['an array', '[{"id":9007199254740993,"price":1.50}]'],
+])('reads %s as one record', (_, content) => {
+  const value = '{"id":9007199254740993,"price":1.50}'
+  expect(read(content)).toEqual([{ key: null, value, headers: {} }])
+})
+
+it('takes an object with an ID for a bare value, although it has the field "value"', () => {
+  expect(read('{"sensorId":"a","value":3}')[0]?.value).toBe('{"sensorId":"a","value":3}')
+})
+
+it.each([
   ['\n{"value":1}\n{"value":', /orders\.jsonl:3: .*one record per line/],
-  ['{"id":1}', 'unknown field "id"'],
+  ['{"id":1,"key":"a","value":1}', 'unknown field "id"'],
   ['{"kye":"a","value":1}', 'did you mean "key"?'],
   ['{"key":"a"}', 'missing field "value"'],
   ['{"value":null,"valueBase64":"AA=="}', '"value" and "valueBase64" cannot be combined'],

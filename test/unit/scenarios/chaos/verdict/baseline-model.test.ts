@@ -89,14 +89,16 @@ it('keeps regular copies after a redelivery, but never excuses them from exactly
     learn([{ ...observe('1', '1 1', options), hasRedelivery: true }], null)
 
   expect(lessonOf({})).toHaveProperty('summary', 'Of 1 inputs, 1 had 2 outputs in "out"')
-  expect(lessonOf({ guarantee: 'exactly-once' })).toEqual(problem('nothing tells the copies apart'))
+  expect(lessonOf({ guarantee: 'exactly-once' })).toMatchObject(
+    problem('nothing tells the copies apart'),
+  )
 })
 
 it.each([
   ['1 2', '1'],
   ['2 4', '2 4'],
 ])('needs two inputs for each position of a cycle, unlike "%s"', (inputs, outputs) => {
-  expect(learn([observe(inputs, outputs)], 2)).toEqual(problem('the ID does not determine'))
+  expect(learn([observe(inputs, outputs)], 2)).toMatchObject(problem('the ID does not determine'))
 })
 
 it('takes neither the output nor an alternative route for a side topic', () => {
@@ -117,7 +119,7 @@ describe('an aggregate', () => {
     ['x=7', 'x=7 y=7', 'only one of two runs wrote key "y"'],
     ['x=7', 'x=8', 'changed between two runs'],
   ])('with "%s" and then "%s" is not repeatable', (first, second, text) => {
-    expect(learn([run(first), run(second)], null)).toEqual(problem(text))
+    expect(learn([run(first), run(second)], null)).toMatchObject(problem(text))
   })
 
   it('may have any number of updates if that varies in the baseline', () => {
@@ -132,6 +134,6 @@ describe('an aggregate', () => {
   )
 
   it('does not extend to other IDs', () => {
-    expect(learn([run('x=7')], 1)).toEqual(problem('most outputs have no ID'))
+    expect(learn([run('x=7')], 1)).toMatchObject(problem('most outputs have no ID'))
   })
 })

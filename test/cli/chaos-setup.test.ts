@@ -1,0 +1,221 @@
+// Makes the usual mistakes in the setup of `kafkette chaos`, and checks the command that it prints.
+import { once } from 'node:events'
+import { mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import { createServer } from 'node:http'
+import type { AddressInfo } from 'node:net'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { describe, expect, it, onTestFinished } from 'vitest'
+import { LaunchedProcess } from '../../fixture/launch/process/launched-process.ts'
+import type { ScenarioReport } from '../../scenarios/chaos/index.ts'
+import { findFreePort } from '../../src/real/free-port.ts'
+import { ROOT } from '../../tools/build/manifest.ts'
+import { MAIN } from '../support/process/cli-process.ts'
+
+const LIBRARY = `import { existsSync } from 'node:fs'
+import { Kafka } from 'kafkajs'
+if (existsSync('.env')) process.loadEnvFile()
+export async function start({ brokers = process.env.KAFKA_BOOTSTRAP_SERVERS.split(','), topics = ['orders'], ...run } = {}) {
+  const kafka = new Kafka({ brokers, retry: { initialRetryTime: 20 } })
+  const producer = kafka.producer()
+  const consumer = kafka.consumer({ groupId: 'billing', maxWaitTimeInMs: 100 })
+  const send = (topic, value) => producer.send({ topic, messages: [{ value: JSON.stringify(value) }] })
+  consumer.on('consumer.crash', ({ payload }) => payload.restart || process.exit(1))
+  await producer.connect()
+
+  const consume = async (handle = (order) => send('invoices', order)) => {
+    await consumer.subscribe({ topics, fromBeginning: true })
+    await consumer.run({ ...run, eachMessage: ({ message }) => handle(JSON.parse(message.value)) })
+  }
+  return { send, consume }
+}`
+const IMPORTS = `import http from 'node:http'; import net from 'node:net'; import { start } from './library.mjs';`
+const consumer = (handle = '', options = '') =>
+  `const { send, consume } = await start(${options}); await consume(${handle})`
+const intake = (port: string | number, status: string) => `const { send } = await start()
+  http.createServer((request, response) => response.writeHead(${status}).end()).listen(${port}, '127.0.0.1')`
+const VALIDATING = consumer(`(order) => /^[\\da-f-]{36}$/.test(order.orderId)
+  ? send('invoices', { reference: order.orderId }) : (console.log(new Date(), 'bad', order.id), send('orders.dlq', order))`)
+const TIMEOUT_MS = 240_000
+const WORKLOAD = '--workload-http http://127.0.0.1:{port}/orders'
+
+/** Returns a function that runs `kafkette chaos` on this service. No flag may contain a space. */
+function service(source: string, files: Record<string, string> = {}) {
+  const cwd = mkdtempSync(join(tmpdir(), 'kafkette-setup-'))
+  onTestFinished(() => rmSync(cwd, { recursive: true }))
+  symlinkSync(join(ROOT, 'node_modules'), join(cwd, 'node_modules'), 'junction')
+  const all = { ...files, 'library.mjs': LIBRARY, 'app.mjs': IMPORTS + source }
+  for (const [name, text] of Object.entries(all)) writeFileSync(join(cwd, name), text)
+
+  return async (flags: string) => {
+    const words = ['--json', '--faults', 'app-kill', ...flags.split(' '), '--', 'node', 'app.mjs']
+    await using cli = new LaunchedProcess([process.execPath, MAIN, 'chaos', ...words], { cwd })
+    const { stdout, stderr } = await cli.wait(TIMEOUT_MS)
+    const run = stdout === '' ? undefined : (JSON.parse(stdout) as ScenarioReport).runs[0]
+    const command = run?.next?.command ?? /(?<=^Next: ).*/m.exec(stderr)?.[0]
+    return {
+      ...run,
+      stderr,
+      flags: command
+        ?.replace(/.* app-kill (.*) "?--"? node app.mjs$/, '$1')
+        .replaceAll(/['"]/g, ''),
+    }
+  }
+}
+
+const SIMULATE = '--simulate --pairs 0 --sample 1 --jobs 1'
+const SERIAL = '--simulate --pairs 0 --sample 1'
+
+describe('the next command of a simulation', { timeout: TIMEOUT_MS }, () => {
+  it('asks for a record, and passes with one real sample', async () => {
+    const run = service(VALIDATING, {
+      FILE: '{\n  "orderId": "3f2b8c1e-9a4d-4e7b-b1c2-5d6e7f8a9b0c"\n}',
+    })
+
+    expect(await run(`${SIMULATE} --input orders`)).toMatchObject({
+      verdict: 'inconclusive',
+      flags: `${SIMULATE} --input orders --records FILE`,
+    })
+    const { error, flags } = await run(`${SIMULATE} --input orders --output invoices`)
+    expect(error).toMatch(/bad \d+ \(\d+ times\)/)
+    expect(flags).toBe(
+      `${SIMULATE} --input orders --output invoices --records FILE --dead-letter orders.dlq`,
+    )
+
+    const { verdict, stderr } = await run(flags!)
+    expect(stderr).toContain('with a new ID in json:orderId')
+    expect(verdict).toBe('pass')
+  })
+
+  it('has all changes for fixed brokers and a wrong input, and then passes', async () => {
+    const run = service(
+      consumer('', `{ brokers: ['kafka:7001', 'other:7005'], topics: ['orders', 'refunds'] }`),
+    )
+
+    const { flags } = await run(`${SIMULATE} --input order`)
+    expect(flags).toMatch(/--input orders --port 700\d --advertised-host \w+ --topic refunds$/)
+    expect((await run(flags!)).verdict).toBe('pass')
+  })
+
+  it('leads from an API in .env to a proxy, and from there to the HTTP sink', async () => {
+    const api = createServer((_, response) => response.end()).listen(0, '127.0.0.1')
+    onTestFinished(() => void api.close())
+    await once(api, 'listening')
+    const run = service(
+      consumer(
+        `(order) => fetch(process.env.API_URL + '/ship', { method: 'POST', body: JSON.stringify(order) })`,
+        '{ brokers: [process.env.KAFKA_BROKER] }',
+      ),
+      {
+        '.env': `KAFKA_BROKER=kafka:29092\nAPI_URL=http://127.0.0.1:${(api.address() as AddressInfo).port}/v1`,
+      },
+    )
+
+    const start = `${SERIAL} --input orders --env KAFKA_BROKER={broker}`
+    expect((await run(`${SIMULATE} --input orders`)).flags).toBe(`${start} --proxy API_URL`)
+    const { flags } = await run(`${start} --proxy API_URL`)
+    expect(flags).toBe(`${start} --sink-http --env API_URL={sink}/v1`)
+    expect((await run(flags!)).verdict).toBe('pass')
+  })
+
+  it('names every database of the service at once, without its password', async () => {
+    const run = service(
+      `net.connect(process.env.DB_PORT, process.env.DB_HOST); process.env.CACHE_URL`,
+      {
+        '.env':
+          'DB_HOST=localhost\nDB_PORT=3307\nCACHE_URL=redis://:s3cret@localhost\nUNUSED_URL=mysql://other/a',
+      },
+    )
+
+    const result = await run(`${SERIAL} --input orders`)
+    expect(result.flags).toBe(
+      `${SERIAL} --input orders --proxy DB_SERVER=localhost:3307 --proxy CACHE_URL`,
+    )
+    expect(JSON.stringify(result)).not.toContain('s3cret')
+  })
+
+  it.for([
+    [
+      'another output',
+      consumer(),
+      '--input orders --output bills',
+      '--input orders --output invoices',
+    ],
+    [
+      'a crash',
+      consumer('() => process.exit(1)'),
+      '--input orders',
+      '--input orders --records FILE',
+    ],
+    [
+      'no commits',
+      consumer('', '{ autoCommit: false }'),
+      '--input orders',
+      '--input orders --allow-untested commits',
+    ],
+    [
+      'a table',
+      `const db = new (process.getBuiltinModule('node:sqlite').DatabaseSync)('shop.db')
+      db.exec('CREATE TABLE bills (note, order_id)')
+      ${consumer(`({ id }) => db.prepare('INSERT INTO bills (note, order_id) VALUES (?, ?)').run('a', id)`)}`,
+      '--input orders',
+      '--input orders --sink-sql SELECT order_id FROM bills --database sqlite:shop.db',
+    ],
+    [
+      'a fixed registry',
+      consumer(`() => fetch('http://localhost:8085/schemas/ids/1')`),
+      '--input orders',
+      '--input orders --registry --registry-port 8085',
+    ],
+    ['a fixed HTTP port', intake(3000, '200'), WORKLOAD, WORKLOAD.replace('{port}', '3000')],
+    [
+      'a wrong path',
+      intake('process.env.PORT', '404'),
+      WORKLOAD,
+      WORKLOAD.replace('orders', 'PATH'),
+    ],
+    [
+      'a wrong body',
+      intake('process.env.PORT', '422'),
+      WORKLOAD,
+      `${WORKLOAD} --workload-body BODY`,
+    ],
+  ] as const)('corrects %s', async ([, source, given, wanted]) => {
+    expect((await service(source)(`${SIMULATE} ${given}`)).flags).toBe(`${SIMULATE} ${wanted}`)
+  })
+
+  it.for([
+    ['a child process', `(await import('node:child_process')).spawn('git')`, ''],
+    ['an unknown protocol', `net.connect(5672, 'localhost').write('AMQP\\0\\0\\x09\\x01')`, ''],
+    ['MongoDB', '', ' --proxy DB=mongodb://localhost/shop'],
+    ['a flag', '', ' --rate 5'],
+  ] as const)('is the one for real time after %s', async ([, source, more]) => {
+    const { flags } = await service(source)(`${SIMULATE} --input orders${more}`)
+    expect(flags).toBe(`--input orders${more}`)
+  })
+})
+
+describe('the next command in real time', { timeout: TIMEOUT_MS }, () => {
+  const SMALL = '--brokers 1 --timeout 10s'
+
+  it('has the variable of the brokers', async () => {
+    const env = `KAFKA_BROKERS=127.0.0.1:${await findFreePort()}`
+    const run = service(consumer('', '{ brokers: [process.env.KAFKA_BROKERS] }'), { '.env': env })
+    expect((await run(`${SMALL} --input orders`)).flags).toBe(
+      `${SMALL} --input orders --env KAFKA_BROKERS={broker}`,
+    )
+  })
+
+  it('has the fixed address that a client logs', async () => {
+    const run = service(`console.error('connect ECONNREFUSED 127.0.0.1:29092')`)
+    expect((await run(`${SMALL} --input orders`)).flags).toBe(
+      `${SMALL} --input orders --port 29092`,
+    )
+  })
+
+  it.skipIf(process.platform !== 'linux')('has the port on which the service listens', async () => {
+    const port = await findFreePort()
+    const { flags } = await service(intake(port, '200'))(`${SMALL} ${WORKLOAD}`)
+    expect(flags).toBe(`${SMALL} ${WORKLOAD.replace('{port}', `${port}`)}`)
+  })
+})
