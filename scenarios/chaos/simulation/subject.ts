@@ -21,7 +21,7 @@ import { protocolOf } from './outside/protocols.ts'
 import type { KafkaSettings } from './run/simulated-kafka.ts'
 import type { SimulatedScenario } from './simulation-options.ts'
 import { DEFAULT_TIMEOUT } from '../app-run.ts'
-import { NotSimulatedError } from '../../sandbox/not-simulated-error.ts'
+import { NotSimulatedError } from '../../../src/base/not-simulated-error.ts'
 
 const FIELDS = new Set([
   'name',

@@ -4,7 +4,7 @@ import { basename, resolve } from 'node:path'
 import { parseEnv } from 'node:util'
 import { ConfigError } from '../../../src/base/errors.ts'
 import { findPackage } from './package-scope.ts'
-import { NotSimulatedError } from '../not-simulated-error.ts'
+import { NotSimulatedError } from '../../../src/base/not-simulated-error.ts'
 
 type Env = Readonly<Record<string, string>>
 

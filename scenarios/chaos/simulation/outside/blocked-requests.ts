@@ -5,7 +5,7 @@ import { REAL_TIME_ADVICE } from './messages.ts'
 import { decodeProbe, encodeProbe, PostgresResponses } from './postgres.ts'
 import { encodeCommand, RedisResponses } from './redis.ts'
 import { ServerSession } from './server-session.ts'
-import { NotSimulatedError } from '../../../sandbox/not-simulated-error.ts'
+import { NotSimulatedError } from '../../../../src/base/not-simulated-error.ts'
 
 /** `unknown` means that another connection may hold a lock, and that the server cannot be asked. */
 export type Progress = 'running' | 'blocked' | 'unknown'

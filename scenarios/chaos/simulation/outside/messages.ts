@@ -1,5 +1,5 @@
 // The types and helpers that the protocols of outside servers share.
-import { NotSimulatedError } from '../../../sandbox/not-simulated-error.ts'
+import { NotSimulatedError } from '../../../../src/base/not-simulated-error.ts'
 
 export const REAL_TIME_ADVICE = 'run in real time, without --simulate'
 

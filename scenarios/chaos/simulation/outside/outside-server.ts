@@ -20,7 +20,7 @@ import {
   responseTimeout,
   ServerSession,
 } from './server-session.ts'
-import { NotSimulatedError } from '../../../sandbox/not-simulated-error.ts'
+import { NotSimulatedError } from '../../../../src/base/not-simulated-error.ts'
 
 const FIRST_LOCAL_PORT = 50_000
 const MAX_POLL_MS = 100

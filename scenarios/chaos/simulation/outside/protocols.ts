@@ -13,7 +13,7 @@ import { MysqlRequests } from './mysql-requests.ts'
 import { MysqlResponses } from './mysql-responses.ts'
 import { isPostgresStartup, PostgresRequests, PostgresResponses } from './postgres.ts'
 import { RedisRequests, RedisResponses } from './redis.ts'
-import { NotSimulatedError } from '../../../sandbox/not-simulated-error.ts'
+import { NotSimulatedError } from '../../../../src/base/not-simulated-error.ts'
 
 export type { ClientMessage } from './messages.ts'
 export type Protocol = 'postgres' | 'mysql' | 'redis' | 'http'

@@ -9,7 +9,7 @@ import {
   type ResponseReader,
   type ServerMessage,
 } from './messages.ts'
-import { NotSimulatedError } from '../../../sandbox/not-simulated-error.ts'
+import { NotSimulatedError } from '../../../../src/base/not-simulated-error.ts'
 
 export const RESPONSE_LIMIT_MS = 60_000
 

@@ -10,7 +10,7 @@ import type { PlannedFault, RunPlan } from '../run-plan.ts'
 import type { SimulationOptions } from '../simulation-options.ts'
 import type { Subject } from '../subject.ts'
 import type { Trial } from './session.ts'
-import { NotSimulatedError } from '../../../sandbox/not-simulated-error.ts'
+import { NotSimulatedError } from '../../../../src/base/not-simulated-error.ts'
 
 /** After this many draws in a row that repeat a pair, nearly all pairs have been tried. */
 const MAX_REPEATS = 1000
