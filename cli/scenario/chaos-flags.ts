@@ -11,7 +11,7 @@ import { ConfigError } from '../../src/base/errors.ts'
 import { HIDDEN, redactHttpHeader } from '../../src/base/redaction.ts'
 import type { AppFlags } from './app-flags.ts'
 import type { RunFlags } from './run-flags.ts'
-import { NotSimulatedError } from '../../scenarios/sandbox/not-simulated-error.ts'
+import { NotSimulatedError } from '../../src/base/not-simulated-error.ts'
 
 export interface ChaosFlags extends RunFlags, AppFlags {
   readonly compose?: readonly string[]

@@ -1,5 +1,4 @@
 // Shortens the end of an application's output, so that an error fits on one screen.
-import { stripVTControlCharacters } from 'node:util'
 import { redactText } from '../../../src/base/redaction.ts'
 
 /** How much of the output of a process is kept. */
@@ -12,11 +11,12 @@ const MAX_LINE_CHARS = 2 * COLUMNS - 30
 const VARYING = /\b[\da-f]{4,}\b|\w*\d\w*/gi
 /** Punctuation, Node's version, and the stack frames of Node and of libraries. */
 const NOISE = /^[\s^{}[\](),]*$|^Node\.js v\d|^\s+at .*(?:node:|node_modules|<anonymous>\))/
+const COLOUR = /\p{Cc}\[[\d;]*m/gu
 const PROBLEM = /error|exception|fail|invalid|fatal/i
 
 /** Indents the lines. Of those that differ only in timestamps or IDs, it keeps the last. */
 export function foldOutput(output: string): string {
-  const lines = redactText(stripVTControlCharacters(output)).split(/\r?\n/)
+  const lines = redactText(output.replaceAll(COLOUR, '')).split(/\r?\n/)
   // The first line has lost its beginning if the output was longer than the limit.
   const whole = lines.length > 1 && output.length > OUTPUT_CHARS - 10 ? lines.slice(1) : lines
   const groups = Map.groupBy(

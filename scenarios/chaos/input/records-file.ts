@@ -9,10 +9,11 @@ import { countJsonValues } from '../../../src/base/json-limits.ts'
 import { parseRecordJson } from '../../../src/base/record-json.ts'
 import { budget, tooLarge } from '../../../src/real/memory-budget.ts'
 import { MAX_RECORDS } from '../limits.ts'
-import { attempt } from '../../../src/base/attempt.ts'
 
 const MAX_FILE_MIB = 64
 const MAX_DOCUMENT_CHARS = 100_000
+/** An array, or an object that continues on the next line. */
+const DOCUMENT_START = /^\s*(?:\[|(?=\{).*[{[,][ \t]*[\r\n])/
 const MAX_DEPTH = 100
 /** The heap for a JSON value while its line is parsed, and afterwards unless it becomes text. */
 const PARSED_VALUE_BYTES = 400
@@ -49,7 +50,7 @@ export function readRecordsFile(
   path: string,
   options: ProduceOptions = {},
 ): readonly RecordToProduce[] {
-  const text = toJsonLines(readText(path))
+  const text = toJsonLines(readText(path), path)
   const lines: { readonly line: string; readonly where: string }[] = []
   let number = 1
   // Splitting would create a string for each of millions of lines.
@@ -88,14 +89,17 @@ function readText(path: string): string {
   }
 }
 
-function toJsonLines(text: string): string {
-  const isOneLine = /^\s*\{.*\s*$/.test(text.slice(0, MAX_DOCUMENT_CHARS))
-  if (text.length > MAX_DOCUMENT_CHARS || isOneLine) return text
+function toJsonLines(text: string, path: string): string {
+  if (text.length > MAX_DOCUMENT_CHARS || !DOCUMENT_START.test(text)) return text
 
-  const lines = attempt(() =>
-    [JSON.parse(text, keepNumbers)].flat().map((each) => JSON.stringify(each)),
-  )
-  return lines?.join('\n') ?? text
+  try {
+    const records: unknown[] = [JSON.parse(text, keepNumbers)].flat()
+    return records.map((record) => JSON.stringify(record)).join('\n')
+  } catch (error) {
+    throw new ConfigError(
+      `${path}: ${messageOf(error)}; expected one JSON document, or one record per line`,
+    )
+  }
 }
 
 /** Beside `value`, an unknown field is more likely a mistake, unless the record has an ID and no key. */

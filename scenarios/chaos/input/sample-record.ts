@@ -62,7 +62,10 @@ function findIds(fields: readonly Field[], topic: string): readonly Field[] {
     `^json:(?:(?:data|payload|after|${owner})\\.)*(?:${owner})?_?(?:id|uuid|key)$`,
     'i',
   )
-  const ownHeader = new RegExp(`^header:(?:x-|ce[_-])?(?:${EVENT_NAMES.join('|')})?[_-]?(?:id|key)$`, 'i')
+  const ownHeader = new RegExp(
+    `^header:(?:x-|ce[_-])?(?:${EVENT_NAMES.join('|')})?[_-]?(?:id|key)$`,
+    'i',
+  )
 
   const inValue = fields.filter(({ place }) => place.startsWith('json:'))
   const key = fields.find(({ place }) => place === 'key')
@@ -125,5 +128,5 @@ function mapFields(
 function integerText(value: unknown): string | null {
   const isNumber = typeof value === 'number' || typeof value === 'bigint'
   const text = isNumber ? String(value) : (value as { rawJSON?: unknown } | null)?.rawJSON
-  return typeof text === 'string' && /^\d+$/.test(text) ? text : null
+  return /^(\d+)(?:\.0+)?$/.exec(typeof text === 'string' ? text : '')?.[1] ?? null
 }

@@ -1,6 +1,6 @@
 // Describes how the command line must change after a mistake in the setup. The CLI prints the result.
 import { ConfigError } from '../../../src/base/errors.ts'
-import { NotSimulatedError } from '../../sandbox/not-simulated-error.ts'
+import { NotSimulatedError } from '../../../src/base/not-simulated-error.ts'
 
 /** A value that only the user knows is a placeholder in capitals, such as `FILE`. */
 export type Flag = readonly [name: string, value?: string]

@@ -74,6 +74,7 @@ it.each([
   ['{"value":null,"valueBase64":"AA=="}', '"value" and "valueBase64" cannot be combined'],
   ['{"valueBase64":"not base64!"}', 'record.valueBase64: expected a Base64 string'],
   ['{"value":1,"keyBase64":"A"}', 'record.keyBase64: expected a Base64 string'],
+  ['{\n  "id": 1,\n}', /line 3 column 1.*one JSON document/],
   ['[1]', 'expected an object'],
   ['{"value":1,"partition":-1}', 'record.partition: expected an integer'],
   ['{"value":1,"headers":{"a":{}}}', 'record.headers.a: expected a string'],

@@ -29,6 +29,7 @@ describe('a sample record', () => {
     ['"ann@example.com"', '"ann-12345678@example.com"'],
     ['"7"', '"12345678"'],
     ['7', '12345678'],
+    ['7.0', '12345678'],
   ])('keeps the format of the ID %s, in which the runner finds it again', (id, varied) => {
     const { value } = vary({ value: `{"orderId":${id},"price":1.50}` })
 
