@@ -67,7 +67,7 @@ describe('@confluentinc/kafka-javascript', () => {
     const rejection = await project.run(`${CHAOS} --simulate --jobs 1 --pairs 0 ${rest}`, 2)
     expect(rejection).toMatch(/needs .*native addon/)
 
-    const next = /(?<=^Next: ).*/m.exec(rejection)?.[0] ?? expect.fail(rejection)
+    const next = /(?<=^Next: ).*/m.exec(rejection)?.[0] ?? rejection
     expect(next).toBe(`${CHAOS} ${rest}`)
     expect(await project.run(next, 1)).toMatch(/was lost[^]*Cause: unawaited-send/)
   })

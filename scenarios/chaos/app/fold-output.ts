@@ -14,7 +14,10 @@ const NOISE = /^[\s^{}[\](),]*$|^Node\.js v\d|^\s+at .*(?:node:|node_modules|<an
 const COLOUR = /\p{Cc}\[[\d;]*m/gu
 const PROBLEM = /error|exception|fail|invalid|fatal/i
 
-/** Indents the lines. Of those that differ only in timestamps or IDs, it keeps the last. */
+/**
+ * Indents the lines. Of those that differ only in timestamps or IDs, it keeps the last. If too
+ * many remain, it prefers errors, and then the latest lines.
+ */
 export function foldOutput(output: string): string {
   const lines = redactText(output.replaceAll(COLOUR, '')).split(/\r?\n/)
   // The first line has lost its beginning if the output was longer than the limit.
@@ -29,10 +32,15 @@ export function foldOutput(output: string): string {
     return `  ${text}${group.length > 1 ? ` (${group.length} times)` : ''}`
   })
 
+  const kept = new Set<string>()
   let rows = 0
-  const byImportance = [...folded.filter((line) => PROBLEM.test(line)), ...folded.toReversed()]
-  const kept = [...new Set(byImportance)].filter(
-    (line) => (rows += Math.ceil(line.length / COLUMNS)) <= MAX_ROWS,
-  )
-  return folded.filter((line) => kept.includes(line)).join('\n')
+  for (const line of new Set([
+    ...folded.filter((each) => PROBLEM.test(each)),
+    ...folded.toReversed(),
+  ])) {
+    rows += Math.ceil(line.length / COLUMNS)
+    if (rows <= MAX_ROWS) kept.add(line)
+  }
+
+  return folded.filter((line) => kept.has(line)).join('\n')
 }

@@ -104,7 +104,7 @@ function toJsonLines(text: string, path: string): string {
 
 /** Beside `value`, an unknown field is more likely a mistake, unless the record has an ID and no key. */
 function isBareValue(json: unknown): boolean {
-  const names = v.is(plainObject, json) ? Object.keys(json as object) : []
+  const names = v.is(plainObject, json) ? Object.keys(json) : []
   const unknown = names.filter((name) => !Object.hasOwn(FIELDS, name))
   if (!names.includes('value') && !names.includes('valueBase64')) return unknown.length > 0
   return !names.includes('key') && unknown.some((name) => /id$/i.test(name))
