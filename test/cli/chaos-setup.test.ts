@@ -199,10 +199,12 @@ describe('the next command in real time', { timeout: TIMEOUT_MS }, () => {
   const SMALL = '--brokers 1 --timeout 10s'
 
   it('has the variable of the brokers', async () => {
-    const env = `KAFKA_BROKERS=127.0.0.1:${await findFreePort()}`
-    const run = service(consumer('', '{ brokers: [process.env.KAFKA_BROKERS] }'), { '.env': env })
+    const env = `BILLING_KAFKA_URL=127.0.0.1:${await findFreePort()}`
+    const run = service(consumer('', '{ brokers: [process.env.BILLING_KAFKA_URL] }'), {
+      '.env': env,
+    })
     expect((await run(`${SMALL} --input orders`)).flags).toBe(
-      `${SMALL} --input orders --env KAFKA_BROKERS={broker}`,
+      `${SMALL} --input orders --env BILLING_KAFKA_URL={broker}`,
     )
   })
 
