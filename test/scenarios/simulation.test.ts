@@ -316,19 +316,22 @@ describe('a simulation', { timeout: 300_000 }, () => {
   })
 
   it.each([
-    ['a child process', `process.getBuiltinModule('child_process').execSync('true')`],
-    ['a connection to billing.invalid:80', `await fetch('http://billing.invalid/')`],
-  ])(
-    'ends at the line that needs %s, although the service catches the error',
-    async (need, call) => {
-      const { verdict, error } = await service(
-        `await consume(async () => {\ntry { ${call} } catch {} })`,
-      ).run({})
+    [
+      'needs a child process.*in real time',
+      `process.getBuiltinModule('child_process').execSync('true')`,
+    ],
+    [
+      'connects to billing.invalid:80, which no --proxy names',
+      `await fetch('http://billing.invalid/')`,
+    ],
+  ])('ends at the line that %s, although the service catches the error', async (need, call) => {
+    const { verdict, error } = await service(
+      `await consume(async () => {\ntry { ${call} } catch {} })`,
+    ).run({})
 
-      expect(verdict).toBe('error')
-      expect(error).toMatch(new RegExp(`^app.mjs:2 needs ${need}.*in real time`))
-    },
-  )
+    expect(verdict).toBe('error')
+    expect(error).toMatch(new RegExp(`^app.mjs:2 ${need}`))
+  })
 
   it('rejects with the reason of its signal', async () => {
     const stop = new AbortController()
