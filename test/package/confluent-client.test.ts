@@ -43,13 +43,14 @@ async function buildClient(project: UserProject) {
   const marker = join(client, `built-for-${(await project.run('node --version')).trim()}`)
   if (existsSync(marker)) return client
 
+  // npm may have set `npm_config_nodedir`, which takes precedence over the flag of node-gyp.
   await project.run(`
     micromamba create --yes --quiet --prefix '${library}' --channel conda-forge ${LIBRDKAFKA}
     cd '${client}'
     rm -f built-for-*
     export BUILD_LIBRDKAFKA=0 CXXFLAGS='-O0 -I${library}/include/librdkafka'
     export LDFLAGS='-L${library}/lib -Wl,-rpath,${library}/lib'
-    '${prefix}/node_modules/.bin/node-gyp' rebuild --nodedir='${nodeDirectory(22)}/..'
+    npm_config_nodedir='${nodeDirectory(22)}/..' '${prefix}/node_modules/.bin/node-gyp' rebuild --jobs 2
     touch '${marker}'`)
   return client
 }
