@@ -63,14 +63,14 @@ describe('@confluentinc/kafka-javascript', () => {
     project.write('relay.cjs', relay(await buildClient(project)))
   })
 
-  it('is rejected by a simulation, whose next command finds an unawaited send', async () => {
+  it('is rejected by a simulation, whose next command finds an ignored send error', async () => {
     const rest = '--faults fatal-error -- node relay.cjs --unawaited'
     const rejection = await project.run(`${CHAOS} --simulate --jobs 1 --pairs 0 ${rest}`, 2)
     expect(rejection).toMatch(/needs .*native addon/)
 
     const next = /(?<=^Next: ).*/m.exec(rejection)?.[0] ?? rejection
     expect(next).toBe(`${CHAOS} ${rest}`)
-    expect(await project.run(next, 1)).toMatch(/was lost[^]*Cause: unawaited-send/)
+    expect(await project.run(next, 1)).toMatch(/was lost[^]*Cause: ignored-send-error/)
   })
 
   it('passes in real time if it awaits the send', async () => {

@@ -144,7 +144,9 @@ function findTopicChange(
   })
   const named = others.flatMap(({ add = [] }) => add.map(([, value]) => value))
   const existing = new Set([...Object.keys(mainOptions(scenario).topics ?? {}), ...named])
-  const missing = [...new Set([...traffic.requested, ...handled]).difference(existing)]
+  const missing = [...new Set([...traffic.requested, ...handled])].filter(
+    (topic) => !existing.has(topic),
+  )
   if (missing.length === 0) return null
 
   return {
