@@ -3,6 +3,7 @@ import type { RunResult } from './app-outcome.ts'
 import { isGenerated } from './input/input-records.ts'
 import { commandOf, inputOf } from './scenario-fields.ts'
 import type { Scenario } from './scenario.ts'
+import { RESET_STATE } from './setup/command-change.ts'
 import { findSuspectPlaces, skipsDelivered } from './verdict/skipped-inputs.ts'
 
 const EVIDENCE = {
@@ -63,7 +64,8 @@ export class EarlierState {
       'some inputs have no output, but state from an earlier run can explain that, such as stored offsets or ' +
       `processed IDs of the application. ${EVIDENCE[evidence]}. ${this.#remedy}`
     const conclusion = { verdict: 'inconclusive', reason } as const
-    return { ...result, judgement: { ...result.judgement, conclusion, tallies: [] } }
+    const changes = this.#scenario.setup === undefined ? [RESET_STATE] : []
+    return { ...result, changes, judgement: { ...result.judgement, conclusion, tallies: [] } }
   }
 
   #hintIfSilent<Result extends RunResult>(result: Result): Result {

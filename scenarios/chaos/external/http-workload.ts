@@ -13,11 +13,13 @@ const RETRIABLE_STATUSES = new Set([408, 429])
 
 /** Its message is the status of the response, or else why there was none. */
 export class RequestFailure extends Error {
+  readonly status: number | undefined
   /** Whether a real caller would try again. */
   readonly isRetriable: boolean
 
   constructor(reason: number | string) {
     super(String(reason))
+    this.status = typeof reason === 'number' ? reason : undefined
     this.isRetriable = typeof reason === 'string' || reason >= 500 || RETRIABLE_STATUSES.has(reason)
   }
 }

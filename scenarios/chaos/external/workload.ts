@@ -15,6 +15,8 @@ const MAX_BACKOFF_MS = 5000
 
 export interface OpenWorkload {
   readonly isBusy: boolean
+  /** The last HTTP status that rejected an offer. */
+  readonly lastStatus?: number
   /** Why the latest offer was not accepted. For a command, it is the end of its standard error. */
   readonly lastProblem: string | null
   /** The IDs that have a call or a retry in progress. A command does not show those. */
@@ -59,6 +61,7 @@ type CallLimits = WaitLimits & { readonly signal: AbortSignal; readonly retries?
 /** Makes one call for each ID. */
 export class CallWorkload implements OpenWorkload {
   lastProblem: string | null = null
+  lastStatus?: number
   readonly pending = new Map<string, Promise<void>>()
   readonly #name: string
   readonly #call: Call
@@ -118,6 +121,7 @@ export class CallWorkload implements OpenWorkload {
       result = await this.#call(item, this.#signal)
     } catch (error) {
       failure = error
+      if (error instanceof RequestFailure) this.lastStatus = error.status ?? this.lastStatus
     }
     if (this.#signal.aborted) return
     if (result !== false) return this.#accept(id, result)

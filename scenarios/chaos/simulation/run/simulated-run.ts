@@ -42,6 +42,7 @@ import { SimulatedApp } from './simulated-app.ts'
 import { SimulatedKafka } from './simulated-kafka.ts'
 import type { RealRegistry } from './real-registry.ts'
 import { Sample, type SampleOptions } from './sample.ts'
+import { findChanges } from '../../setup/find-changes.ts'
 
 const POLL_MS = 100
 /** A baseline waits this long even if no timer is pending, because a short one may count its turns. */
@@ -187,10 +188,12 @@ export class SimulatedRun {
   /** `onEnd` is called before the processes are killed. */
   async run(onEnd?: () => void): Promise<SimulatedResult> {
     const { clock } = this.#driver
+    let thrown: unknown
     try {
       this.#kafka.start(this.#brokers)
       await this.#driver.run(this.#test())
     } catch (error) {
+      thrown = error
       this.#history.add({
         kind: error instanceof AppFailure ? 'crash-loop' : 'error',
         message: messageOf(error),
@@ -216,6 +219,16 @@ export class SimulatedRun {
       skips: hasPassed
         ? NO_SKIPS
         : findSkips(history, this.#rules, this.#traffic.hasFetchedBeyondLog),
+      changes: findChanges({
+        scenario: this.#options.subject.scenario,
+        rules: this.#rules,
+        judgement,
+        history,
+        traffic: this.#traffic,
+        app: this.#app,
+        thrown,
+        workloadStatus: this.#sample.workload?.lastStatus,
+      }),
       rules: this.#rules,
       faults: history.faults,
       endMs: clock.nowMs(),

@@ -1,0 +1,214 @@
+// Derives the next command from everything that a run has shown, so that one command has all changes.
+import { ConfigError } from '../../../src/base/errors.ts'
+import type { Application } from '../app/application.ts'
+import { HookError } from '../external/hook-output.ts'
+import { hasFired } from '../history/fault-record.ts'
+import { eventsOf, type History } from '../history/history.ts'
+import { quote } from '../record-id.ts'
+import { commandOf, inputOf } from '../scenario-fields.ts'
+import type { HttpWorkload, Scenario } from '../scenario.ts'
+import type { Judgement } from '../verdict/judge.ts'
+import type { Rules } from '../verdict/rules.ts'
+import type { Traffic } from '../watch/traffic.ts'
+import {
+  dropUnreadProxies,
+  findBrokerChange,
+  findProxyChange,
+  findRegistryChange,
+  type Surroundings,
+} from './address-changes.ts'
+import { changesOf, REAL_TIME, type CommandChange } from './command-change.ts'
+import { findIdChange, findOutputChanges, GIVE_BODY } from './output-changes.ts'
+import { readVariables } from './variables.ts'
+import { mainOptions } from '../environment.ts'
+
+/** Twice the default commit interval of the usual clients. */
+const COMMIT_MS = 10_000
+/** A route in the log of NestJS, or in the source of an Express or Fastify service. */
+const POST_ROUTE =
+  /Mapped \{(\/[\w/-]*), POST\}|\b(?:app|server|fastify)\.post\(\s*['"](\/[\w/-]*)['"]/
+/** The decorator of a NestJS handler, with its topic or the name of a constant. */
+const NEST_HANDLER = /(?:Event|Message)Pattern\)?\(\s*(?:['"]([\w.-]+)['"]|(?:\w+\.)*(\w+))/g
+
+const ALLOW_NO_COMMITS: CommandChange = {
+  reason:
+    'The application never commits. The next command accepts that, and leaves its commits untested.',
+  add: [['--allow-untested', 'commits']],
+}
+
+const MAY_NEED_RECORDS: CommandChange = {
+  reason:
+    'Each input is {"id":ID}. If the application needs more, also pass --records with a file that has one real record.',
+}
+
+const GIVE_VARIABLE: CommandChange = {
+  reason:
+    'The application has not connected. If it lacks a setting, replace NAME=VALUE; {bootstrap} is the brokers.',
+  add: [['--env', 'NAME=VALUE']],
+}
+
+export interface EndedRun {
+  readonly scenario: Scenario
+  readonly history: History
+  readonly rules: Rules
+  readonly judgement: Judgement
+  readonly traffic: Traffic
+  readonly app: Application | undefined
+  /** What ended the run, if it was an error. */
+  readonly thrown: unknown
+  /** The last HTTP status that rejected a request of the workload. */
+  readonly workloadStatus: number | undefined
+}
+
+export function findChanges(run: EndedRun): readonly CommandChange[] {
+  const { scenario, history, judgement, app, thrown } = run
+  const { verdict } = judgement.conclusion
+  const clues = verdict === 'pass' || verdict === 'fail' ? undefined : app?.findClues?.()
+  const asked = changesOf(thrown)
+  if (clues === undefined || thrown instanceof HookError) return asked
+
+  const commits = neverCommits(run) ? [ALLOW_NO_COMMITS] : []
+  const variables = { ...readVariables(), ...commandOf(scenario)?.env, ...scenario.dependencies }
+  const surroundings = { ...clues, scenario, variables }
+  if (history.faults.some(hasFired)) {
+    const needsRealTime = asked.includes(REAL_TIME) || eventsOf(history, 'server-clock').length > 0
+    return needsRealTime ? [REAL_TIME, dropUnreadProxies(surroundings)] : [...asked, ...commits]
+  }
+
+  const hasConnected = eventsOf(history, 'client').length > 0
+  // The simulator has ended such a run, so an output or a request may only have been late.
+  const isCutShort = asked.includes(REAL_TIME) || clues.strays.some(({ kind }) => kind !== 'broker')
+
+  const changes = [
+    ...asked,
+    findBrokerChange(surroundings, hasConnected),
+    findRegistryChange(surroundings),
+    asked.includes(REAL_TIME) ? dropUnreadProxies(surroundings) : findProxyChange(surroundings),
+    findPortChange(run, surroundings),
+    ...(isCutShort || asked.length > 0 ? [] : findFlowChanges(run, surroundings)),
+    isCutShort && inputOf(scenario) !== null && inputOf(scenario)?.records === undefined
+      ? MAY_NEED_RECORDS
+      : null,
+    ...commits,
+  ].filter((change) => change !== null)
+  const topics = findTopicChange(run, clues.source ?? '', changes)
+  if (topics !== null) return [...changes, topics]
+
+  const hasLoaded =
+    eventsOf(history, 'process').length > 0 && !/MODULE_NOT_FOUND|ENOENT/.test(clues.output)
+  return changes.length === 0 && hasLoaded && !hasConnected ? [GIVE_VARIABLE] : changes
+}
+
+function findFlowChanges(
+  run: EndedRun,
+  surroundings: Surroundings,
+): readonly (CommandChange | null)[] {
+  const { scenario, history, rules, traffic, workloadStatus } = run
+  const input = inputOf(scenario)
+  if (input !== null && !traffic.fetched.has(input.topic))
+    return [findInputChange(input.topic, traffic, surroundings)]
+  if (input === null && history.contents.inputs.length === 0)
+    return workloadStatus === undefined ? [] : [findRequestChange(workloadStatus, surroundings)]
+
+  const empty = rules.targets.filter((target, index) => {
+    const outputs = history.contents.outputs[index] ?? []
+    return !outputs.some(({ topic }) => target.isPrimary(topic) && !target.isDeadLetter(topic))
+  })
+  if (empty.length > 0) return findOutputChanges(surroundings, history, empty)
+  return run.thrown instanceof ConfigError ? [findIdChange(scenario)] : []
+}
+
+function findInputChange(
+  input: string,
+  { fetched, requested }: Traffic,
+  surroundings: Surroundings,
+): CommandChange | null {
+  const topics = [...(fetched.size > 0 ? fetched : requested)]
+  const [first] = topics
+  if (topics.includes(input)) return null
+  if (first !== undefined) {
+    const reason = `The application ${fetched.size > 0 ? 'fetches from' : 'asks for'} ${topics.map(quote).join(', ')}.`
+    return { reason, add: [['--input', first]] }
+  }
+
+  const [port] = surroundings.listeningPorts
+  if (port === undefined) return null
+  return {
+    reason:
+      'The application consumes no topic, but listens on a port. The URL must accept an input.',
+    remove: [['--input']],
+    add: [['--workload-http', `http://127.0.0.1:${port}${findRoute(surroundings)}`]],
+  }
+}
+
+/** Many consumers exit or wait for ever if one of their topics does not exist yet. */
+function findTopicChange(
+  { scenario, traffic }: EndedRun,
+  source: string,
+  others: readonly CommandChange[],
+): CommandChange | null {
+  if (traffic.fetched.size > 0 || traffic.written.size > 0) return null
+
+  const handled = [...source.matchAll(NEST_HANDLER)].flatMap(([, literal, constant]) => {
+    const definition = new RegExp(`\\b${constant}\\b["'\\]]*\\s*[:=]\\s*["']([\\w.-]+)["']`)
+    return literal ?? definition.exec(source)?.[1] ?? []
+  })
+  const named = others.flatMap(({ add = [] }) => add.map(([, value]) => value))
+  const existing = new Set([...Object.keys(mainOptions(scenario).topics ?? {}), ...named])
+  const missing = [...new Set([...traffic.requested, ...handled])].filter(
+    (topic) => !existing.has(topic),
+  )
+  if (missing.length === 0) return null
+
+  return {
+    reason: 'The application uses topics that do not exist when it starts.',
+    add: missing.map((topic) => ['--topic', topic]),
+  }
+}
+
+/** A service that has not begun to listen may still show its port in its source. */
+function findPortChange(
+  { history, workloadStatus }: EndedRun,
+  { scenario, listeningPorts, source }: Surroundings,
+): CommandChange | null {
+  const { url } = (scenario.workload ?? {}) as Partial<HttpWorkload>
+  const port = listeningPorts[0] ?? /\.listen\(\s*(\d+)\b/.exec(source ?? '')?.[1]
+  const hasResponded = workloadStatus !== undefined || history.contents.inputs.length > 0
+  if (url === undefined || port === undefined || hasResponded) return null
+
+  const moved = url.replace(/(?::(?:\d+|\{port\}))?(?=(?<!:|:\/)\/|$)/, `:${port}`)
+  const reason = `The service listens on ${port === '{port}' ? 'the port in PORT' : `port ${port}`}.`
+  return moved === url ? null : { reason, add: [['--workload-http', moved]] }
+}
+
+function findRequestChange(status: number, surroundings: Surroundings): CommandChange {
+  if (status === 401 || status === 403) {
+    const reason = 'Replace TOKEN with the credentials that the service requires.'
+    return { reason, add: [['--workload-header', 'Authorization: TOKEN']] }
+  }
+  if (status !== 404 && status !== 405) return GIVE_BODY
+
+  const { url } = surroundings.scenario.workload as HttpWorkload
+  const [origin] = /^\w+:\/\/[^/]*/.exec(url) ?? []
+  return {
+    reason: 'The service has no such route. The URL needs the path that accepts an input.',
+    add: [['--workload-http', `${origin}${findRoute(surroundings)}`]],
+  }
+}
+
+function findRoute({ source, output }: Surroundings): string {
+  const [, logged, declared] = POST_ROUTE.exec(`${output} ${source}`) ?? []
+  return logged ?? declared ?? '/PATH'
+}
+
+function neverCommits({ history, rules }: EndedRun): boolean {
+  const [fetch] = eventsOf(history, 'fetch')
+  const waitedMs = (history.events.at(-1)?.atMs ?? 0) - (fetch?.atMs ?? Infinity)
+
+  return (
+    waitedMs > COMMIT_MS &&
+    history.contents.outputs.some(({ length }) => length > 0) &&
+    eventsOf(history, 'commit').length === 0 &&
+    !rules.allowUntested.includes('commits')
+  )
+}
