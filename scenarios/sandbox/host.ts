@@ -4,6 +4,7 @@ import { registerHooks } from 'node:module'
 import process from 'node:process'
 import zlib from 'node:zlib'
 import { currentProcess, runOutside, type ProcessContext } from './process/context.ts'
+import { cellOf } from './threads/thread-group.ts'
 import { createDate } from './time.ts'
 import { checkCallback } from './timers.ts'
 
@@ -36,6 +37,7 @@ export function installSandbox(): void {
   routeErrors()
   patchQueues()
   patchTime()
+  patchAtomics()
   patchZlib()
   patchWebAssembly()
   guardImports()
@@ -129,15 +131,28 @@ function patchTime(): void {
     timers.setTimeout(abort, delayMs).unref()
     return controller.signal
   })
+}
 
-  intercept(Atomics, 'waitAsync', (context) => context.escape('Atomics.waitAsync()'))
+/** Node's functions check the arguments and compare the value. */
+function patchAtomics(): void {
+  const toLimit = (given: unknown): number =>
+    Number.isNaN(Number(given)) ? Infinity : Math.max(0, Number(given))
+
   intercept(Atomics, 'wait', (context, [array, index, value, timeoutMs], real) => {
     const result = real(array, index, value, 0)
     if (result !== 'timed-out') return result
-    if (!(Number(timeoutMs) < Infinity)) context.escape('another thread (Atomics.wait)')
+    return context.threads.wait(context, cellOf(array, index), toLimit(timeoutMs))
+  })
+  intercept(Atomics, 'waitAsync', (context, [array, index, value, timeoutMs], real) => {
+    const result = real(array, index, value, 0) as { value: string }
+    if (result.value !== 'timed-out' || toLimit(timeoutMs) === 0) return result
 
-    context.loop.block(Math.max(0, Number(timeoutMs)))
-    return result
+    const wait = context.threads.waitAsync(context, cellOf(array, index), toLimit(timeoutMs))
+    return { async: true, value: wait }
+  })
+  intercept(Atomics, 'notify', ({ threads }, [array, index, count], real) => {
+    real(array, index, 0)
+    return threads.notify(cellOf(array, index), toLimit(count))
   })
 }
 

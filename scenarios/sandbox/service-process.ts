@@ -1,4 +1,5 @@
 import { inspect } from 'node:util'
+import { attempt } from '../../src/base/attempt.ts'
 import { getOrInsert } from '../../src/base/get-or-insert.ts'
 import type { Clock } from '../../src/ports/clock.ts'
 import type { Network } from '../../src/ports/network.ts'
@@ -7,11 +8,12 @@ import type { Random } from '../../src/ports/random.ts'
 import { siteOfStack, type CallSites } from './diagnostics/call-sites.ts'
 import type { FileSystem } from './files/file-system.ts'
 import { withLazy } from './module-copy.ts'
-import type { LoadedModules } from './modules/module-context.ts'
+import type { LoadedModules, ModuleHost } from './modules/module-context.ts'
+import { parseNodeCommand, type NodeCommand } from './modules/node-command.ts'
 import type { Program } from './modules/program.ts'
 import { createNetworkModules } from './network/network-modules.ts'
 import { createBuiltin, globalFactories } from './process/builtins.ts'
-import { bindContext, type ProcessContext } from './process/context.ts'
+import { bindContext, type ProcessContext, type ThreadOptions } from './process/context.ts'
 import { EventLoop } from './process/event-loop.ts'
 import { createGlobalObject, redirectGlobal } from './process/global-object.ts'
 import { createProcessObject, emitSignal } from './process/process-object.ts'
@@ -20,6 +22,8 @@ import { createServiceTimers } from './process/timer-modules.ts'
 import { createRandomness, type Randomness } from './randomness.ts'
 import type { Factories, Handle, LocalEffect, Runtime, SourceLine } from './runtime.ts'
 import { SandboxProcess } from './sandbox-process.ts'
+import { ThreadClock } from './threads/thread-clock.ts'
+import { ThreadGroup, tolerateUnfinishedWaits, UnfinishedWait } from './threads/thread-group.ts'
 import type { TimerFunctions } from './timers.ts'
 
 /** Node's exit codes. */
@@ -48,6 +52,11 @@ export interface ServiceProcessOptions {
   onEscape(need: string, site: SourceLine | null): void
 }
 
+interface Thread extends Pick<ThreadOptions, 'createModule' | 'onError'> {
+  readonly command: NodeCommand
+  readonly group: ThreadGroup
+}
+
 /**
  * One run of a Node program on a simulated node. It needs `installSandbox`. A process that is still
  * alive at the end of a schedule must be killed, which undoes its patches to shared objects.
@@ -62,20 +71,28 @@ export class ServiceProcess implements ProcessContext {
   readonly process: NodeJS.Process
   readonly globals = Object.create(null) as Record<PropertyKey, unknown>
   readonly cwd: () => string
+  readonly threads: ThreadGroup
   readonly #options: ServiceProcessOptions
+  readonly #thread: Thread | undefined
+  readonly #command: NodeCommand
   readonly #sandbox: SandboxProcess
   readonly #modules = new Map<string, unknown>()
   readonly #exitListeners: (() => void)[] = []
   #factories: Factories = {}
   #isEntryPending = false
   #isExiting = false
+  /** Whether an `exit` listener has waited in vain for a worker. */
+  #awaitsWorkers = false
 
-  constructor(options: ServiceProcessOptions) {
+  constructor(options: ServiceProcessOptions, thread?: Thread) {
     const { program, callSites, pid, env } = options
     const ports = callSites?.follow(options.ports) ?? options.ports
     const bind = (fn: () => void): (() => void) => bindContext(callSites?.bind(fn) ?? fn)
 
     this.#options = options
+    this.#thread = thread
+    this.#command = thread?.command ?? program.command
+    this.threads = thread?.group ?? new ThreadGroup()
     this.loop = new EventLoop(this, ports.clock, bind)
     this.#sandbox = new SandboxProcess(ports, this.loop)
     this.clock = this.#sandbox.ports.clock
@@ -85,7 +102,7 @@ export class ServiceProcess implements ProcessContext {
     this.random = ports.random.fork(`process ${pid} at ${ports.clock.monoMs()}`)
     this.randomness = createRandomness(this.random)
     this.timers = createServiceTimers(this)
-    this.process = createProcessObject(this, program.command, pid, env)
+    this.process = createProcessObject(this, this.#command, pid, env)
     this.cwd = this.process.cwd.bind(null)
   }
 
@@ -97,6 +114,10 @@ export class ServiceProcess implements ProcessContext {
     return this.#options.hostname
   }
 
+  get isWorker(): boolean {
+    return this.#thread !== undefined
+  }
+
   /** Runs the entry point in a later event. */
   start(): void {
     this.clock.after(0, 'sandbox.start', () => {
@@ -104,6 +125,41 @@ export class ServiceProcess implements ProcessContext {
       this.loop.guard(() => this.#runEntry())
       handle.unref()
     })
+  }
+
+  startThread({ entry, args, execArgv, env, onExit, ...hooks }: ThreadOptions): ProcessContext {
+    const flagged =
+      execArgv === undefined
+        ? this.#command
+        : (attempt(() => parseNodeCommand(['node', ...execArgv, entry], this.cwd(), env)) ??
+          this.escape(`a worker thread with the flags ${execArgv.join(' ')}`))
+    const command = { ...flagged, entry, args, cwd: this.cwd() }
+
+    const { ports } = this.#options
+    const clock = new ThreadClock(ports.clock)
+    const options: ServiceProcessOptions = {
+      ...this.#options,
+      env,
+      ports: { ...ports, clock, random: this.random.fork(`thread ${this.threads.lastId}`) },
+      onExit: ({ code }) => onExit(code),
+      onEscape: (need, site) => {
+        this.#options.onEscape(need, site)
+        this.#end(null)
+      },
+    }
+    const thread = new ServiceProcess(options, { ...hooks, command, group: this.threads })
+
+    this.threads.workers.set(thread, clock)
+    thread.onExit(() => this.threads.workers.delete(thread))
+    this.onExit(() => thread.kill())
+    thread.start()
+    return thread
+  }
+
+  onWaitTimeout(): void {
+    if (!this.#isExiting || this.isWorker) return
+    this.#awaitsWorkers = true
+    throw new UnfinishedWait()
   }
 
   /** Delivers the signal in a later event. */
@@ -192,7 +248,8 @@ export class ServiceProcess implements ProcessContext {
       return this.#end({ code: EXCEPTION_HANDLER_FAILED, signal: null })
     }
 
-    this.print(`${inspect(error)}\n`)
+    if (this.#thread === undefined) this.print(`${inspect(error)}\n`)
+    else this.#thread.onError(error)
     if (!this.#isExiting || this.process.exitCode === undefined) {
       this.process.exitCode = UNCAUGHT_EXCEPTION
     }
@@ -200,7 +257,7 @@ export class ServiceProcess implements ProcessContext {
   }
 
   onUnhandledRejection(reason: unknown, promise: Promise<unknown>): void {
-    const mode = this.#options.program.command.unhandledRejections
+    const mode = this.#command.unhandledRejections
     const error = reason instanceof Error ? reason : rejectionError(reason)
     if (mode === 'strict') this.onUncaught(error, 'unhandledRejection')
     if (!this.isAlive) return
@@ -214,13 +271,14 @@ export class ServiceProcess implements ProcessContext {
   }
 
   #runEntry(): void {
-    const running = this.#options.program.run({
+    const host: ModuleHost = {
       globals: this.loop.leave(() => this.#prepare()),
       builtin: (name) => this.builtin(name),
       escape: (need) => this.escape(need),
       checkAlive: () => this.checkAlive(),
       attach: (modules) => this.#attach(modules),
-    })
+    }
+    const running = this.#options.program.run(host, this.#command)
     if (running === undefined) return
 
     this.#isEntryPending = true
@@ -250,7 +308,12 @@ export class ServiceProcess implements ProcessContext {
   #prepare(): Record<string, unknown> {
     const { files, env } = this.#options
     const network = createNetworkModules(this)
-    this.#factories = { ...network.modules, ...files.modulesFor(this) }
+    const thread = this.#thread
+    this.#factories = {
+      ...network.modules,
+      ...files.modulesFor(this),
+      ...(thread && { worker_threads: () => thread.createModule(this) }),
+    }
 
     Object.assign(this.globals, this.timers, { process: this.process })
     withLazy(this.globals, { ...globalFactories(this), ...network.globals })
@@ -271,16 +334,22 @@ export class ServiceProcess implements ProcessContext {
   #emitExit(): void {
     if (this.#isExiting) return
     this.#isExiting = true
+    if (this.threads.workers.size > 0) tolerateUnfinishedWaits(this.process)
     this.loop.guard(() => this.process.emit('exit', Number(this.process.exitCode ?? 0)))
   }
 
   #end(exit: ProcessExit | null): void {
     if (!this.isAlive) return
 
-    this.loop.leave(() => {
-      this.#sandbox.exit('close')
+    const release = (): void => {
       for (const listener of this.#exitListeners.splice(0)) listener()
       if (exit !== null) this.#options.onExit(exit)
+    }
+
+    this.loop.leave(() => {
+      this.#sandbox.exit('close')
+      if (this.#awaitsWorkers) void this.threads.finishWork(this.clock.monoMs()).then(release)
+      else release()
     })
   }
 }

@@ -25,8 +25,8 @@ export class Program {
   }
 
   /** Runs the preloads and the entry with fresh module state. Throws or rejects with their error. */
-  run(host: ModuleHost): Promise<void> | void {
-    const { cwd, entry, requires, imports } = this.command
+  run(host: ModuleHost, command = this.command): Promise<void> | void {
+    const { cwd, entry, requires, imports } = command
     this.#files ??= new ModuleFiles(this.command, this.#typeScript, Object.keys(host.globals))
     const root = this.#files.get(pathToFileURL(join(cwd, '[command]')).href)
     const loader = new ProcessLoader(
@@ -39,7 +39,7 @@ export class Program {
 
     for (const specifier of requires) loader.require(root.resolve(specifier, 'require'))
     if (imports.length > 0 || loader.entry.code.format === 'module') {
-      return this.#importEntry(loader, root)
+      return importEntry(loader, root, imports)
     }
     loader.require(loader.entry)
   }
@@ -51,9 +51,13 @@ export class Program {
   locate(file: string, line: number, column: number): SourceLine | null {
     return this.#files?.locators.get(file)?.locate(line, column) ?? null
   }
+}
 
-  async #importEntry(loader: ProcessLoader, root: ModuleFile): Promise<void> {
-    for (const specifier of this.command.imports) await loader.import(root, specifier)
-    await loader.esModules.load(loader.entry)
-  }
+async function importEntry(
+  loader: ProcessLoader,
+  root: ModuleFile,
+  preloads: readonly string[],
+): Promise<void> {
+  for (const specifier of preloads) await loader.import(root, specifier)
+  await loader.esModules.load(loader.entry)
 }

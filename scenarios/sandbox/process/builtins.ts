@@ -6,6 +6,7 @@ import process from 'node:process'
 import util from 'node:util'
 import type { Factories } from '../runtime.ts'
 import { copyOf, escaping, restrictedCopyOf, withLazy, type Members } from '../module-copy.ts'
+import { createWorkerThreads } from '../threads/worker-threads.ts'
 import { runOutside, type ProcessContext } from './context.ts'
 import { createCrypto } from './crypto.ts'
 import { createDiagnosticsChannel } from './diagnostics-channel.ts'
@@ -44,10 +45,7 @@ const SIMULATED: Readonly<Record<string, (context: ProcessContext) => unknown>> 
   v8: createV8,
   // A new context would have the real time and randomness.
   vm: (context) => restrict(context, 'vm', ['runInThisContext', 'compileFunction', 'isContext']),
-  worker_threads: (context) =>
-    restrict(context, 'worker_threads', ['markAsUncloneable', 'markAsUntransferable'], {
-      Worker: escaping(context, 'a worker thread'),
-    }),
+  worker_threads: createWorkerThreads,
   // Merely loading either of these would change how the host handles errors.
   domain: (context) => ({ active: null, create: escaping(context, 'domain.create()') }),
   repl: (context) => ({ start: escaping(context, 'repl.start()') }),
@@ -87,6 +85,7 @@ export function globalFactories(context: ProcessContext): Factories {
     performance: member('perf_hooks', 'performance'),
     PerformanceObserver: member('perf_hooks', 'PerformanceObserver'),
     MessageChannel: member('worker_threads', 'MessageChannel'),
+    MessagePort: member('worker_threads', 'MessagePort'),
     BroadcastChannel: member('worker_threads', 'BroadcastChannel'),
     // reflect-metadata keeps its registry on this object.
     Reflect: () => Object.defineProperties({}, REFLECT),

@@ -3,18 +3,33 @@ import { AsyncLocalStorage, AsyncResource } from 'node:async_hooks'
 import type { Clock } from '../../../src/ports/clock.ts'
 import type { Randomness } from '../randomness.ts'
 import type { Runtime } from '../runtime.ts'
+import type { ThreadGroup } from '../threads/thread-group.ts'
 import type { TimerFunctions } from '../timers.ts'
 
 /** The callbacks and the time of one process. `EventLoop` describes each member. */
 export interface ProcessLoop extends Pick<Clock, 'after' | 'cancel' | 'monoMs' | 'wallMs'> {
   readonly bind: (fn: () => void) => () => void
+  leave<T>(fn: () => T): T
   guard(fn: () => void): void
   nextTick(fn: () => void): void
   uptimeMs(): number
   block(durationMs: number): void
 }
 
-/** A simulated process, as its own built-in modules and the patched host see it. */
+export interface ThreadOptions {
+  readonly entry: string
+  readonly args: readonly string[]
+  /** By default, the thread has the flags of its parent. */
+  readonly execArgv: readonly string[] | undefined
+  readonly env: Readonly<Record<string, string>>
+  /** Returns the thread's `node:worker_threads`. */
+  createModule(thread: ProcessContext): unknown
+  onError(error: unknown): void
+  /** The code is null if the thread was terminated. */
+  onExit(code: number | null): void
+}
+
+/** A simulated process or one of its worker threads, as its own built-in modules and the patched host see it. */
 export interface ProcessContext extends Runtime {
   readonly hostname: string
   readonly loop: ProcessLoop
@@ -23,6 +38,11 @@ export interface ProcessContext extends Runtime {
   readonly process: NodeJS.Process
   /** The globals that differ from the host's. */
   readonly globals: Record<PropertyKey, unknown>
+  readonly threads: ThreadGroup
+  readonly isWorker: boolean
+  startThread(options: ThreadOptions): ProcessContext
+  /** Called when `Atomics.wait` has timed out. Throws to end the running `exit` listener, if any. */
+  onWaitTimeout(): void
   builtin(name: string): unknown
   signal(name: string): void
   /** Emits `exit` and ends the process with `process.exitCode`. */
