@@ -46,6 +46,8 @@ const CLUSTER_OPTIONS = new Set([
   'registry',
   'security',
 ])
+/** OpenTelemetry's other detectors contact a cloud's metadata service, or start a child process. */
+const LOCAL_DETECTORS = 'env,os,process'
 const LOCAL_URL = /^http:\/\/([^/@]*@)?(localhost|127\.0\.0\.1|0\.0\.0\.0|\[::1\])([:/?]|$)/i
 
 export interface Subject {
@@ -90,6 +92,7 @@ export function subjectOf(
   return {
     scenario: { ...scenario, faults: [] },
     command: parseNodeCommand(app.command, resolve(directoryOf(app.cwd) ?? '.'), {
+      OTEL_NODE_RESOURCE_DETECTORS: LOCAL_DETECTORS,
       ...process.env,
       ...app.env,
     }),

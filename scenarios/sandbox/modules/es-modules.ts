@@ -2,6 +2,7 @@
 import { present } from '../../../src/base/assert.ts'
 import { attempt } from '../../../src/base/attempt.ts'
 import { codedError } from '../coded-errors.ts'
+import type { ImportHook } from './import-hook.ts'
 import type { Binding, Linker, Links } from './linker.ts'
 import { ModuleContext } from './module-context.ts'
 import type { Getter, Loader } from './module-context.ts'
@@ -38,6 +39,8 @@ function isAsync({ code }: ModuleFile): boolean {
 }
 
 export class EsModules {
+  /** Applies to the modules that are linked after it is set. */
+  hook: ImportHook | undefined
   readonly #loader: Loader
   readonly #linker: Linker
   readonly #instances = new Map<ModuleFile, Instance>()
@@ -89,7 +92,7 @@ export class EsModules {
 
     const files = this.#linker.graphOf(root).filter((file) => !this.#instances.has(file))
     for (const instance of files.map((file) => this.#instantiate(file))) {
-      instance.setImports?.(instance.links.imports.map((binding) => this.#import(binding)))
+      instance.setImports?.(this.#importsOf(instance))
     }
     return this.#instanceOf(root)
   }
@@ -105,6 +108,18 @@ export class EsModules {
       void instance.body.next()
     } else if (code.format === 'builtin') instance.exports = this.#loader.require(file)
     return instance
+  }
+
+  #importsOf({ file, links }: Instance): readonly Getter[] {
+    const { code } = file
+    const { hook } = this
+    const getters = links.imports.map((binding) => this.#import(binding))
+    if (hook === undefined || code.format !== 'module' || code.actsAsCommonJs) return getters
+
+    return code.imports.map(({ request, name }, index) => {
+      const source = this.#linker.resolve(file, present(code.requests[request], 'a request'))
+      return hook.redirect(source, name, present(getters[index], 'the getter of an import'))
+    })
   }
 
   /** As in Node, an import from a built-in module does not see a later patch of that module. */
@@ -199,7 +214,20 @@ export class EsModules {
 
   #run(instance: Instance): unknown {
     this.#loader.host.checkAlive()
+    if (this.hook !== undefined) this.#patchImports(this.hook, instance.file)
     return instance.body === null ? this.#loadExports(instance) : instance.body.next()
+  }
+
+  /** A module that is deferred, or still evaluating in a cycle, has no exports to patch. */
+  #patchImports(hook: ImportHook, importer: ModuleFile): void {
+    const { code } = importer
+    if (code.format !== 'module' || code.actsAsCommonJs) return
+
+    for (const request of code.requests) {
+      const file = this.#linker.resolve(importer, request)
+      if (this.#instances.get(file)?.state !== 'evaluated') continue
+      hook.patch(file, request.specifier, this.namespaceOf(file))
+    }
   }
 
   #loadExports(instance: Instance): void {

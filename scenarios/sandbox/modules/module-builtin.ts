@@ -16,14 +16,31 @@ const STATELESS_EXPORTS = new Set([
   '_nodeModulePaths',
 ])
 
-/** The loader never calls a replacement for one of Node's internals, so installing one escapes. */
+/** The steps of `require`. A service may replace each of them, as tracers and path aliases do. */
+export interface RequireSteps {
+  readonly prototype: { require(this: object, specifier: string): unknown }
+  _load(specifier: string, parent?: object | null, isMain?: boolean): unknown
+  _resolveFilename(
+    specifier: string,
+    parent?: object | null,
+    isMain?: boolean,
+    options?: { paths?: string[] },
+  ): string
+}
+
+const REQUIRE_STEPS = new Set<PropertyKey>(['require', '_load', '_resolveFilename'])
+
+/** The loader never calls a replacement for Node's other internals, so installing one escapes. */
 function rejectHooks<Target extends object>(
   host: ModuleHost,
   name: string,
   target: Target,
 ): Target {
   return new Proxy(target, {
-    defineProperty: (_, key) => host.escape(`a module loader hook (${name}.${String(key)})`),
+    defineProperty: (_, key, descriptor) =>
+      REQUIRE_STEPS.has(key)
+        ? Reflect.defineProperty(target, key, descriptor)
+        : host.escape(`a module loader hook (${name}.${String(key)})`),
   })
 }
 
@@ -42,14 +59,19 @@ export function createExtensions(host: ModuleHost, hasRunner: boolean): object {
 }
 
 /** `provided` has the exports that depend on the process's loader. */
-export function createModuleBuiltin(host: ModuleHost, provided: object): object {
+export function createModuleBuiltin(host: ModuleHost, provided: object): RequireSteps {
   function Module(): never {
     return host.escape('a module that is compiled at run time (new Module)')
   }
-  const methods = unsupportedMethods(host, 'Module.prototype', ['require', 'load', '_compile'])
-  Module.prototype = rejectHooks(host, 'Module.prototype', methods)
+  const methods = unsupportedMethods(host, 'Module.prototype', ['load', '_compile'])
+  Module.prototype = rejectHooks(host, 'Module.prototype', {
+    ...methods,
+    require(specifier: string): unknown {
+      return builtin._load(specifier, this, false)
+    },
+  })
 
-  const builtin = rejectHooks(host, 'module', Module)
+  const builtin = rejectHooks(host, 'module', Module) as unknown as RequireSteps
   const stateless = Object.entries(RealModule).filter(([key]) => STATELESS_EXPORTS.has(key))
   Object.assign(Module, {
     ...unsupportedMethods(host, 'module', Object.keys(RealModule)),

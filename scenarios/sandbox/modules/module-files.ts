@@ -2,7 +2,8 @@
 // The caches are filled outside the simulation, so that a worker's first run is like any other.
 import { isBuiltin } from 'node:module'
 import { dirname, extname } from 'node:path'
-import { fileURLToPath } from 'node:url'
+import { fileURLToPath, pathToFileURL } from 'node:url'
+import { getOrInsert } from '../../../src/base/get-or-insert.ts'
 import { runOutside } from '../process/context.ts'
 import { codedError } from '../coded-errors.ts'
 import { CONTEXT } from './body-rewriter.ts'
@@ -97,6 +98,7 @@ export class ModuleFiles {
   /** The user's own scripts, by path and by URL. */
   readonly locators = new Map<string, SourceLocator>()
   readonly #byUrl = new Map<string, ModuleFile>()
+  readonly #byName = new Map<string, ModuleFile>()
   readonly #globalPattern: RegExp
 
   constructor(command: NodeCommand, typeScript: TypeScriptProject, globals: readonly string[]) {
@@ -109,6 +111,15 @@ export class ModuleFiles {
     const file = this.#byUrl.get(url) ?? new ModuleFile(this, url)
     this.#byUrl.set(url, file)
     return file
+  }
+
+  /** Takes an absolute path, or the name of a built-in module. */
+  named(name: string): ModuleFile {
+    const toUrl = (): string =>
+      isBuiltin(name) || name.startsWith('node:')
+        ? name.replace(/^(node:)?/, 'node:')
+        : pathToFileURL(name).href
+    return getOrInsert(this.#byName, name, () => this.get(toUrl()))
   }
 
   compile(file: ModuleFile): ModuleCode {

@@ -3,6 +3,7 @@ import { existsSync, readFileSync } from 'node:fs'
 import { basename, resolve } from 'node:path'
 import { parseEnv } from 'node:util'
 import { ConfigError } from '../../../src/base/errors.ts'
+import { isImportHook } from './import-hook.ts'
 import { findPackage } from './package-scope.ts'
 
 type Env = Readonly<Record<string, string>>
@@ -22,6 +23,7 @@ export interface NodeCommand {
   readonly ignoredFlags: readonly string[]
   readonly requires: readonly string[]
   readonly imports: readonly string[]
+  readonly loaders: readonly string[]
   readonly conditions: readonly string[]
   readonly unhandledRejections: (typeof REJECTION_MODES)[number]
   readonly hidesWarnings: boolean
@@ -194,7 +196,7 @@ function isTypeScriptHook(specifier: string): boolean {
 }
 
 function isSupported({ name, value }: Flag, launcher: Launcher): boolean {
-  if (name === '--loader') return isTypeScriptHook(value)
+  if (name === '--loader') return isTypeScriptHook(value) || isImportHook(value)
 
   const patterns = [APPLIED_FLAG, DEFAULT_FLAG, INSPECT_FLAG, IGNORED_FLAG, LAUNCHER_FLAG[launcher]]
   return patterns.some((pattern) => pattern?.test(name) === true)
@@ -265,6 +267,7 @@ function parseLauncher(
     ignoredFlags: textsOf(IGNORED_FLAG),
     requires: valuesOf('--require').filter(isPreload),
     imports: valuesOf('--import').filter(isPreload),
+    loaders: valuesOf('--loader').filter(isImportHook),
     conditions: valuesOf('--conditions'),
     unhandledRejections: parseRejectionMode(valuesOf('--unhandled-rejections').at(-1)),
     hidesWarnings: env.NODE_NO_WARNINGS === '1' || valuesOf('--no-warnings').length > 0,

@@ -4,12 +4,16 @@ import { isAbsolute } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { codedError } from '../coded-errors.ts'
 import { EsModules } from './es-modules.ts'
+import { ImportHook, isImportHook, type RegisterOptions } from './import-hook.ts'
 import { copyAddon } from './known-packages.ts'
 import type { Linker } from './linker.ts'
-import { createExtensions, createModuleBuiltin } from './module-builtin.ts'
+import { createExtensions, createModuleBuiltin, type RequireSteps } from './module-builtin.ts'
 import { ModuleContext } from './module-context.ts'
 import type { Loader, ModuleHost } from './module-context.ts'
 import type { ModuleFile, ModuleFiles } from './module-files.ts'
+
+/** Libraries also pass an object that only imitates a module. */
+type Parent = { readonly filename?: string } | null
 
 class Module {
   id: string
@@ -19,7 +23,6 @@ class Module {
   loaded = false
   children: Module[] = []
   parent: Module | null | undefined
-  require: ((specifier: string) => unknown) | null = null
   readonly #loader: ProcessLoader
 
   constructor(loader: ProcessLoader, file: ModuleFile, parent: Module | undefined) {
@@ -38,6 +41,10 @@ class Module {
   get paths(): readonly string[] {
     return createRequire(this.filename).resolve.paths('package') ?? []
   }
+
+  require(specifier: string): unknown {
+    return this.#loader.moduleBuiltin.prototype.require.call(this, specifier)
+  }
 }
 
 export class ProcessLoader implements Loader {
@@ -49,7 +56,7 @@ export class ProcessLoader implements Loader {
   readonly #linker: Linker
   readonly #cache = Object.create(null) as Record<string, Module | undefined>
   readonly #extensions: object
-  #moduleBuiltin: object | null = null
+  #moduleBuiltin: RequireSteps | null = null
 
   constructor(host: ModuleHost, files: ModuleFiles, linker: Linker, entry: ModuleFile) {
     this.host = host
@@ -63,7 +70,14 @@ export class ProcessLoader implements Loader {
   async import(parent: ModuleFile, specifier: unknown, type?: string): Promise<unknown> {
     const file = this.#linker.resolve(parent, { specifier: String(specifier), type })
     await this.esModules.load(file)
-    return this.esModules.namespaceOf(file)
+    const namespace = this.esModules.namespaceOf(file)
+    return this.esModules.hook?.patch(file, String(specifier), namespace) ?? namespace
+  }
+
+  /** Does what `module.register` does. */
+  register(specifier: string, parent: ModuleFile, options?: RegisterOptions): void {
+    if (!isImportHook(specifier)) this.host.escape('a module loader hook (module.register)')
+    this.esModules.hook ??= new ImportHook(this, parent.resolve(specifier, 'import'), options)
   }
 
   require(file: ModuleFile, parent?: Module): unknown {
@@ -91,7 +105,8 @@ export class ProcessLoader implements Loader {
         )
       } else {
         const run = new ModuleContext(this, file).bind(code)
-        run.call(module.exports, module.exports, module.require, module, file.path, file.directory)
+        const require = this.#createRequire(module)
+        run.call(module.exports, module.exports, require, module, file.path, file.directory)
       }
       module.loaded = true
     } finally {
@@ -104,7 +119,7 @@ export class ProcessLoader implements Loader {
 
   commonJsVariables(file: ModuleFile): readonly unknown[] {
     const module = this.#createModule(file, undefined)
-    return [module.require, module, file.path, file.directory]
+    return [this.#createRequire(module), module, file.path, file.directory]
   }
 
   #createModule(file: ModuleFile, parent: Module | undefined): Module {
@@ -114,20 +129,15 @@ export class ProcessLoader implements Loader {
       module.id = '.'
       module.parent = null
     }
-    module.require = this.#createRequire(file, module)
     return module
   }
 
-  #createRequire(file: ModuleFile, module: Module): (specifier: string) => unknown {
-    const require = (specifier: string): unknown =>
-      this.require(file.resolve(specifier, 'require'), module)
-    const resolve = (specifier: string, options?: { paths?: string[] }): string => {
-      if (options?.paths !== undefined) return createRequire(file.path).resolve(specifier, options)
-      const { path } = file.resolve(specifier, 'require')
-      return path.startsWith('node:') ? specifier : path
-    }
+  #createRequire(module: Module): (specifier: string) => unknown {
+    const require = (specifier: string): unknown => module.require(specifier)
+    const resolve = (specifier: string, options?: { paths?: string[] }): string =>
+      this.moduleBuiltin._resolveFilename(specifier, module, false, options)
 
-    resolve.paths = (specifier: string) => createRequire(file.path).resolve.paths(specifier)
+    resolve.paths = (specifier: string) => createRequire(module.filename).resolve.paths(specifier)
     require.resolve = resolve
     require.main = this.mainModule
     require.extensions = this.#extensions
@@ -135,13 +145,34 @@ export class ProcessLoader implements Loader {
     return require
   }
 
-  get moduleBuiltin(): object {
+  #resolveFilename(specifier: string, parent?: Parent, options?: { paths?: string[] }): string {
+    const file = this.#files.named(parent?.filename ?? this.entry.path)
+    if (options?.paths !== undefined) return createRequire(file.path).resolve(specifier, options)
+
+    const { path } = file.resolve(specifier, 'require')
+    return path.startsWith('node:') ? specifier : path
+  }
+
+  get moduleBuiltin(): RequireSteps {
     return (this.#moduleBuiltin ??= createModuleBuiltin(this.host, {
       _cache: this.#cache,
       _extensions: this.#extensions,
+      _load: (specifier: string, parent?: Parent) => {
+        const filename = this.moduleBuiltin._resolveFilename(specifier, parent, false)
+        const file = this.#files.named(filename)
+        return this.require(file, parent instanceof Module ? parent : undefined)
+      },
+      _resolveFilename: (specifier: string, parent?: Parent, _?: boolean, options?: object) =>
+        this.#resolveFilename(specifier, parent, options),
+      register: (specifier: unknown, given?: string | URL | RegisterOptions, last?: object) => {
+        const isUrl = typeof given === 'string' || given instanceof URL
+        const options: RegisterOptions = isUrl ? { ...last, parentURL: given } : (given ?? {})
+        const parent = this.#files.get(String(options.parentURL ?? this.entry.url))
+        this.register(String(specifier), parent, options)
+      },
       createRequire: (location: string | URL) => {
         const file = this.#files.get(toFileUrl(String(location)))
-        return this.#createRequire(file, new Module(this, file, undefined))
+        return this.#createRequire(new Module(this, file, undefined))
       },
     }))
   }

@@ -26,7 +26,7 @@ export class Program {
 
   /** Runs the preloads and the entry with fresh module state. Throws or rejects with their error. */
   run(host: ModuleHost, command = this.command): Promise<void> | void {
-    const { cwd, entry, requires, imports } = command
+    const { cwd, entry, requires, imports, loaders } = command
     this.#files ??= new ModuleFiles(this.command, this.#typeScript, Object.keys(host.globals))
     const root = this.#files.get(pathToFileURL(join(cwd, '[command]')).href)
     const loader = new ProcessLoader(
@@ -38,6 +38,7 @@ export class Program {
     host.attach?.(loader)
 
     for (const specifier of requires) loader.require(root.resolve(specifier, 'require'))
+    for (const specifier of loaders) loader.register(specifier, root)
     if (imports.length > 0 || loader.entry.code.format === 'module') {
       return importEntry(loader, root, imports)
     }

@@ -8,12 +8,14 @@ import { createFetch } from './fetch.ts'
 import { createHttp } from './http.ts'
 import { createNet } from './net.ts'
 import { NetworkStack, type ProcessGlobals } from './network-stack.ts'
+import { tolerateTelemetry } from './telemetry.ts'
 import { createHttp2, createHttps, createTls } from './unsupported-protocols.ts'
 
-export function createNetworkModules(runtime: Runtime & ProcessGlobals): {
+export function createNetworkModules(process: Runtime & ProcessGlobals): {
   modules: Factories
   globals: Factories
 } {
+  const runtime = tolerateTelemetry(process)
   const stack = once(() => new NetworkStack(runtime))
   const net = once(() => createNet(stack()))
   const dns = once(() => createDns(stack()))

@@ -1,5 +1,4 @@
 // The built-in modules and globals of a service, apart from those for the network and for files.
-import asyncHooks from 'node:async_hooks'
 import { Console } from 'node:console'
 import { EventEmitter } from 'node:events'
 import process from 'node:process'
@@ -7,6 +6,7 @@ import util from 'node:util'
 import type { Factories } from '../runtime.ts'
 import { copyOf, escaping, restrictedCopyOf, withLazy, type Members } from '../module-copy.ts'
 import { createWorkerThreads } from '../threads/worker-threads.ts'
+import { createAsyncHooks } from './async-hooks.ts'
 import { runOutside, type ProcessContext } from './context.ts'
 import { createCrypto } from './crypto.ts'
 import { createDiagnosticsChannel } from './diagnostics-channel.ts'
@@ -120,22 +120,6 @@ function createCluster(context: ProcessContext): object {
   const fork = escaping(context, 'a child process (cluster.fork)')
   const state = { isPrimary: true, isMaster: true, isWorker: false, workers: {}, settings: {} }
   return Object.assign(new EventEmitter(), state, { fork, setupPrimary: fork, setupMaster: fork })
-}
-
-function createAsyncHooks(context: ProcessContext): Members {
-  // Before Node 24, a storage slows down every promise and is never freed until it is disabled.
-  class AsyncLocalStorage extends asyncHooks.AsyncLocalStorage<unknown> {
-    constructor(...args: []) {
-      super(...args)
-      context.onExit(() => this.disable())
-    }
-  }
-
-  const hook = {
-    enable: escaping(context, 'async_hooks.createHook()'),
-    disable: (): object => hook,
-  }
-  return copyOf(asyncHooks, { AsyncLocalStorage, createHook: () => hook })
 }
 
 function createUtil(context: ProcessContext): Members {
