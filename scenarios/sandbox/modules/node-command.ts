@@ -4,7 +4,8 @@ import { basename, resolve } from 'node:path'
 import { parseEnv } from 'node:util'
 import { ConfigError } from '../../../src/base/errors.ts'
 import { isImportHook } from './import-hook.ts'
-import { findPackage } from './package-scope.ts'
+import { expandNestStart } from './nest-start.ts'
+import { expandScript, unsupported } from './package-scripts.ts'
 
 type Env = Readonly<Record<string, string>>
 
@@ -90,12 +91,6 @@ export function parseNodeCommand(
   return parseWords(command, resolve(cwd), Object.fromEntries(defined) as Env, 0)
 }
 
-function unsupported(problem: string): ConfigError {
-  return new ConfigError(
-    `--simulate ${problem}. Build the service first and run node directly, as in "node dist/main.js", or omit --simulate to run in real time.`,
-  )
-}
-
 function parseWords(words: readonly string[], cwd: string, env: Env, depth: number): NodeCommand {
   const [first = '', ...rest] = words
   const [, variable, value = ''] = /^([A-Za-z_]\w*)=(.*)$/s.exec(first) ?? []
@@ -103,7 +98,12 @@ function parseWords(words: readonly string[], cwd: string, env: Env, depth: numb
 
   const program = basename(first).replace(/\.(exe|cmd)$/i, '')
   if (['env', 'cross-env', 'exec'].includes(program)) return parseWords(rest, cwd, env, depth)
-  if (program === 'npm') return parseNpm(rest, cwd, env, depth)
+  if (program === 'nest') return parseLauncher('ts-node', expandNestStart(rest, cwd), cwd, env)
+  if (['npm', 'pnpm', 'yarn'].includes(program)) {
+    if (depth === MAX_SCRIPT_DEPTH) throw new ConfigError(`"${words.join(' ')}" runs itself`)
+    const script = expandScript(program, { words: rest, cwd, env })
+    return parseWords(script.words, script.cwd, script.env, depth + 1)
+  }
   if (program === 'npx') {
     const start = rest.findIndex((word) => !/^(-y|--yes|--no|--no-install|--)$/.test(word))
     return parseWords(rest.slice(start), cwd, env, depth)
@@ -111,49 +111,9 @@ function parseWords(words: readonly string[], cwd: string, env: Env, depth: numb
 
   const launcher = LAUNCHERS.get(program)
   if (launcher === undefined) {
-    throw unsupported(`runs node, tsx, ts-node or an npm script, but found "${words.join(' ')}"`)
+    throw unsupported(`runs node, tsx, ts-node, nest start or an npm script, but found "${words.join(' ')}"`)
   }
   return parseLauncher(launcher, rest, cwd, env)
-}
-
-function parseNpm(words: readonly string[], cwd: string, env: Env, depth: number): NodeCommand {
-  const end = words.includes('--') ? words.indexOf('--') : words.length
-  const own = words.slice(0, end).filter((word) => !/^(-s|--silent|-q|--quiet)$/.test(word))
-  const [verb = '', name, ...args] = own[0] === 'start' ? ['run', ...own] : own
-  const hasFlags = own.some((word) => word.startsWith('-'))
-  if (!/^run(-script)?$/.test(verb) || name === undefined || hasFlags) {
-    throw unsupported(`runs "npm start" or "npm run NAME", but found "npm ${words.join(' ')}"`)
-  }
-
-  const scope = findPackage(cwd)
-  const script = scope?.scripts?.[name]
-  if (scope === null || script === undefined) {
-    throw new ConfigError(`Found no npm script "${name}" in the package.json for ${cwd}`)
-  }
-
-  const hook = [`pre${name}`, `post${name}`].find((other) => scope.scripts?.[other] !== undefined)
-  if (hook !== undefined) throw unsupported(`runs one command, but npm would also run "${hook}"`)
-  if (depth === MAX_SCRIPT_DEPTH) throw new ConfigError(`The npm script "${name}" runs itself`)
-
-  const npmEnv = {
-    ...env,
-    INIT_CWD: cwd,
-    npm_lifecycle_event: name,
-    ...(scope.name !== undefined && { npm_package_name: scope.name }),
-    ...(scope.version !== undefined && { npm_package_version: scope.version }),
-  }
-  const command = [...splitScript(name, script), ...args, ...words.slice(end + 1)]
-  return parseWords(command, scope.directory, npmEnv, depth + 1)
-}
-
-function splitScript(name: string, script: string): readonly string[] {
-  const quoted = /'([^']*)'|"([^"$`\\]*)"/g
-  if (/[|&;<>()$`\\"'*?~#\n]/.test(script.replaceAll(quoted, ''))) {
-    throw unsupported(`runs one simple command, but the npm script "${name}" is "${script}"`)
-  }
-
-  const words = script.match(/(?:'[^']*'|"[^"]*"|\S)+/g) ?? []
-  return words.map((word) => word.replaceAll(quoted, '$1$2'))
 }
 
 /** Removes the leading flags from `words`. */
