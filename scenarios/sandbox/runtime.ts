@@ -11,6 +11,8 @@ export interface LocalEffect {
   /** The parameters or the start of the data, in which a report looks for a record's ID. */
   readonly data: string
   readonly isWrite: boolean
+  /** Whether it adds lines to a log file that the process has not read. */
+  readonly isLog?: boolean
 }
 
 /** Keeps its process running while it is referenced, as a libuv handle does. Both methods are idempotent. */

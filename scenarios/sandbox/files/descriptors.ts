@@ -44,6 +44,7 @@ export class Descriptors {
     const namespace = this.#namespace
     const entry = namespace.locate(path, call, (flags & (O_EXCL | O_NOFOLLOW)) === 0)
     let { inode } = entry
+    if (accessOf(flags) & R_OK) namespace.inputs.add(entry.path)
 
     if (inode === null) {
       if (!(flags & O_CREAT)) throw systemError('ENOENT', call)

@@ -6,6 +6,9 @@ import { systemError, type Call } from './fs-errors.ts'
 import { permits, type Inode, type Metadata } from './inode.ts'
 import type { Entry, Overlay } from './overlay.ts'
 
+const LOG_NAME = /\blogs?\b/i
+const JSON_LOG_LINE = /^\{.*"level":/
+
 export interface Located {
   readonly path: string
   readonly inode: Inode
@@ -14,6 +17,8 @@ export interface Located {
 export class Namespace {
   readonly overlay: Overlay
   readonly runtime: Runtime
+  /** The files that the process has tried to open for reading. */
+  readonly inputs = new Set<string>()
 
   constructor(overlay: Overlay, runtime: Runtime) {
     this.overlay = overlay
@@ -46,7 +51,18 @@ export class Namespace {
   beforeChange(action: string, path: string, call: Call, data?: string): void {
     const name = this.#describe(path)
     const summary = `${action} ${name}`
-    const effect = { kind: 'file', summary, data: data ?? name, isWrite: true } as const
+    const isLog =
+      action === 'append to' &&
+      !this.inputs.has(path) &&
+      (LOG_NAME.test(name) || JSON_LOG_LINE.test(data ?? ''))
+
+    const effect = {
+      kind: 'file',
+      summary,
+      data: data ?? name,
+      isWrite: true,
+      ...(isLog && { isLog }),
+    } as const
     if (this.runtime.beforeEffect(effect) === 'error') throw systemError('EIO', call)
   }
 
