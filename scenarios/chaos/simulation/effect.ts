@@ -7,6 +7,8 @@ export interface Effect {
   /** One line, such as `Produce to "invoices"` or the text of a statement. */
   readonly summary: string
   readonly isWrite: boolean
+  /** A write to a log cannot change an output, so it counts as a read. Only a file's first is a point. */
+  readonly isLog?: boolean
   readonly api?: ApiName
   readonly broker?: number
   /** The variable that names the server, for a statement or a call over the network. */

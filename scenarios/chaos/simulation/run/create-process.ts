@@ -4,6 +4,8 @@ import type { CallSites } from '../../../sandbox/diagnostics/call-sites.ts'
 import type { FileSystem } from '../../../sandbox/files/file-system.ts'
 import type { Program } from '../../../sandbox/modules/program.ts'
 import { ServiceProcess } from '../../../sandbox/service-process.ts'
+import { expectationsOf } from '../../scenario-fields.ts'
+import type { Scenario } from '../../scenario.ts'
 import type { Driver } from './driver.ts'
 import { formatSite, type EffectLog } from './effect-log.ts'
 import type { Incarnation } from './incarnation.ts'
@@ -11,6 +13,7 @@ import type { ServiceNetwork } from './service-network.ts'
 
 /** What the processes of a run share. */
 export interface Surroundings {
+  readonly scenario: Scenario
   readonly driver: Driver
   readonly program: Program
   readonly files: FileSystem
@@ -34,6 +37,10 @@ export function createProcess(
 ): ServiceProcess {
   const { driver, program, files, network, effects, callSites, onOutput } = surroundings
   const { ports, name } = owner.instance.machine
+  // A sink command can read any file, so a log may then be an output.
+  const hasLogs = !expectationsOf(surroundings.scenario).some(
+    (each) => 'sink' in each && 'command' in each.sink,
+  )
 
   return new ServiceProcess({
     program,
@@ -47,8 +54,10 @@ export function createProcess(
       network: network.mount(owner, ports),
     },
     canReach: (address) => network.canReach(owner, address),
-    beforeEffect: ({ data, ...effect }) =>
-      effects.add(owner, { effect, data }).fate.kind === 'fail' ? 'error' : 'proceed',
+    beforeEffect: ({ data, isLog, ...local }) => {
+      const effect = isLog === true && hasLogs ? { ...local, isLog, isWrite: false } : local
+      return effects.add(owner, { effect, data }).fate.kind === 'fail' ? 'error' : 'proceed'
+    },
     onOutput: (text) => {
       owner.addOutput(text)
       onOutput?.(text)

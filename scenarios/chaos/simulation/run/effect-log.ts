@@ -31,6 +31,7 @@ export class EffectLog {
   readonly #history: Recorder
   readonly #directory: string | null
   readonly #readsSinceWrite = new Set<string>()
+  readonly #logs = new Set<string>()
   readonly #lastWrites = new Map<Incarnation, string>()
   #isOpen = true
   #isIdle = false
@@ -70,7 +71,7 @@ export class EffectLog {
       sender.process.isAlive && (fate.kind === 'proceed' || fate.kind === 'lose-response')
 
     if (takesPlace && effect.isWrite) this.#lastWrites.set(sender, text)
-    if (takesPlace && effect.kind !== 'request') {
+    if (takesPlace && effect.kind !== 'request' && effect.isLog !== true) {
       this.#history.add({
         kind: 'effect',
         isWrite: effect.isWrite,
@@ -86,6 +87,9 @@ export class EffectLog {
     this.count += 1
     const point = { ...effect, number: this.count }
     const key = `${channel} ${effect.summary} ${data}`
+
+    if (this.#logs.has(effect.summary) && effect.isLog === true) return point
+    if (effect.isLog === true) this.#logs.add(effect.summary)
 
     const isNewWrite = effect.isWrite && !this.writes.has(signatureOf(effect))
     if (isNewWrite) this.writes.set(signatureOf(effect), effect)

@@ -15,7 +15,6 @@ import { hasFired } from '../../history/fault-record.ts'
 import type { Recorder } from '../../history/recorder.ts'
 import { quote } from '../../record-id.ts'
 import { commandOf, inputOf } from '../../scenario-fields.ts'
-import type { Scenario } from '../../scenario.ts'
 import { Incarnation, type SimulatedInstance } from './incarnation.ts'
 import type { SimulatedKafka } from './simulated-kafka.ts'
 import { createProcess, type Surroundings } from './create-process.ts'
@@ -31,7 +30,6 @@ const MAX_POLL_MS = 2500
 const CONSUMER_APIS = ['Fetch', 'JoinGroup', 'Heartbeat', 'ConsumerGroupHeartbeat'] as const
 
 export interface SimulatedAppOptions extends Surroundings {
-  readonly scenario: Scenario
   readonly kafka: SimulatedKafka
   readonly history: Recorder
   readonly timeoutMs: number
