@@ -111,7 +111,9 @@ function parseWords(words: readonly string[], cwd: string, env: Env, depth: numb
 
   const launcher = LAUNCHERS.get(program)
   if (launcher === undefined) {
-    throw unsupported(`runs node, tsx, ts-node, nest start or an npm script, but found "${words.join(' ')}"`)
+    throw unsupported(
+      `runs node, tsx, ts-node, nest start or an npm script, but found "${words.join(' ')}"`,
+    )
   }
   return parseLauncher(launcher, rest, cwd, env)
 }

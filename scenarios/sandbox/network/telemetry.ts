@@ -1,10 +1,13 @@
 // A tracer's collector is absent from a simulation, which must not prevent a verdict on the service.
+import { getCallSites } from 'node:util'
 import { codedError } from '../coded-errors.ts'
 import type { NetworkRuntime } from './network-stack.ts'
 
 const API = Symbol.for('opentelemetry.js.api.1')
 /** OpenTelemetry sets this context key during its own requests, so that it does not trace them. */
 const SUPPRESS_TRACING = Symbol.for('OpenTelemetry SDK Context Key SUPPRESS_TRACING')
+const EXPORTER = /@opentelemetry[\\/](otlp-)?exporter-/
+const MAX_FRAMES = 50
 
 interface Api {
   readonly context?: { active(): { getValue(key: symbol): unknown } }
@@ -13,8 +16,7 @@ interface Api {
 /** If OpenTelemetry's own request needs a host or a protocol that is not simulated, it only fails. */
 export function tolerateTelemetry(runtime: NetworkRuntime): NetworkRuntime {
   const escape = (need: string): never => {
-    const api = runtime.globals?.[API] as Api | undefined
-    if (api?.context?.active().getValue(SUPPRESS_TRACING) !== true) return runtime.escape(need)
+    if (!isExporting(runtime)) return runtime.escape(need)
     throw codedError('ECONNREFUSED', `The simulation does not have ${need}`)
   }
 
@@ -29,4 +31,11 @@ export function tolerateTelemetry(runtime: NetworkRuntime): NetworkRuntime {
     onExit: (listener) => runtime.onExit(listener),
     canReach: (address) => runtime.canReach(address),
   }
+}
+
+/** Without a context manager, as in a service that has only metrics, only the stack shows it. */
+function isExporting({ globals }: NetworkRuntime): boolean {
+  const api = globals?.[API] as Api | undefined
+  if (api?.context?.active().getValue(SUPPRESS_TRACING) === true) return true
+  return getCallSites(MAX_FRAMES).some(({ scriptName }) => EXPORTER.test(scriptName))
 }

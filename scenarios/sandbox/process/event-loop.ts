@@ -8,6 +8,9 @@ import { runInside, runOutside, type ProcessContext, type ProcessLoop } from './
 const BUSY_WAIT_READS = 10_000
 const BUSY_WAIT_STEP_MS = 0.125
 
+/** The tag of the timer that ends a process without work. */
+export const IDLE_CHECK = 'sandbox.idle'
+
 const realNextTick = process.nextTick.bind(process)
 
 /** Runs the callbacks of one process, keeps its time, and ends it when it has nothing left to do. */
@@ -150,7 +153,7 @@ export class EventLoop implements Boundary, ProcessLoop {
     if (this.#references > 0 || this.#isIdleCheckSet) return
 
     this.#isIdleCheckSet = true
-    this.after(0, 'sandbox.idle', () => {
+    this.after(0, IDLE_CHECK, () => {
       this.#isIdleCheckSet = false
       if (this.#references === 0) fn()
     })

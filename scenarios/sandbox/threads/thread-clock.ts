@@ -1,4 +1,5 @@
 import type { Clock, Timer } from '../../../src/ports/clock.ts'
+import { IDLE_CHECK } from '../process/event-loop.ts'
 
 interface Pending {
   readonly dueMs: number
@@ -41,7 +42,8 @@ export class ThreadClock implements Clock {
     }
 
     const timer = this.#base.after(this.#aheadMs() + delayMs, tag, run)
-    this.#pending.set(timer, { dueMs, run })
+    // A thread is not idle while its promises cannot run.
+    if (tag !== IDLE_CHECK) this.#pending.set(timer, { dueMs, run })
     return timer
   }
 

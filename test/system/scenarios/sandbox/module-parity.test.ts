@@ -119,6 +119,22 @@ describe('the module loader agrees with Node', () => {
     await expectSameAsNode(project, 'main')
   })
 
+  it('on patches of the steps of require', async () => {
+    const project = new ModuleProject({
+      'lib/real.js': `module.exports = require('path').basename(__filename)`,
+      'hooks.js': `const Module = require('module')
+        const { _load, _resolveFilename, prototype: { require: original } } = Module
+        Module._resolveFilename = (name, ...rest) => _resolveFilename(name.replace('@', './lib/'), ...rest)
+        Module._load = (name, ...rest) => (name === 'virtual' ? 'loaded' : _load(name, ...rest))
+        Module.prototype.require = function (name) {
+          console.log(name, this.filename)
+          return [original.call(this, name)].flat()[0]
+        }`,
+      'main.js': `console.log(require('@real'), require.resolve('@real'), module.require('virtual'))`,
+    })
+    await expectSameAsNode(project, '-r ./hooks.js main.js')
+  })
+
   it('on exports, imports, conditions, symlinks and preloads', async () => {
     const exports = { '.': { custom: { import: './i.js', require: './r.js' }, default: './d.js' } }
     const log = 'console.log(__filename)'

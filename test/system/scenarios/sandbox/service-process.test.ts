@@ -17,6 +17,12 @@ const FETCH = `import http from 'http'; import { gzipSync } from 'zlib'
     globalThis.response = await fetch('http://127.0.0.1:' + server.address().port, { signal: AbortSignal.timeout(40000) })
     log(await response.text()); server.close() })`
 
+function withWorker(main: string, worker: string): string {
+  return `const threads = require('worker_threads'); const { parentPort, workerData } = threads
+    const start = (options) => new threads.Worker(__filename, options)
+    if (threads.isMainThread) { ${main} } else { ${worker} }`
+}
+
 /** A script that starts with `import` or `await` is an ES module. */
 const LIKE_NODE: Record<string, string> = {
   'orders ticks, promises and timers': `setTimeout(() => {
@@ -114,12 +120,55 @@ const LIKE_NODE: Record<string, string> = {
     globalThis.added = sloppy = Array.prototype.extra = Error.stackTraceLimit = escape = 1
     global.unescape = global.fetch = global.setTimeout = 2
     log(added, unescape, fetch, setTimeout)`,
+  'calls an async hook': `const { createHook, executionAsyncId } = require('async_hooks')
+    const values = new Map(); let current = 'outer'
+    createHook({ init: (id) => values.set(id, current), before: (id) => (current = values.get(id)) }).enable()
+    for (current of ['a', 'b']) setTimeout(async () => { log(current); await null; log(current) }, 1)`,
+  'queues messages until a port has a listener': `const { port1, port2 } = new MessageChannel()
+    const value = { a: 1 }; port1.postMessage(value); port1.postMessage(2); value.a = 3
+    setTimeout(() => {
+      log(require('worker_threads').receiveMessageOnPort(port2))
+      port2.on('close', () => log('closed')).onmessage = ({ data }) => { log(data); port1.close() } }, 5)`,
+  'exchanges messages and ports with a worker': withWorker(
+    `const { port1, port2 } = new MessageChannel(); globalThis.own = 1
+    const worker = start({ workerData: { port2 }, transferList: [port2], argv: ['a'], env: { B: 'b' } })
+    port1.once('message', (value) => { log(value); worker.postMessage(20) })
+    worker.on('message', log).on('exit', (code) => log('exit', code))`,
+    `workerData.port2.postMessage([typeof own, process.argv[2], process.env.B, threads.threadId])
+    parentPort.once('message', (value) => { parentPort.postMessage(value + 1); process.exit(3) })`,
+  ),
+  'reports the error of a worker': withWorker(
+    `start().on('error', ({ message }) => log(message)).on('exit', log)`,
+    `setTimeout(() => { throw new Error('failed') })`,
+  ),
+  'terminates a worker, and does not wait for an unreferenced one': withWorker(
+    `start().unref(); start().on('message', async function () { log(await this.terminate()) })`,
+    `setInterval(() => {}, 1000); parentPort.postMessage(0)`,
+  ),
+  'runs a worker during Atomics.wait': withWorker(
+    `const cells = new Int32Array(new SharedArrayBuffer(8)); const startMs = Date.now()
+    start({ workerData: cells }).on('message', () => {
+      log(Atomics.notify(cells, 1), Atomics.notify(cells, 0), Atomics.wait(cells, 1, 0))
+      log(cells[1], Date.now() - startMs >= 100, Atomics.wait(cells, 1, 7, 5)) })`,
+    `const alive = setInterval(() => {}, 1000)
+    Atomics.waitAsync(workerData, 0, 0).value.then(() => setTimeout(() => require('fs').stat('.', () => {
+      workerData[1] = 7; Atomics.notify(workerData, 1); clearInterval(alive) }), 110))
+    parentPort.postMessage(0)`,
+  ),
+  'lets a worker finish for an exit listener': withWorker(
+    `const cells = new Int32Array(new SharedArrayBuffer(4)); start({ workerData: cells })
+    process.on('exit', () => { if (Atomics.wait(cells, 0, 0, 30000) === 'timed-out') log('late') })
+    process.on('exit', () => (process.exitCode = 4)); process.exit()`,
+    `import('fs').then(({ writeSync }) => {
+      writeSync(1, '> last\\n'); workerData[0] = 1; Atomics.notify(workerData, 0) })`,
+  ),
 }
 
 const ESCAPES: Record<string, string> = {
   'a child process (spawn "git")': `require('child_process').spawn('git')`,
   'a child process (cluster.fork)': `require('cluster').fork()`,
-  'a worker thread': `new (require('worker_threads').Worker)('', { eval: true })`,
+  'a worker thread with the option "eval"': `new (require('worker_threads').Worker)('', { eval: true })`,
+  'another thread to run its promises or its I/O during Atomics.wait()': `Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0)`,
   'a native addon (a.node)': `process.dlopen({}, 'a.node')`,
   'crypto.generateKeyPairSync()': `require('crypto').generateKeyPairSync('ed25519')`,
   'vm.runInNewContext()': `require('vm').runInNewContext('1')`,
@@ -238,6 +287,15 @@ describe('a simulated process', () => {
     expect(killed.outcomes()).toMatchObject([{ logs: ['[1]'], exit: { signal: 'SIGKILL' } }])
     expect(terminated.outcomes()).toMatchObject([
       { logs: ['[1]', '[2]'], exit: { signal: 'SIGTERM' } },
+    ])
+  })
+
+  const killedWithWorker = addJob(withWorker('start()', 'log(1); setTimeout(log, 5, 2)'), {
+    onOutput: 'kill',
+  })
+  it('takes its workers with it when it is killed', () => {
+    expect(killedWithWorker.outcomes()).toEqual([
+      { logs: ['[1]'], exit: { code: null, signal: 'SIGKILL' } },
     ])
   })
 

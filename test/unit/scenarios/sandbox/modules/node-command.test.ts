@@ -1,3 +1,4 @@
+import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { parseNodeCommand } from '../../../../../scenarios/sandbox/modules/node-command.ts'
 import { ConfigError } from '../../../../../src/base/errors.ts'
@@ -11,10 +12,30 @@ const scripts = {
   prebuilt: 'tsc',
   built: 'node main.js',
   loop: 'npm run loop',
+  piped: 'NODE_ENV=x node main.js 2>&1 | pino-pretty',
+  moved: 'cd dist && node main.js',
+  nest: 'NODE_ENV=x nest start',
 }
 
+function endingWith(path: string): unknown {
+  return expect.stringContaining(join(path))
+}
+
+const IN_API = { cwd: endingWith('apps/api'), entry: endingWith('apps/api/a.js') }
+
 function parse(command: string, env = {}): unknown {
-  const files = { 'package.json': JSON.stringify({ scripts }), '.env': 'A=file\nB=file' }
+  const projects = {
+    api: { sourceRoot: 'apps/api/src', compilerOptions: { tsConfigPath: 'apps/api/app.json' } },
+    graph: { compilerOptions: { plugins: ['@nestjs/graphql'] } },
+  }
+  const files = {
+    'package.json': JSON.stringify({ scripts }),
+    '.env': 'A=file\nB=file',
+    'nest-cli.json': JSON.stringify({ entryFile: 'boot', projects }),
+    'tsconfig.build.json': '{}',
+    'apps/api/app.json': '{}',
+    'apps/api/package.json': JSON.stringify({ name: '@shop/api', scripts: { start: 'node a.js' } }),
+  }
   return parseNodeCommand(command.split(' '), new ModuleProject(files).directory, env)
 }
 
@@ -30,6 +51,30 @@ describe('parseNodeCommand', () => {
       { typeScript: 'ts-node', requires: [] },
     ],
     ['npm start -- last', { args: ['c && d', 'first', 'last'], env: { MODE: 'a b' } }],
+    ['pnpm start -s', { args: ['c && d', 'first', '-s'] }],
+    ['pnpm run serve -- a', { args: ['c && d', '--', 'a'] }],
+    ['yarn -s serve -- a', { args: ['c && d', 'a'] }],
+    ['pnpm exec tsx main.ts', { typeScript: 'tsx' }],
+    ['pnpm --filter api start', IN_API],
+    ['pnpm --filter=./apps/api run start', IN_API],
+    ['pnpm -C apps/api start', IN_API],
+    ['npm start -w @shop/api', IN_API],
+    ['yarn workspace @shop/api start', IN_API],
+    ['npm run nest', { entry: endingWith('src/boot'), env: { NODE_ENV: 'x' } }],
+    ['yarn nest', { typeScript: 'ts-node', tsconfig: endingWith('tsconfig.build.json') }],
+    [
+      'npx nest start api --env-file .env -- a',
+      {
+        entry: endingWith('apps/api/src/boot'),
+        tsconfig: endingWith('app.json'),
+        env: { A: 'file' },
+        args: ['a'],
+      },
+    ],
+    [
+      'node --experimental-loader=@opentelemetry/instrumentation/hook.mjs main.js',
+      { loaders: ['@opentelemetry/instrumentation/hook.mjs'] },
+    ],
   ])('accepts %s', (command, expected) => {
     expect(parse(command)).toMatchObject(expected)
   })
@@ -50,7 +95,15 @@ describe('parseNodeCommand', () => {
     ['node --env-file=absent main.js', 'does not exist'],
     ['ts-node -P absent.json main.ts', 'absent.json does not exist'],
     ['tsx watch main.ts', '"tsx watch"'],
-    ['npm run both', 'one simple command'],
+    ['npm run both', `run "npx -c 'tsc'" once, and then use the command "node main.js"`],
+    ['pnpm built', 'run "pnpm run prebuilt" once, and then use the command "node main.js"'],
+    ['yarn piped', 'In this directory, use the command "NODE_ENV=x node main.js",'],
+    ['npm run moved', 'Build the service first'],
+    ['pnpm -r start', 'the pnpm flag -r'],
+    ['pnpm --filter absent start', 'Name one of @shop/api'],
+    ['nest start --watch', 'Use "nest start"'],
+    ['nest start graph', 'Run "npx nest build" once'],
+    ['nest start absent', 'no project "absent"'],
     ['npm run variable', 'one simple command'],
     ['npm run built', 'would also run "prebuilt"'],
     ['npm run loop', 'runs itself'],

@@ -70,9 +70,8 @@ describe('Program', () => {
   it.each([
     [`require('./addon.node')`, 'a native addon'],
     [`require('module').register('./hooks.js')`, 'hook (module.register)'],
-    [`require('module')._load = () => {}`, 'hook (module._load)'],
-    [`require('module').prototype.require = () => {}`, 'hook (Module.prototype.require)'],
-    [`module.constructor._resolveFilename = () => {}`, 'hook (module._resolveFilename)'],
+    [`require('module').prototype._compile = () => {}`, 'hook (Module.prototype._compile)'],
+    [`module.constructor._findPath = () => {}`, 'hook (module._findPath)'],
     [`require.extensions['.x'] = () => {}`, 'hook (require.extensions'],
   ])('escapes at %s', async (source, need) => {
     const project = new ModuleProject({ 'main.js': source, 'addon.node': '' })
