@@ -178,7 +178,7 @@ export class Ledger {
 
 describe('a NestJS microservice in TypeScript', () => {
   const search = `${SEARCH} --no-baseline --shrink 0s`
-  const commands = ['ts-node src/main.ts', 'node dist/main.js']
+  const commands = ['ts-node src/main.ts', 'node dist/main.js', 'pnpm start']
   let project: UserProject
 
   beforeAll(async () => {
@@ -190,6 +190,7 @@ describe('a NestJS microservice in TypeScript', () => {
 
     // The simulator needs typescript, but not ts-node.
     await project.run(`npm pkg delete devDependencies.{jest,ts-jest,@types/jest}
+      npm pkg set scripts.start='nest start --'
       npm install --save-dev '${tarball()}'
       test ! -e node_modules/ts-node
       npx tsc --noCheck --sourceMap --outDir dist`)

@@ -12,7 +12,11 @@ export interface Invocation {
 
 const QUIET_FLAG = /^(-s|--silent|-q|--quiet|--if-present)$/
 const DIRECTORY_FLAG = /^(-C|--dir|--prefix|--cwd)$/
-const WORKSPACE_FLAG = /^(-F|--filter|-w|--workspace|workspace)$/
+const WORKSPACE_FLAGS: Readonly<Record<string, readonly string[]>> = {
+  npm: ['-w', '--workspace'],
+  pnpm: ['-F', '--filter'],
+  yarn: ['workspace'],
+}
 const QUOTED = /'([^']*)'|"([^"$`\\]*)"/g
 const RUN_NODE = 'Build the service first and run node directly, as in "node dist/main.js"'
 
@@ -62,15 +66,17 @@ function takeOptions(
   const queue = [...words]
   const rest: string[] = []
   const hasName = (): boolean => rest.some((word) => !/^(run|run-script|exec)$/.test(word))
+  const takesOptions = (): boolean => manager === 'npm' || !hasName()
+  const workspaceFlags = WORKSPACE_FLAGS[manager] ?? []
   let directory = cwd
 
-  while (queue[0] !== undefined && queue[0] !== '--' && (manager === 'npm' || !hasName())) {
+  while (queue[0] !== undefined && queue[0] !== '--' && takesOptions()) {
     const word = queue.shift() ?? ''
     const [flag = '', inline] = word.split(/=(.*)/s)
     const takeValue = (): string => inline ?? queue.shift() ?? ''
 
     if (DIRECTORY_FLAG.test(flag)) directory = resolve(directory, takeValue())
-    else if (WORKSPACE_FLAG.test(flag)) directory = findWorkspace(takeValue(), directory)
+    else if (workspaceFlags.includes(flag)) directory = findWorkspace(takeValue(), directory)
     else if (!word.startsWith('-')) rest.push(word)
     else if (!QUIET_FLAG.test(flag)) {
       throw unsupported(`does not support the ${manager} flag ${word}`, 'Remove the flag')

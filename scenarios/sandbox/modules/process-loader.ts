@@ -145,6 +145,11 @@ export class ProcessLoader implements Loader {
     return require
   }
 
+  #load(specifier: string, parent?: Parent): unknown {
+    const filename = this.moduleBuiltin._resolveFilename(specifier, parent, false)
+    return this.require(this.#files.named(filename), parent instanceof Module ? parent : undefined)
+  }
+
   #resolveFilename(specifier: string, parent?: Parent, options?: { paths?: string[] }): string {
     const file = this.#files.named(parent?.filename ?? this.entry.path)
     if (options?.paths !== undefined) return createRequire(file.path).resolve(specifier, options)
@@ -157,11 +162,7 @@ export class ProcessLoader implements Loader {
     return (this.#moduleBuiltin ??= createModuleBuiltin(this.host, {
       _cache: this.#cache,
       _extensions: this.#extensions,
-      _load: (specifier: string, parent?: Parent) => {
-        const filename = this.moduleBuiltin._resolveFilename(specifier, parent, false)
-        const file = this.#files.named(filename)
-        return this.require(file, parent instanceof Module ? parent : undefined)
-      },
+      _load: (specifier: string, parent?: Parent) => this.#load(specifier, parent),
       _resolveFilename: (specifier: string, parent?: Parent, _?: boolean, options?: object) =>
         this.#resolveFilename(specifier, parent, options),
       register: (specifier: unknown, given?: string | URL | RegisterOptions, last?: object) => {

@@ -26,7 +26,7 @@ export interface ThreadOptions {
   createModule(thread: ProcessContext): unknown
   onError(error: unknown): void
   /** The code is null if the thread was terminated. */
-  onExit(code: number | null): void
+  readonly onExit: (code: number | null) => void
 }
 
 /** A simulated process or one of its worker threads, as its own built-in modules and the patched host see it. */

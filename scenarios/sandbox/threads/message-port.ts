@@ -34,6 +34,9 @@ export class Endpoint {
     this.#owner = { context, port, handle: context.openHandle() }
     endpoints.set(port, this)
     this.setRef(true)
+    context.onExit(() => {
+      if (this.#owner?.port === port) this.close()
+    })
 
     const update = (): void => context.loop.nextTick(() => this.#update())
     return port.on('newListener', update).on('removeListener', update)

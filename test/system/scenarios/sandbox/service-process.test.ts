@@ -137,6 +137,11 @@ const LIKE_NODE: Record<string, string> = {
     `workerData.port2.postMessage([typeof own, process.argv[2], process.env.B, threads.threadId])
     parentPort.once('message', (value) => { parentPort.postMessage(value + 1); process.exit(3) })`,
   ),
+  'closes the ports of a worker that ends': withWorker(
+    `const { port1, port2 } = new MessageChannel(); start({ workerData: port2, transferList: [port2] })
+    port1.on('message', log).on('close', () => log('closed'))`,
+    `workerData.postMessage(1); workerData.postMessage(2)`,
+  ),
   'reports the error of a worker': withWorker(
     `start().on('error', ({ message }) => log(message)).on('exit', log)`,
     `setTimeout(() => { throw new Error('failed') })`,
