@@ -6,7 +6,7 @@ import { pinned } from './support/workspace.ts'
 const CHAOS = 'npx kafkette chaos --simulate --input orders --output invoices --no-baseline'
 const SEARCH = `${CHAOS} --pairs 0 --jobs 1 --sample 2 --shrink 0s`
 /** Only a replay prints the service's output. This one has another trace, which the report says. */
-const REPLAY = `${CHAOS} --replay 1001+2/stop@15/0000000000000000`
+const REPLAY = `${CHAOS} --replay 10199901+2/stop@15/0000000000000000`
 
 const RELAY = `import { Kafka } from 'kafkajs'
 
@@ -124,7 +124,7 @@ describe('OpenTelemetry', () => {
     const output = await project.run(
       `${settings} OTEL_EXPORTER_OTLP_PROTOCOL=${protocol} ${REPLAY} -- node ${flags}`,
     )
-    expect(output).toContain('billing 1001 in the span process orders')
+    expect(output).toContain('billing 10199901 in the span process orders')
     expect(output).toContain('The simulation does not have a connection to 127.0.0.1:1')
     expect(output).toContain('verdict: pass')
   })
@@ -133,7 +133,7 @@ describe('OpenTelemetry', () => {
     const output = await project.run(
       `${settings} OTEL_SDK_DISABLED=true ${REPLAY} -- node ${imported}`,
     )
-    expect(output).toContain('billing 1001 in the span undefined')
+    expect(output).toContain('billing 10199901 in the span undefined')
     expect(output).toContain('verdict: pass')
   })
 

@@ -8,6 +8,7 @@ import type { Handle } from '../runtime.ts'
 import { abortError, codedError } from '../coded-errors.ts'
 import { addressInfo, LOOPBACK, type HttpParser, type NetworkStack } from './network-stack.ts'
 import { checkTimeout, parsePort, systemCodeOf, systemError } from './node-errors.ts'
+import { catchAbsentCollector } from './telemetry.ts'
 
 const UNSUPPORTED_OPTIONS = ['fd', 'handle', 'blockList'] as const
 
@@ -295,7 +296,9 @@ export class Socket extends Duplex {
   /** `host` differs from the requested `name` only after a custom lookup. */
   #dial(link: Link, name: string, host: string, port: number): void {
     const stack = this.#stack
-    const address = stack.route(host, port)
+    const address = catchAbsentCollector(() => stack.route(host, port))
+    if (address instanceof Error) return stack.defer('socket.error', () => this.destroy(address))
+
     const ip = stack.ipOf(host)
     if (isIP(name) === 0)
       stack.defer('socket.lookup', () => this.emit('lookup', null, ip, isIP(ip), name))

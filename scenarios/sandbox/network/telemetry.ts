@@ -1,6 +1,5 @@
 // A tracer's collector is absent from a simulation, which must not prevent a verdict on the service.
 import { getCallSites } from 'node:util'
-import { codedError } from '../coded-errors.ts'
 import type { NetworkRuntime } from './network-stack.ts'
 
 const API = Symbol.for('opentelemetry.js.api.1')
@@ -13,11 +12,25 @@ interface Api {
   readonly context?: { active(): { getValue(key: symbol): unknown } }
 }
 
+class AbsentCollector extends Error {
+  readonly code = 'ECONNREFUSED'
+}
+
+/** Node reports a failed connection in an event, so an exporter does not expect an exception. */
+export function catchAbsentCollector<T>(connect: () => T): T | Error {
+  try {
+    return connect()
+  } catch (error) {
+    if (error instanceof AbsentCollector) return error
+    throw error
+  }
+}
+
 /** If OpenTelemetry's own request needs a host or a protocol that is not simulated, it only fails. */
 export function tolerateTelemetry(runtime: NetworkRuntime): NetworkRuntime {
   const escape = (need: string): never => {
     if (!isExporting(runtime)) return runtime.escape(need)
-    throw codedError('ECONNREFUSED', `The simulation does not have ${need}`)
+    throw new AbsentCollector(`The simulation does not have ${need}`)
   }
 
   const { clock, network, random, globals } = runtime

@@ -1,9 +1,11 @@
 // Libraries import and configure these modules without using them, so only I/O escapes.
+import http from 'node:http'
 import { getBuiltinModule } from 'node:process'
 import { PassThrough } from 'node:stream'
 import { restrictedCopyOf, escaping } from '../module-copy.ts'
 import { extendBuiltin } from './module-exports.ts'
 import type { NetworkRuntime } from './network-stack.ts'
+import { catchAbsentCollector } from './telemetry.ts'
 
 export function createTls(runtime: NetworkRuntime): object {
   const escape = escaping(runtime, 'TLS (tls.TLSSocket)')
@@ -33,9 +35,14 @@ export function createHttps(runtime: NetworkRuntime): object {
     createConnection: escaping(runtime, 'TLS (a connection of an https.Agent)'),
   })
 
+  function request(): http.ClientRequest {
+    const error = catchAbsentCollector(() => runtime.escape('TLS (https.request)'))
+    return http.request({ createConnection: (_, done) => void done(error, undefined as never) })
+  }
+
   return restrictedCopyOf(runtime, 'https', getBuiltinModule('node:https'), {
     need: 'TLS',
-    simulated: { Agent, globalAgent: new Agent({ keepAlive: true }) },
+    simulated: { Agent, request, globalAgent: new Agent({ keepAlive: true }) },
   })
 }
 

@@ -295,6 +295,16 @@ describe('a simulated process', () => {
     ])
   })
 
+  const exporting = addJob(`const context = { active: () => ({ getValue: () => true }) }
+    globalThis[Symbol.for('opentelemetry.js.api.1')] = { context }
+    require('https').request('https://localhost:1').on('error', ({ code }) => log(code)).end()
+    log('sent')`)
+  it("fails a tracer's export in a later event, and continues", () => {
+    expect(exporting.outcomes()).toMatchObject([
+      { logs: ['["sent"]', '["ECONNREFUSED"]'], exit: { code: 0 } },
+    ])
+  })
+
   const killedWithWorker = addJob(withWorker('start()', 'log(1); setTimeout(log, 5, 2)'), {
     onOutput: 'kill',
   })
