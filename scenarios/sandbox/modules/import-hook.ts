@@ -6,8 +6,6 @@ import { getOrInsert } from '../../../src/base/get-or-insert.ts'
 import type { Getter, Loader } from './module-context.ts'
 import type { ModuleFile } from './module-files.ts'
 
-const HOOK = /(import-in-the-middle|@opentelemetry\/instrumentation)\/hook\.mjs$/
-
 type Exports = Readonly<Record<string, unknown>>
 
 /** Takes a module's URL, namespace, setters, getters and specifier. */
@@ -17,10 +15,6 @@ export interface RegisterOptions {
   readonly parentURL?: string | URL
   /** The tracer waits until the hook has acknowledged each of its messages. */
   readonly data?: { readonly addHookMessagePort?: MessagePort }
-}
-
-export function isImportHook(specifier: string): boolean {
-  return HOOK.test(specifier)
 }
 
 export class ImportHook {

@@ -3,7 +3,6 @@ import { existsSync, readFileSync } from 'node:fs'
 import { basename, resolve } from 'node:path'
 import { parseEnv } from 'node:util'
 import { ConfigError } from '../../../src/base/errors.ts'
-import { isImportHook } from './import-hook.ts'
 import { expandNestStart } from './nest-start.ts'
 import { expandScript, unsupported } from './package-scripts.ts'
 
@@ -76,6 +75,7 @@ const LAUNCHER_FLAG: Readonly<Record<Launcher, RegExp | null>> = {
 const TSX_HOOK = /^tsx(\/(esm|cjs))?$/
 const TS_NODE_HOOK = /^ts-node\/(register|esm)(\/(transpile-only|files))?$/
 const PATHS_HOOK = 'tsconfig-paths/register'
+const IMPORT_HOOK = /(import-in-the-middle|@opentelemetry\/instrumentation)\/hook\.mjs$/
 
 const REJECTION_MODES = ['throw', 'strict', 'warn', 'warn-with-error-code', 'none'] as const
 
@@ -155,6 +155,10 @@ function readEnvFiles(flags: readonly Flag[], cwd: string): Env {
 
 function isTypeScriptHook(specifier: string): boolean {
   return TSX_HOOK.test(specifier) || TS_NODE_HOOK.test(specifier)
+}
+
+export function isImportHook(specifier: string): boolean {
+  return IMPORT_HOOK.test(specifier)
 }
 
 function isSupported({ name, value }: Flag, launcher: Launcher): boolean {

@@ -4,13 +4,14 @@ import { isAbsolute } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { codedError } from '../coded-errors.ts'
 import { EsModules } from './es-modules.ts'
-import { ImportHook, isImportHook, type RegisterOptions } from './import-hook.ts'
+import { ImportHook, type RegisterOptions } from './import-hook.ts'
 import { copyAddon } from './known-packages.ts'
 import type { Linker } from './linker.ts'
 import { createExtensions, createModuleBuiltin, type RequireSteps } from './module-builtin.ts'
 import { ModuleContext } from './module-context.ts'
 import type { Loader, ModuleHost } from './module-context.ts'
 import type { ModuleFile, ModuleFiles } from './module-files.ts'
+import { isImportHook } from './node-command.ts'
 
 /** Libraries also pass an object that only imitates a module. */
 type Parent = { readonly filename?: string } | null

@@ -37,7 +37,11 @@ export function createHttps(runtime: NetworkRuntime): object {
 
   function request(): http.ClientRequest {
     const error = catchAbsentCollector(() => runtime.escape('TLS (https.request)'))
-    return http.request({ createConnection: (_, done) => void done(error, undefined as never) })
+    return http.request({
+      createConnection(_, done): undefined {
+        done(error, undefined as never)
+      },
+    })
   }
 
   return restrictedCopyOf(runtime, 'https', getBuiltinModule('node:https'), {

@@ -3,7 +3,6 @@ import { AsyncLocalStorage, AsyncResource } from 'node:async_hooks'
 import type { Clock } from '../../../src/ports/clock.ts'
 import type { Randomness } from '../randomness.ts'
 import type { Runtime } from '../runtime.ts'
-import type { ThreadGroup } from '../threads/thread-group.ts'
 import type { TimerFunctions } from '../timers.ts'
 
 /** The callbacks and the time of one process. `EventLoop` describes each member. */
@@ -14,6 +13,16 @@ export interface ProcessLoop extends Pick<Clock, 'after' | 'cancel' | 'monoMs' |
   nextTick(fn: () => void): void
   uptimeMs(): number
   block(durationMs: number): void
+}
+
+export type WaitResult = 'ok' | 'timed-out'
+
+/** What the threads of one process share. `ThreadGroup` describes each member. */
+export interface Threads {
+  lastId: number
+  wait(context: ProcessContext, cell: Uint8Array, timeoutMs: number): WaitResult
+  waitAsync(context: ProcessContext, cell: Uint8Array, timeoutMs: number): Promise<WaitResult>
+  notify(cell: Uint8Array, count: number): number
 }
 
 export interface ThreadOptions {
@@ -38,7 +47,7 @@ export interface ProcessContext extends Runtime {
   readonly process: NodeJS.Process
   /** The globals that differ from the host's. */
   readonly globals: Record<PropertyKey, unknown>
-  readonly threads: ThreadGroup
+  readonly threads: Threads
   readonly isWorker: boolean
   startThread(options: ThreadOptions): ProcessContext
   /** Called when `Atomics.wait` has timed out. Throws to end the running `exit` listener, if any. */

@@ -1,6 +1,6 @@
 // The threads of one process, and their waits on shared memory. They all run on the host's thread.
 import process from 'node:process'
-import type { ProcessContext } from '../process/context.ts'
+import type { ProcessContext, Threads, WaitResult } from '../process/context.ts'
 import { earliest, type ThreadClock } from './thread-clock.ts'
 
 /** Bounds the events that workers run for one wait, because a chain of immediates takes no time. */
@@ -8,14 +8,12 @@ const MAX_EVENTS = 1000
 /** How long workers may continue after an exit that could not wait for them. */
 const EXIT_WAIT_MS = 1000
 
-type WaitResult = 'ok' | 'timed-out'
-
 interface Waiter {
   readonly cell: Uint8Array
   readonly wake: () => void
 }
 
-export class ThreadGroup {
+export class ThreadGroup implements Threads {
   /** The clocks of the running workers. */
   readonly workers = new Map<ProcessContext, ThreadClock>()
   lastId = 0
