@@ -113,9 +113,9 @@ describe("pino's transports", () => {
 describe('OpenTelemetry', () => {
   const required = '--require @opentelemetry/auto-instrumentations-node/register traced.cjs'
   const imported = '--import ./tracing.mjs traced.mjs'
-  /** The simulated network has no collector at this address. */
+  /** The simulated network has no collector at this address, and the timeout allows no retry. */
   const settings =
-    'OTEL_NODE_RESOURCE_DETECTORS=env OTEL_LOG_LEVEL=error OTEL_EXPORTER_OTLP_ENDPOINT=http://127.0.0.1:1'
+    'OTEL_NODE_RESOURCE_DETECTORS=env OTEL_LOG_LEVEL=error OTEL_EXPORTER_OTLP_TIMEOUT=100 OTEL_EXPORTER_OTLP_ENDPOINT=http://127.0.0.1:1'
 
   it.each([
     [required, 'http/protobuf'],
