@@ -11,6 +11,8 @@ export interface LocalEffect {
   /** The parameters or the start of the data, in which a report looks for a record's ID. */
   readonly data: string
   readonly isWrite: boolean
+  /** Whether it adds lines to a log file that the process has not read. */
+  readonly isLog?: boolean
 }
 
 /** Keeps its process running while it is referenced, as a libuv handle does. Both methods are idempotent. */
@@ -33,8 +35,11 @@ export interface Runtime {
   openHandle(): Handle
   /** The listener releases what the kernel would release, such as a lock. */
   onExit(listener: () => void): void
-  /** Whether the simulation has this address. Without a port, it is about any port of the host. */
-  canReach(address: Pick<Address, 'host'> & Partial<Address>): boolean
+  /**
+   * Whether a connection to this address would open. Without a port, it is about any port of the host.
+   * Unless it `mustExist`, the simulation may accept an unknown address, to report what it is for.
+   */
+  canReach(address: Pick<Address, 'host'> & Partial<Address> & { mustExist?: boolean }): boolean
   /**
    * Called before the operation, which must fail with an I/O error if the result is `error`. Throws if
    * the process is killed here, or has already ended.

@@ -2,6 +2,7 @@
 import { getCallSites } from 'node:util'
 import type { Clock, Timer } from '../../../src/ports/clock.ts'
 import type { Program } from '../modules/program.ts'
+import { currentProcess } from '../process/context.ts'
 import type { SourceLine } from '../runtime.ts'
 import { override, siteOfStack } from './call-sites.ts'
 
@@ -87,6 +88,10 @@ export class TimerWatch {
         const origin = this.#repeating ?? this.#findOrigin()
         const pending = { ...origin, delayMs, dueMs: this.#nowMs() + delayMs }
         this.#repeating = null
+
+        // A logger's worker thread keeps itself alive with a timer.
+        const isUpkeep = origin.site === null && currentProcess()?.isWorker === true
+        if (isUpkeep) return clock.after(delayMs, tag, fn)
 
         const timer = clock.after(delayMs, tag, () => {
           if (this.#end(timer)) this.#fired.push(pending)

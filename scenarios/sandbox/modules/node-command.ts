@@ -3,7 +3,8 @@ import { existsSync, readFileSync } from 'node:fs'
 import { basename, resolve } from 'node:path'
 import { parseEnv } from 'node:util'
 import { ConfigError } from '../../../src/base/errors.ts'
-import { findPackage } from './package-scope.ts'
+import { expandNestStart } from './nest-start.ts'
+import { expandScript, unsupported } from './package-scripts.ts'
 import { NotSimulatedError } from '../../../src/base/not-simulated-error.ts'
 
 type Env = Readonly<Record<string, string>>
@@ -23,6 +24,7 @@ export interface NodeCommand {
   readonly ignoredFlags: readonly string[]
   readonly requires: readonly string[]
   readonly imports: readonly string[]
+  readonly loaders: readonly string[]
   readonly conditions: readonly string[]
   readonly unhandledRejections: (typeof REJECTION_MODES)[number]
   readonly hidesWarnings: boolean
@@ -74,6 +76,7 @@ const LAUNCHER_FLAG: Readonly<Record<Launcher, RegExp | null>> = {
 const TSX_HOOK = /^tsx(\/(esm|cjs))?$/
 const TS_NODE_HOOK = /^ts-node\/(register|esm)(\/(transpile-only|files))?$/
 const PATHS_HOOK = 'tsconfig-paths/register'
+const IMPORT_HOOK = /(import-in-the-middle|@opentelemetry\/instrumentation)\/hook\.mjs$/
 
 const REJECTION_MODES = ['throw', 'strict', 'warn', 'warn-with-error-code', 'none'] as const
 
@@ -89,12 +92,6 @@ export function parseNodeCommand(
   return parseWords(command, resolve(cwd), Object.fromEntries(defined) as Env, 0)
 }
 
-function unsupported(problem: string): ConfigError {
-  return new NotSimulatedError(
-    `--simulate ${problem}. Build the service first and run node directly, as in "node dist/main.js", or omit --simulate to run in real time.`,
-  )
-}
-
 function parseWords(words: readonly string[], cwd: string, env: Env, depth: number): NodeCommand {
   const [first = '', ...rest] = words
   const [, variable, value = ''] = /^([A-Za-z_]\w*)=(.*)$/s.exec(first) ?? []
@@ -102,7 +99,12 @@ function parseWords(words: readonly string[], cwd: string, env: Env, depth: numb
 
   const program = basename(first).replace(/\.(exe|cmd)$/i, '')
   if (['env', 'cross-env', 'exec'].includes(program)) return parseWords(rest, cwd, env, depth)
-  if (program === 'npm') return parseNpm(rest, cwd, env, depth)
+  if (program === 'nest') return parseLauncher('ts-node', expandNestStart(rest, cwd), cwd, env)
+  if (['npm', 'pnpm', 'yarn'].includes(program)) {
+    if (depth === MAX_SCRIPT_DEPTH) throw new ConfigError(`"${words.join(' ')}" runs itself`)
+    const script = expandScript(program, { words: rest, cwd, env })
+    return parseWords(script.words, script.cwd, script.env, depth + 1)
+  }
   if (program === 'npx') {
     const start = rest.findIndex((word) => !/^(-y|--yes|--no|--no-install|--)$/.test(word))
     return parseWords(rest.slice(start), cwd, env, depth)
@@ -110,49 +112,11 @@ function parseWords(words: readonly string[], cwd: string, env: Env, depth: numb
 
   const launcher = LAUNCHERS.get(program)
   if (launcher === undefined) {
-    throw unsupported(`runs node, tsx, ts-node or an npm script, but found "${words.join(' ')}"`)
+    throw unsupported(
+      `runs node, tsx, ts-node, nest start or an npm script, but found "${words.join(' ')}"`,
+    )
   }
   return parseLauncher(launcher, rest, cwd, env)
-}
-
-function parseNpm(words: readonly string[], cwd: string, env: Env, depth: number): NodeCommand {
-  const end = words.includes('--') ? words.indexOf('--') : words.length
-  const own = words.slice(0, end).filter((word) => !/^(-s|--silent|-q|--quiet)$/.test(word))
-  const [verb = '', name, ...args] = own[0] === 'start' ? ['run', ...own] : own
-  const hasFlags = own.some((word) => word.startsWith('-'))
-  if (!/^run(-script)?$/.test(verb) || name === undefined || hasFlags) {
-    throw unsupported(`runs "npm start" or "npm run NAME", but found "npm ${words.join(' ')}"`)
-  }
-
-  const scope = findPackage(cwd)
-  const script = scope?.scripts?.[name]
-  if (scope === null || script === undefined) {
-    throw new ConfigError(`Found no npm script "${name}" in the package.json for ${cwd}`)
-  }
-
-  const hook = [`pre${name}`, `post${name}`].find((other) => scope.scripts?.[other] !== undefined)
-  if (hook !== undefined) throw unsupported(`runs one command, but npm would also run "${hook}"`)
-  if (depth === MAX_SCRIPT_DEPTH) throw new ConfigError(`The npm script "${name}" runs itself`)
-
-  const npmEnv = {
-    ...env,
-    INIT_CWD: cwd,
-    npm_lifecycle_event: name,
-    ...(scope.name !== undefined && { npm_package_name: scope.name }),
-    ...(scope.version !== undefined && { npm_package_version: scope.version }),
-  }
-  const command = [...splitScript(name, script), ...args, ...words.slice(end + 1)]
-  return parseWords(command, scope.directory, npmEnv, depth + 1)
-}
-
-function splitScript(name: string, script: string): readonly string[] {
-  const quoted = /'([^']*)'|"([^"$`\\]*)"/g
-  if (/[|&;<>()$`\\"'*?~#\n]/.test(script.replaceAll(quoted, ''))) {
-    throw unsupported(`runs one simple command, but the npm script "${name}" is "${script}"`)
-  }
-
-  const words = script.match(/(?:'[^']*'|"[^"]*"|\S)+/g) ?? []
-  return words.map((word) => word.replaceAll(quoted, '$1$2'))
 }
 
 /** Removes the leading flags from `words`. */
@@ -194,8 +158,12 @@ function isTypeScriptHook(specifier: string): boolean {
   return TSX_HOOK.test(specifier) || TS_NODE_HOOK.test(specifier)
 }
 
+export function isImportHook(specifier: string): boolean {
+  return IMPORT_HOOK.test(specifier)
+}
+
 function isSupported({ name, value }: Flag, launcher: Launcher): boolean {
-  if (name === '--loader') return isTypeScriptHook(value)
+  if (name === '--loader') return isTypeScriptHook(value) || isImportHook(value)
 
   const patterns = [APPLIED_FLAG, DEFAULT_FLAG, INSPECT_FLAG, IGNORED_FLAG, LAUNCHER_FLAG[launcher]]
   return patterns.some((pattern) => pattern?.test(name) === true)
@@ -266,6 +234,7 @@ function parseLauncher(
     ignoredFlags: textsOf(IGNORED_FLAG),
     requires: valuesOf('--require').filter(isPreload),
     imports: valuesOf('--import').filter(isPreload),
+    loaders: valuesOf('--loader').filter(isImportHook),
     conditions: valuesOf('--conditions'),
     unhandledRejections: parseRejectionMode(valuesOf('--unhandled-rejections').at(-1)),
     hidesWarnings: env.NODE_NO_WARNINGS === '1' || valuesOf('--no-warnings').length > 0,

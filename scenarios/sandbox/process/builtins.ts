@@ -1,11 +1,12 @@
 // The built-in modules and globals of a service, apart from those for the network and for files.
-import asyncHooks from 'node:async_hooks'
 import { Console } from 'node:console'
 import { EventEmitter } from 'node:events'
 import process from 'node:process'
 import util from 'node:util'
 import type { Factories } from '../runtime.ts'
 import { copyOf, escaping, restrictedCopyOf, withLazy, type Members } from '../module-copy.ts'
+import { createWorkerThreads } from '../threads/worker-threads.ts'
+import { createAsyncHooks } from './async-hooks.ts'
 import { runOutside, type ProcessContext } from './context.ts'
 import { createCrypto } from './crypto.ts'
 import { createDiagnosticsChannel } from './diagnostics-channel.ts'
@@ -44,10 +45,7 @@ const SIMULATED: Readonly<Record<string, (context: ProcessContext) => unknown>> 
   util: createUtil,
   v8: createV8,
   vm: createVm,
-  worker_threads: (context) =>
-    restrict(context, 'worker_threads', ['markAsUncloneable', 'markAsUntransferable'], {
-      Worker: escaping(context, 'a worker thread'),
-    }),
+  worker_threads: createWorkerThreads,
   // Merely loading either of these would change how the host handles errors.
   domain: (context) => ({ active: null, create: escaping(context, 'domain.create()') }),
   repl: (context) => ({ start: escaping(context, 'repl.start()') }),
@@ -87,6 +85,7 @@ export function globalFactories(context: ProcessContext): Factories {
     performance: member('perf_hooks', 'performance'),
     PerformanceObserver: member('perf_hooks', 'PerformanceObserver'),
     MessageChannel: member('worker_threads', 'MessageChannel'),
+    MessagePort: member('worker_threads', 'MessagePort'),
     BroadcastChannel: member('worker_threads', 'BroadcastChannel'),
     // reflect-metadata keeps its registry on this object.
     Reflect: () => Object.defineProperties({}, REFLECT),
@@ -121,22 +120,6 @@ function createCluster(context: ProcessContext): object {
   const fork = escaping(context, 'a child process (cluster.fork)')
   const state = { isPrimary: true, isMaster: true, isWorker: false, workers: {}, settings: {} }
   return Object.assign(new EventEmitter(), state, { fork, setupPrimary: fork, setupMaster: fork })
-}
-
-function createAsyncHooks(context: ProcessContext): Members {
-  // Before Node 24, a storage slows down every promise and is never freed until it is disabled.
-  class AsyncLocalStorage extends asyncHooks.AsyncLocalStorage<unknown> {
-    constructor(...args: []) {
-      super(...args)
-      context.onExit(() => this.disable())
-    }
-  }
-
-  const hook = {
-    enable: escaping(context, 'async_hooks.createHook()'),
-    disable: (): object => hook,
-  }
-  return copyOf(asyncHooks, { AsyncLocalStorage, createHook: () => hook })
 }
 
 function createUtil(context: ProcessContext): Members {

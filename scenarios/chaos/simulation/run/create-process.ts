@@ -9,6 +9,8 @@ import { NotSimulatedError } from '../../../../src/base/not-simulated-error.ts'
 import type { SourceLine } from '../../../sandbox/runtime.ts'
 import type { Stray } from '../../app/application.ts'
 import type { Recorder } from '../../history/recorder.ts'
+import { expectationsOf } from '../../scenario-fields.ts'
+import type { Scenario } from '../../scenario.ts'
 import type { Driver } from './driver.ts'
 import { formatSite, type EffectLog } from './effect-log.ts'
 import type { Incarnation } from './incarnation.ts'
@@ -16,6 +18,7 @@ import type { ServiceNetwork } from './service-network.ts'
 
 /** What the processes of a run share. */
 export interface Surroundings {
+  readonly scenario: Scenario
   readonly driver: Driver
   readonly history: Recorder
   readonly program: Program
@@ -41,6 +44,11 @@ export function createProcess(
 ): ServiceProcess {
   const { driver, history, program, files, network, effects, callSites, onOutput } = surroundings
   const { ports, name } = owner.instance.machine
+  // A sink command can read any file, so a log may then be an output.
+  const hasLogs = !expectationsOf(surroundings.scenario).some(
+    (each) => 'sink' in each && 'command' in each.sink,
+  )
+
   const subjectAt = (site: SourceLine | null): string =>
     site === null ? 'the service' : formatSite(site, program.command.cwd)
 
@@ -72,9 +80,11 @@ export function createProcess(
       clock: surroundings.timers?.follow(ports.clock) ?? ports.clock,
       network: network.mount(owner, ports, onStray),
     },
-    canReach: (address) => network.canReach(address),
-    beforeEffect: ({ data, ...effect }) =>
-      effects.add(owner, { effect, data }).fate.kind === 'fail' ? 'error' : 'proceed',
+    canReach: (address) => network.canReach(owner, address),
+    beforeEffect: ({ data, isLog, ...local }) => {
+      const effect = isLog === true && hasLogs ? { ...local, isLog, isWrite: false } : local
+      return effects.add(owner, { effect, data }).fate.kind === 'fail' ? 'error' : 'proceed'
+    },
     onOutput: (text) => {
       owner.addOutput(text)
       onOutput?.(text)

@@ -89,8 +89,12 @@ export class ServiceNetwork {
   }
 
   /** A connection to an unknown address opens too, because its first bytes show what the service expects. */
-  canReach({ host, port }: Parameters<Runtime['canReach']>[0]): boolean {
-    return port !== undefined || this.#hosts.has(normalize(host))
+  canReach(sender: Incarnation, address: Parameters<Runtime['canReach']>[0]): boolean {
+    const { host, port, mustExist = false } = address
+    if (port === undefined) return this.#hosts.has(normalize(host))
+
+    const isOwn = isLocalHost(host) && sender.listening.has(port)
+    return !mustExist || isOwn || this.#routes.has(keyOf({ host, port }))
   }
 
   /** The network of one process. */

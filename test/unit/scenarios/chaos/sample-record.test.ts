@@ -96,6 +96,6 @@ describe('a records file', () => {
 
   it('is rejected if a sample has no ID', () => {
     const records = [{ key: null, value: '{"name":"a"}' }]
-    expect(() => varySamples({}, records)).toThrow('no field that looks like an ID')
+    expect(() => varySamples({}, records)).toThrow('nor a field that looks like an ID')
   })
 })

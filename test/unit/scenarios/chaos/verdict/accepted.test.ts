@@ -47,7 +47,7 @@ describe('a schedule in real time', () => {
         verdict: violation ? 'fail' : 'pass',
         violation: violation ?? null,
         faults,
-      } as RunOutcome
+      } as unknown as RunOutcome
     }
 
     return runPastAccepted(run(all), {
