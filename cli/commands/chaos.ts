@@ -88,8 +88,15 @@ export function chaosCommand(): Command {
       }
       const typed = process.argv.slice(process.argv.indexOf('chaos') + 1, separator)
       // Imported lazily to keep --help and usage errors fast.
-      return await (await import('../scenario/run-chaos.ts')).runChaos(words, flags, typed)
+      const { runChaos } = await import('../scenario/run-chaos.ts')
+      return await runChaos({ command: words, flags, typed, parse: parseFlags })
     })
+}
+
+function parseFlags(typed: readonly string[]): ChaosFlags {
+  const command = chaosCommand()
+  command.parseOptions([...typed])
+  return command.opts()
 }
 
 function sourceOptions(): readonly Option[] {

@@ -45,6 +45,6 @@ export function varySamples(
   return {
     records: templates.map(({ record }) => record),
     place: places[0],
-    notice: `Repeating ${path} with a new ID in ${places.join(', ')}. To choose another field, pass --match json:PATH.`,
+    notice: `Repeating ${path} with a new ID in ${places.join(', ')}. To choose the field, pass --match json:PATH.`,
   }
 }

@@ -1,4 +1,5 @@
 // Applies the changes that a setup error asks for to the user's own command line.
+import { isDeepStrictEqual } from 'node:util'
 import type { NextCommand } from '../../scenarios/chaos/report.ts'
 import type { CommandChange, Flag } from '../../scenarios/chaos/setup/command-change.ts'
 import { HIDDEN, redactCommand } from '../../src/base/redaction.ts'
@@ -8,6 +9,8 @@ import { quoteWord } from './quote-word.ts'
 const FLAG = /^(--[a-z-]+)(?:=(.*))?$/s
 const REPEATABLE =
   /^--(?:output|env|proxy|topic|dead-letter|ignore-\w+|allow-untested|workload-header)$/
+/** A service may reveal the topics that it needs one at a time. */
+const MAX_CORRECTIONS = 20
 const SHOW_OUTPUT: CommandChange = {
   reason: "Correct the problem above. The next command also shows all of the application's output.",
   add: [['--verbose']],
@@ -18,6 +21,9 @@ export interface CommandLine {
   readonly typed: readonly string[]
   readonly flags: ChaosFlags
   readonly command: readonly string[]
+  readonly parse: (typed: readonly string[]) => ChaosFlags
+  /** How often `correctLine` has changed it. */
+  readonly corrections?: number
 }
 
 export function nextCommand(line: CommandLine, known: readonly CommandChange[]): NextCommand {
@@ -25,10 +31,50 @@ export function nextCommand(line: CommandLine, known: readonly CommandChange[]):
   // These two flags have secrets that their syntax does not reveal.
   const { user, workloadHeader } = line.flags
   const hidden = groupFlags(scenarioWords({ user, workloadHeader }))
-  let flags = [
+  const flags = [
     ...groupFlags(line.typed).filter(([name]) => !hidden.some(([each]) => each === name)),
     ...hidden,
   ]
+
+  const own = applyChanges(flags, changes)
+  const words = ['npx', 'kafkette', 'chaos', ...own, '--', ...line.command]
+  const command = redactCommand(words)
+    .map((safe, index) =>
+      safe === words[index] ? quoteWord(safe) : quoteSecret(words[index] ?? '', safe),
+    )
+    .join(' ')
+
+  const reasons = changes.flatMap(({ reason }) => reason ?? [])
+  if (command.includes(HIDDEN)) reasons.push(`Replace ${HIDDEN} with the secret.`)
+  return { reasons, command }
+}
+
+/** Returns null unless every change is automatic, and one of them is new. */
+export function correctLine(
+  line: CommandLine,
+  changes: readonly CommandChange[],
+): CommandLine | null {
+  const { parse, corrections = 0 } = line
+  if (corrections >= MAX_CORRECTIONS || !changes.every(({ isAutomatic }) => isAutomatic))
+    return null
+
+  const flags = groupFlags(line.typed)
+  const typed = applyChanges(flags, changes)
+  if (isDeepStrictEqual(typed, applyChanges(flags, []))) return null
+  return { ...line, typed, flags: parse(typed), corrections: corrections + 1 }
+}
+
+export function describeCorrection(changes: readonly CommandChange[]): string {
+  const reasons = changes.flatMap(({ reason }) => reason ?? [])
+  const words = changes.flatMap(({ add = [] }) => add.flat()).filter((word) => word !== undefined)
+  return [...reasons, `Continuing with ${redactCommand(words).map(quoteWord).join(' ')}`].join(' ')
+}
+
+function applyChanges(
+  given: readonly Flag[],
+  changes: readonly CommandChange[],
+): readonly string[] {
+  let flags = given
 
   for (const { add = [], remove = [] } of changes) {
     const dependent = remove.flatMap(([name]) => flagsRequiring(name).map((each): Flag => [each]))
@@ -42,17 +88,7 @@ export function nextCommand(line: CommandLine, known: readonly CommandChange[]):
     }
   }
 
-  const own = flags.flatMap((flag) => flag.filter((word) => word !== undefined))
-  const words = ['npx', 'kafkette', 'chaos', ...own, '--', ...line.command]
-  const command = redactCommand(words)
-    .map((safe, index) =>
-      safe === words[index] ? quoteWord(safe) : quoteSecret(words[index] ?? '', safe),
-    )
-    .join(' ')
-
-  const reasons = changes.flatMap(({ reason }) => reason ?? [])
-  if (command.includes(HIDDEN)) reasons.push(`Replace ${HIDDEN} with the secret.`)
-  return { reasons, command }
+  return flags.flatMap((flag) => flag.filter((word) => word !== undefined))
 }
 
 function groupFlags(words: readonly string[]): readonly Flag[] {

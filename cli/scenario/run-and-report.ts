@@ -11,7 +11,8 @@ import { quoteWord } from './quote-word.ts'
 import type { RunFlags } from './run-flags.ts'
 import { viewRuns, type ViewContext } from './view-runs.ts'
 import { redactCommand } from '../../src/base/redaction.ts'
-import { nextCommand, type CommandLine } from './next-command.ts'
+import { SetupError } from '../../scenarios/chaos/setup/command-change.ts'
+import { correctLine, nextCommand, type CommandLine } from './next-command.ts'
 
 const EXIT_CODES = { pass: 0, fail: 1, error: 2, inconclusive: 2 } as const
 
@@ -55,12 +56,15 @@ export async function reportRun(
   )
 }
 
-/** A scenario file has no command line to change. */
+/** Throws `SetupError` if the command can correct itself. A scenario file has no command line. */
 function addNextCommand(report: ScenarioReport, line: CommandLine | undefined): ScenarioReport {
   const runs = report.runs.map(({ changes, ...each }) => {
     const isSetupError =
       each.verdict === 'error' && each.faults.every(({ firedMs }) => firedMs === null)
     if (line === undefined || (changes === undefined && !isSetupError)) return each
+    if (changes !== undefined && correctLine(line, changes) !== null)
+      throw new SetupError(each.error ?? '', ...changes)
+
     return { ...each, next: nextCommand(line, changes ?? []) }
   })
   return { ...report, runs }

@@ -11,22 +11,23 @@ import { changesOf, REAL_TIME } from '../../scenarios/chaos/setup/command-change
 import { readVariables } from '../../scenarios/chaos/setup/variables.ts'
 import { hasErrorCode, isError } from '../../src/base/errors.ts'
 import { varySamples } from './chaos-records.ts'
-import { nextCommand, type CommandLine } from './next-command.ts'
+import { correctLine, describeCorrection, nextCommand, type CommandLine } from './next-command.ts'
 
-/** `typed` is the command line between `chaos` and `--`. */
-export async function runChaos(
-  command: readonly string[],
-  flags: ChaosFlags,
-  typed: readonly string[],
-): Promise<void> {
-  const line = { typed, flags, command }
+/** Applies the automatic changes that a setup error asks for, and ends any other with the next command. */
+export async function runChaos(line: CommandLine): Promise<void> {
   ignoreWarnings(BLOCKED_WARNING)
 
   try {
     await run(line)
   } catch (error) {
     const changes =
-      hasErrorCode(error, 'UNSUPPORTED') && flags.simulate ? [REAL_TIME] : changesOf(error)
+      hasErrorCode(error, 'UNSUPPORTED') && line.flags.simulate ? [REAL_TIME] : changesOf(error)
+    const corrected = correctLine(line, changes)
+    if (corrected !== null) {
+      process.stderr.write(`${describeCorrection(changes)}\n`)
+      return runChaos(corrected)
+    }
+
     if (changes.length > 0 && isError(error))
       error.message += `\n${formatNext(nextCommand(line, changes))}`
     throw error
@@ -64,10 +65,6 @@ function buildScenario(
   process.stderr.write(`${varied.notice}\n`)
   // The runner finds a generated ID anywhere, so `--match` has only chosen the field that varies.
   const match = flags.outputMatch && (flags.match ?? varied.place)
-  return chaosScenario(
-    command,
-    { ...flags, database, match },
-    { ...settings, records: varied.records },
-    variables,
-  )
+  const content = { ...settings, records: varied.records, isSample: flags.match === undefined }
+  return chaosScenario(command, { ...flags, database, match }, content, variables)
 }

@@ -169,6 +169,7 @@ class AppRun {
         history: { events, faults, contents },
         traffic: this.#traffic,
         app: this.#session?.app,
+        findEarlierRows: () => this.#session?.outputs.earlierRows ?? [],
         thrown: reason,
         workloadStatus: this.#session?.workload?.lastStatus,
       }),

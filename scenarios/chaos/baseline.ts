@@ -5,6 +5,7 @@ import { isGenerated, periodOf, type InputPlan } from './input/input-records.ts'
 import { comparisonsOf, inputOf } from './scenario-fields.ts'
 import type { Scenario } from './scenario.ts'
 import type { OutputModel } from './verdict/target.ts'
+import { findKeptField } from './setup/kept-field.ts'
 import { findIdChange } from './setup/output-changes.ts'
 
 /** Three times the longest cycle that a model recognizes. */
@@ -45,7 +46,8 @@ export async function learnBaseline(
       const others = runs.slice(1).flatMap((each) => each.observations[index] ?? [])
       const lesson = learn([first, ...others], extent)
       if ('problem' in lesson) {
-        const changes = lesson.changes ?? [findIdChange(scenario)]
+        const kept = findKeptField(scenario, first.inputs, first.outputs)
+        const changes = lesson.changes ?? [kept ?? findIdChange(scenario)]
         return { ...outcome, verdict: 'inconclusive', error: lesson.problem, changes }
       }
       models.push(lesson)
@@ -69,6 +71,8 @@ export async function learnBaseline(
     }
     // A workload cannot be replayed, because the service decides which IDs it accepts.
     if ('models' in result || sample.outcome.verdict !== 'pass' || input === null) return result
+    // Outputs that only repeat a constant of a sample record are not an aggregate.
+    if (result.changes?.[0]?.isAutomatic === true) return result
   }
   const first = await run({ count: replayRecords })
   const isPlain = first.observations.every(

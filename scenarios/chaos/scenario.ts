@@ -196,6 +196,8 @@ export interface Input extends ProduceOptions {
    * `{id}` is repeated with those numbers in its place.
    */
   readonly records?: RecordsToProduce | ((index: number) => RecordToProduce)
+  /** @internal Whether the CLI has made `records` from a sample, by guessing its ID. */
+  readonly isSample?: boolean
   /** Records per second, from 1 to 10,000, or a tenth while the output lags by 0.4 s. Default 50. */
   readonly rate?: number
   /** Spreads generated records over this many keys. Their ID is then `json:id`. */

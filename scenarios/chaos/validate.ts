@@ -109,6 +109,7 @@ const input = object({
   rate: optional(integer(1, MAX_RATE)),
   keys: optional(integer(1, MAX_KEYS)),
   undecodable: optional(boolean),
+  isSample: optional(boolean),
   // `k.produce` checks the schemas.
   keySchema: optional(v.unknown()),
   valueSchema: optional(v.unknown()),

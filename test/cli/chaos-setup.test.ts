@@ -167,7 +167,6 @@ describe('the next command of a simulation', { timeout: TIMEOUT_MS }, () => {
       '--input orders',
       '--input orders --registry --registry-port 8085',
     ],
-    ['a fixed HTTP port', intake(3000, '200'), WORKLOAD, WORKLOAD.replace('{port}', '3000')],
     [
       'a wrong path',
       intake('process.env.PORT', '404'),
@@ -195,6 +194,65 @@ describe('the next command of a simulation', { timeout: TIMEOUT_MS }, () => {
   })
 })
 
+describe('a command corrects itself', { timeout: TIMEOUT_MS }, () => {
+  const QUICK = '--simulate --quick --sample 1 --jobs 1'
+
+  it('for a list of brokers that is not split, and for the topics that a consumer needs', async () => {
+    const run = service(
+      `const { Kafka } = await import('kafkajs')
+      const kafka = new Kafka({ brokers: [process.env.KAFKA_BROKERS], retry: { retries: 1 } })
+      for (const topic of ['customers', 'products']) {
+        const other = kafka.consumer({ groupId: topic, allowAutoTopicCreation: false })
+        await other.subscribe({ topic })
+        await other.disconnect()
+      }
+      ${consumer()}`,
+    )
+
+    const { verdict, rerun, stderr } = await run(`${QUICK} --input orders`)
+    expect(verdict).toBe('pass')
+    expect(rerun).toMatch(/--topic customers --topic products .*KAFKA_BROKERS=\{broker\}/)
+    expect(stderr).toContain('Continuing with --topic products')
+  })
+
+  it('for the field of a sample that the outputs keep, and then names the lost write', async () => {
+    const run = service(
+      `const db = new (process.getBuiltinModule('node:sqlite').DatabaseSync)('shop.db')
+      db.exec('CREATE TABLE IF NOT EXISTS seen (id PRIMARY KEY); CREATE TABLE IF NOT EXISTS seats (booking)')
+      ${consumer(`({ messageId, bookingId, eventId }) => eventId === 'concert-1'
+        && db.prepare('INSERT OR IGNORE INTO seen VALUES (?)').run(messageId).changes
+        && db.prepare('INSERT INTO seats VALUES (?)').run(bookingId)`)}`,
+      {
+        FILE: '{"messageId":"m-1","eventId":"concert-1","bookingId":"3f2b8c1e-9a4d-4e7b-b1c2-5d6e7f8a9b0c"}',
+      },
+    )
+
+    const sink = '--sink-sql SELECT(booking)FROM[seats] --database sqlite:shop.db'
+    const { violation, stderr } = await run(
+      `${QUICK} --shrink 0 --input orders --records FILE ${sink}`,
+    )
+    expect(stderr).toContain('with a new ID in json:bookingId, json:messageId.')
+    expect(violation?.lostWrites).toEqual([expect.stringContaining('INSERT INTO seats')])
+  })
+
+  it('for the port of a workload, and shows why the service then rejects it', async () => {
+    const source = intake(3000, '400').replace('.end()', `.end('name is required')`)
+    const { error, flags } = await service(source)(`${QUICK} ${WORKLOAD}`)
+
+    expect(error).toContain('the last failure was: 400 name is required')
+    expect(flags).toBe(`${QUICK} ${WORKLOAD.replace('{port}', '3000')} --workload-body BODY`)
+  })
+
+  it('but not for the default of a variable that the command sets', async () => {
+    const run = service(`const brokers = (process.env.BROKERS ?? 'kafka:9092').split(',')
+      net.connect(6379, 'localhost').write('*1\\r\\n$4\\r\\nPING\\r\\n')`)
+
+    expect((await run(`--simulate --input orders --env BROKERS={bootstrap}`)).flags).toBe(
+      '--simulate --input orders --env BROKERS={bootstrap} --proxy SERVER_6379=localhost:6379',
+    )
+  })
+})
+
 describe('the next command in real time', { timeout: TIMEOUT_MS }, () => {
   const SMALL = '--brokers 1 --timeout 10s'
 
@@ -217,7 +275,7 @@ describe('the next command in real time', { timeout: TIMEOUT_MS }, () => {
 
   it.skipIf(process.platform !== 'linux')('has the port on which the service listens', async () => {
     const port = await findFreePort()
-    const { flags } = await service(intake(port, '200'))(`${SMALL} ${WORKLOAD}`)
-    expect(flags).toBe(`${SMALL} ${WORKLOAD.replace('{port}', `${port}`)}`)
+    const { flags } = await service(intake(port, '422'))(`${SMALL} ${WORKLOAD}`)
+    expect(flags).toBe(`${SMALL} ${WORKLOAD.replace('{port}', `${port}`)} --workload-body BODY`)
   })
 })

@@ -185,6 +185,19 @@ describe('a search', { timeout: 300_000 }, () => {
     expect(wholly.warnings).toContain('The accepted cause redelivery did not occur')
   })
 
+  it('reports the records that a reset has skipped as lost, and not as a stall', async () => {
+    const source = `exitOnCrash(); await consumer.subscribe({ topic: 'orders' })
+      await consumer.run({ eachMessage: ({ message }) => producer.send(invoice(message)) })`
+    const { violations } = await service(source).run({
+      kinds: ['app-pause'],
+      quick: true,
+      sample: 7,
+      shrink: 0,
+    })
+
+    expect(violations!.map(({ violation }) => violation.cause)).toEqual(['offset-reset'])
+  })
+
   it('labels the quick mode, and says what it left out', async () => {
     const report = await service(RELAY).run({ kinds: ['app-kill'], sample: 3, quick: true })
 

@@ -74,6 +74,7 @@ export interface Clues {
 export interface Stray extends Address {
   /** `server` has a protocol that a simulation may support, and `foreign` has another. */
   readonly kind: 'broker' | 'registry' | 'server' | 'foreign'
+  readonly isHttp?: boolean
 }
 
 export interface Restart {

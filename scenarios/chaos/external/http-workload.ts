@@ -3,22 +3,24 @@ import { ConfigError, messageOf } from '../../../src/base/errors.ts'
 import { createRequest, isLoopback } from '../../../src/real/http-direct.ts'
 import { within } from '../../../src/real/until.ts'
 import { formatMs } from '../format-ms.ts'
+import { fillId } from '../input/input-records.ts'
 import type { HttpWorkload, WorkloadItem } from './external-types.ts'
 import { MIB } from './hook-output.ts'
 import type { Clock } from '../../../src/ports/clock.ts'
 
 const REQUEST_TIMEOUT_MS = 10_000
 const MAX_RESPONSE_BYTES = MIB
+const EXCERPT_BYTES = 200
 const RETRIABLE_STATUSES = new Set([408, 429])
 
-/** Its message is the status of the response, or else why there was none. */
+/** Its message is the status and the start of the body, or else why there was none. */
 export class RequestFailure extends Error {
   readonly status: number | undefined
   /** Whether a real caller would try again. */
   readonly isRetriable: boolean
 
-  constructor(reason: number | string) {
-    super(String(reason))
+  constructor(reason: number | string, body = '') {
+    super(`${reason} ${body.replaceAll(/\s+/g, ' ')}`.trim())
     this.status = typeof reason === 'number' ? reason : undefined
     this.isRetriable = typeof reason === 'string' || reason >= 500 || RETRIABLE_STATUSES.has(reason)
   }
@@ -56,12 +58,14 @@ export async function sendRequest(
 
   const { promise: ended, resolve: end } = Promise.withResolvers<string>()
   let status: number | undefined
+  let excerpt = ''
   sent.on('error', (error: NodeJS.ErrnoException) => end(error.code ?? messageOf(error)))
   // Closing the connection at once could make the service cancel its work.
   sent.on('response', (response: Http.IncomingMessage) => {
     let bytes = 0
     status = response.statusCode
     response.on('data', (chunk: Buffer) => {
+      if (bytes === 0) excerpt = chunk.toString('utf8', 0, EXCERPT_BYTES)
       bytes += chunk.length
       if (bytes > MAX_RESPONSE_BYTES) sent.destroy()
     })
@@ -78,9 +82,10 @@ export async function sendRequest(
 
   throw new RequestFailure(
     status ?? problem ?? `no response within ${formatMs(REQUEST_TIMEOUT_MS)}`,
+    excerpt,
   )
 }
 
 function fillIn(template: string, { id, port }: WorkloadItem): string {
-  return template.replaceAll('{port}', String(port)).replaceAll('{id}', () => id)
+  return fillId(template.replaceAll('{port}', String(port)), id)
 }

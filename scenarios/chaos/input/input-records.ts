@@ -10,7 +10,7 @@ export type InputRecord = string | RecordToProduce
 export const NUMERIC_ID = '{id:number}'
 const PLACEHOLDER = /\{id(?::12|:number)?\}/
 /** The IDs differ in length, but the last group of a UUID has 12 digits. */
-const PADDED_ID = /\{id:12\}|(?<=[\da-f]{8}(?:-[\da-f]{4}){3}-)0+\{id\}(?![\da-f])/gi
+const PADDED_ID = /\{id:12\}|(?<=[\da-f]{8}(?:-[\da-f]{4}){3}-)0*\{id\}(?![\da-f])/gi
 const UNDECODABLE_EVERY = 10
 /** The ID follows, so that a dead letter with only the original value can be recognized. */
 const UNDECODABLE = '\xff{"truncated":'
@@ -95,6 +95,10 @@ export function isUndecodable(record: InputRecord): boolean {
   return Buffer.isBuffer(value) && value.toString('latin1', 0, UNDECODABLE.length) === UNDECODABLE
 }
 
+export function fillId(template: string, id: string): string {
+  return template.replaceAll(PADDED_ID, () => id.padStart(12, '0')).replaceAll('{id}', () => id)
+}
+
 function hasPlaceholder(value: unknown): boolean {
   if (typeof value === 'string') return PLACEHOLDER.test(value)
   return isContainer(value) && Object.values(value).some(hasPlaceholder)
@@ -102,8 +106,7 @@ function hasPlaceholder(value: unknown): boolean {
 
 function withId(value: unknown, id: number): unknown {
   if (value === NUMERIC_ID) return id
-  if (typeof value === 'string')
-    return value.replaceAll(PADDED_ID, `${id}`.padStart(12, '0')).replaceAll('{id}', `${id}`)
+  if (typeof value === 'string') return fillId(value, `${id}`)
   if (!isContainer(value) || !hasPlaceholder(value)) return value
   if (Array.isArray(value)) return value.map((each) => withId(each, id))
   return Object.fromEntries(Object.entries(value).map(([name, each]) => [name, withId(each, id)]))

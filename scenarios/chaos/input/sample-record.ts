@@ -9,11 +9,13 @@ const UUID = /^[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}$/i
 /** Such as an ObjectId or a ULID. */
 const TOKEN = /^(?=.*[a-z])(?=.*\d)[\da-z]{16,}$/i
 const ID_NAME = /(?:^|[._-])(?:id|uuid|key)$|[a-z](?:Id|ID|Uuid|Key|Number|_number)$/
+/** Such as a part number. */
+const CODE = /^[a-z][\w-]*\d{3}[\w-]*$/i
 const EVENT_NAMES = ['event', 'message', 'idempotency', 'correlation', 'request']
 /** A shorter ID could equal an unrelated field, such as a quantity. */
 const DISTINCTIVE_CHARS = 6
 
-interface Field {
+export interface Field {
   readonly place: RecordMatch
   readonly text: string
 }
@@ -30,12 +32,18 @@ export function toTemplate(
   topic: string,
   match?: RecordMatch,
 ): Template | null {
-  const fields: Field[] = []
-  mapFields(sample, (field) => void fields.push(field))
-  const ids =
-    match === undefined ? findIds(fields, topic) : fields.filter(({ place }) => place === match)
-  if (ids.length === 0) return null
+  const fields = listFields(sample)
+  const own = findOwnIds(fields, topic)
+  const hasOwn = own.some(({ place }) => place.startsWith('json:'))
+  const chosen =
+    match === undefined
+      ? hasOwn
+        ? own[0]
+        : (guessId(fields) ?? own[0])
+      : fields.find(({ place }) => place === match)
+  if (chosen === undefined) return null
 
+  const ids = [chosen, ...own]
   const places = new Set(ids.map(({ place }) => place))
   const record = mapFields(sample, ({ place, text }) => {
     const id = ids.find((each) =>
@@ -51,13 +59,26 @@ export function toTemplate(
   return { record, places: [...places] }
 }
 
+/** The strings and the integers of a record. */
+export function listFields(record: RecordToProduce): readonly Field[] {
+  const fields: Field[] = []
+  mapFields(record, (field) => void fields.push(field))
+  return fields
+}
+
+export function looksLikeId({ place, text }: Field): boolean {
+  return ID_NAME.test(place) || UUID.test(text)
+}
+
 /**
  * A service may deduplicate by the ID of the event and store by that of its subject, so both vary.
- * Other IDs may refer to existing rows, so they vary only if the record has nothing better.
+ * Beside a message ID, though, an event may be a concert.
  */
-function findIds(fields: readonly Field[], topic: string): readonly Field[] {
+function findOwnIds(fields: readonly Field[], topic: string): readonly Field[] {
   const subjects = topic.toLowerCase().match(/[a-z]{3,}?(?=s?(?![a-z]))/g) ?? []
-  const owner = [...EVENT_NAMES, ...subjects].join('|')
+  const hasMessageId = fields.some(({ place }) => /^json:message_?id$/i.test(place))
+  const events = EVENT_NAMES.filter((name) => name !== 'event' || !hasMessageId)
+  const owner = [...events, ...subjects].join('|')
   const own = new RegExp(
     `^json:(?:(?:data|payload|after|${owner})\\.)*(?:${owner})?_?(?:id|uuid|key)$`,
     'i',
@@ -67,14 +88,21 @@ function findIds(fields: readonly Field[], topic: string): readonly Field[] {
     'i',
   )
 
+  return [own, ownHeader].flatMap((pattern) => fields.filter(({ place }) => pattern.test(place)))
+}
+
+/** Other IDs may refer to existing rows, so one varies only if the record has nothing better. */
+function guessId(fields: readonly Field[]): Field | undefined {
   const inValue = fields.filter(({ place }) => place.startsWith('json:'))
   const key = fields.find(({ place }) => place === 'key')
-  const owned = inValue.filter(({ place }) => own.test(place))
-  const candidates = inValue.filter(({ place, text }) => ID_NAME.test(place) || UUID.test(text))
-  const other = candidates.find(({ text }) => text === key?.text) ?? candidates[0] ?? key
+  const candidates = inValue.filter(looksLikeId)
 
-  const chosen = owned.length > 0 || other === undefined ? owned : [other]
-  return [...chosen, ...fields.filter(({ place }) => ownHeader.test(place))]
+  return (
+    candidates.find(({ text }) => text === key?.text) ??
+    candidates[0] ??
+    key ??
+    inValue.find(({ text }) => CODE.test(text))
+  )
 }
 
 function vary(id: string): string {

@@ -5,7 +5,7 @@ import type { Clues } from '../app/application.ts'
 import { splitAddress } from '../external/dependency-address.ts'
 import { commandOf } from '../scenario-fields.ts'
 import type { Scenario } from '../scenario.ts'
-import type { CommandChange, Flag } from './command-change.ts'
+import { REAL_TIME, type CommandChange, type Flag } from './command-change.ts'
 import type { Variables } from './variables.ts'
 
 /** 9092 and its usual variants, such as 9094 and 29092. */
@@ -13,6 +13,9 @@ export const KAFKA_PORT = /^(?:[1-5]?909[1-9]|\d\d092)$/
 export const REGISTRY_CLIENT = /schema.?registry|magic byte/i
 const BROKER_VARIABLE =
   /\b(?:[A-Z_]*KAFKA[A-Z_]*(?:BROKER|SERVER|UR[IL])|BROKER|BOOTSTRAP_SERVER)S?\b/
+/** The variables that the runner sets, and that a Node service may read. */
+const BOOTSTRAP_VARIABLES = ['KAFKA_BOOTSTRAP_SERVERS', 'KAFKA_BROKERS', 'BOOTSTRAP_SERVERS']
+const BROKERS = /\{(?:bootstrap|broker)\}/
 const ADDRESS = /(?<![\w.-])([a-z][\w.-]*|[\d.]{7,15}):(\d{4,5})\b/gi
 const ADDRESS_LIST = /^[\w.-]+:\d+(?:, ?[\w.-]+:\d+)*$/
 const DATABASE_URL = /^(?:postgres|postgresql|mysql|mariadb|redis):\/\//
@@ -31,11 +34,18 @@ export function isLocalHost(host: string): boolean {
 
 /** `hasConnected` is whether a broker has received a request. */
 export function findBrokerChange(
-  { scenario, variables, strays, peerPorts, source, output }: Surroundings,
+  surroundings: Surroundings,
   hasConnected: boolean,
 ): CommandChange | null {
+  const { scenario, variables, strays, peerPorts, source, output } = surroundings
   const seen = strays.find(({ kind }) => kind === 'broker')
-  const isSettled = hasConnected || (source ?? '').includes('KAFKA_BOOTSTRAP_SERVERS')
+  const unsplit = hasConnected ? null : findUnsplitList(surroundings)
+  if (unsplit !== null) return unsplit
+
+  // An address in the source or in a log is then only the default of a variable.
+  const isGiven = Object.values(commandOf(scenario)?.env ?? {}).some((each) => BROKERS.test(each))
+  const isSettled =
+    hasConnected || isGiven || BOOTSTRAP_VARIABLES.some((name) => isInSource(name, source))
   const takesAnyAddress = source !== null && scenario.cluster?.port !== undefined
   if (takesAnyAddress || (seen === undefined && isSettled)) return null
 
@@ -58,6 +68,31 @@ export function findBrokerChange(
   const [name] = BROKER_VARIABLE.exec(`${source ?? ''} ${output}`) ?? []
   const isSet = commandOf(scenario)?.env?.[name ?? ''] !== undefined
   return name === undefined || isSet ? null : setBrokerVariable(name)
+}
+
+/** kafkajs takes a list that was not split for one address, whose port is not a number. */
+function findUnsplitList({ scenario, source, output }: Surroundings): CommandChange | null {
+  const own = Object.entries(commandOf(scenario)?.env ?? {})
+  const env = new Map([
+    ...BOOTSTRAP_VARIABLES.map((name) => [name, '{bootstrap}'] as const),
+    ...own,
+  ])
+  const lists = [...env].filter(([, value]) => value === '{bootstrap}').map(([name]) => name)
+
+  const used = lists.filter((name) => isInSource(name, source))
+  const unsplit = used.filter((name) => !isInSource(name, source, '[^;]{0,200}split'))
+  const names = unsplit.length === 0 && /\bNaN\b/.test(output) ? lists : unsplit
+  if (names.length === 0) return null
+
+  return {
+    reason: 'The application does not split a list of brokers.',
+    add: names.map((name) => ['--env', `${name}={broker}`]),
+    isAutomatic: true,
+  }
+}
+
+function isInSource(name: string, source: string | null, followedBy = ''): boolean {
+  return new RegExp(`\\b${name.replaceAll(/\W/g, '.')}\\b${followedBy}`).test(source ?? '')
 }
 
 /** A service whose variable has one address may not split a list. */
@@ -106,9 +141,15 @@ export function findProxyChange(surroundings: Surroundings): CommandChange | nul
   if (stray === undefined) return null
 
   const declared = listServers(surroundings)
+  if (declared.some(({ name }) => name.includes('MONGO') && source?.includes(name)))
+    return {
+      ...REAL_TIME,
+      reason: 'The application also uses MongoDB, which needs a run in real time.',
+    }
+
   const first = declared.find((each) => isSameAddress(each, stray)) ?? {
     ...stray,
-    proxy: `SERVER_${stray.port}=${stray.host}:${stray.port}`,
+    proxy: `SERVER_${stray.port}=${stray.isHttp ? 'http://' : ''}${stray.host}:${stray.port}`,
   }
   const known = Object.values(scenario.dependencies ?? {}).map(splitAddress)
   const others = declared.filter(({ name, isDatabase }) => isDatabase && source?.includes(name))
@@ -128,7 +169,8 @@ export function findProxyChange(surroundings: Surroundings): CommandChange | nul
 /** In real time, a service reaches a proxy only through its variable. */
 export function dropUnreadProxies({ scenario, source }: Surroundings): CommandChange {
   const unread = Object.entries(scenario.dependencies ?? {}).filter(
-    ([name, address]) => ADDRESS_LIST.test(address) && !source?.includes(name),
+    ([name, address]) =>
+      (ADDRESS_LIST.test(address) || name.startsWith('SERVER_')) && !source?.includes(name),
   )
   return { remove: unread.map(([name]) => ['--proxy', name]) }
 }

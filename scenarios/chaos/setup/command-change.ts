@@ -12,6 +12,8 @@ export interface CommandChange {
   readonly add?: readonly Flag[]
   /** With a value, only the flag that sets the variable of that name is removed. */
   readonly remove?: readonly Flag[]
+  /** Whether the CLI may apply it unasked: it needs no consent, and does not weaken the test. */
+  readonly isAutomatic?: boolean
 }
 
 export const REAL_TIME: CommandChange = { remove: [['--simulate']] }

@@ -4,7 +4,7 @@ import type { Application } from '../app/application.ts'
 import { HookError } from '../external/hook-output.ts'
 import { hasFired } from '../history/fault-record.ts'
 import { eventsOf, type History } from '../history/history.ts'
-import { quote } from '../record-id.ts'
+import { quote, type Item } from '../record-id.ts'
 import { commandOf, inputOf } from '../scenario-fields.ts'
 import type { HttpWorkload, Scenario } from '../scenario.ts'
 import type { Judgement } from '../verdict/judge.ts'
@@ -17,13 +17,15 @@ import {
   findRegistryChange,
   type Surroundings,
 } from './address-changes.ts'
-import { changesOf, REAL_TIME, type CommandChange } from './command-change.ts'
+import { changesOf, REAL_TIME, RESET_STATE, type CommandChange } from './command-change.ts'
+import { findKeptField } from './kept-field.ts'
 import { findIdChange, findOutputChanges, GIVE_BODY } from './output-changes.ts'
 import { readVariables } from './variables.ts'
 import { mainOptions } from '../environment.ts'
 
 /** Twice the default commit interval of the usual clients. */
 const COMMIT_MS = 10_000
+const GENERATED_ID = /^[1-9]\d{7,9}$/
 /** A route in the log of NestJS, or in the source of an Express or Fastify service. */
 const POST_ROUTE =
   /Mapped \{(\/[\w/-]*), POST\}|\b(?:app|server|fastify)\.post\(\s*['"](\/[\w/-]*)['"]/
@@ -54,6 +56,8 @@ export interface EndedRun {
   readonly judgement: Judgement
   readonly traffic: Traffic
   readonly app: Application | undefined
+  /** What the sinks had before the run. */
+  readonly findEarlierRows: () => readonly Item[]
   /** What ended the run, if it was an error. */
   readonly thrown: unknown
   /** The last HTTP status that rejected a request of the workload. */
@@ -79,6 +83,8 @@ export function findChanges(run: EndedRun): readonly CommandChange[] {
   // The simulator has ended such a run, so an output or a request may only have been late.
   const isCutShort = asked.includes(REAL_TIME) || clues.strays.some(({ kind }) => kind !== 'broker')
 
+  const lacksRecords = inputOf(scenario) !== null && inputOf(scenario)?.records === undefined
+
   const changes = [
     ...asked,
     findBrokerChange(surroundings, hasConnected),
@@ -86,16 +92,15 @@ export function findChanges(run: EndedRun): readonly CommandChange[] {
     asked.includes(REAL_TIME) ? dropUnreadProxies(surroundings) : findProxyChange(surroundings),
     findPortChange(run, surroundings),
     ...(isCutShort || asked.length > 0 ? [] : findFlowChanges(run, surroundings)),
-    isCutShort && inputOf(scenario) !== null && inputOf(scenario)?.records === undefined
-      ? MAY_NEED_RECORDS
-      : null,
+    isCutShort && lacksRecords ? MAY_NEED_RECORDS : null,
     ...commits,
   ].filter((change) => change !== null)
   const topics = findTopicChange(run, clues.source ?? '', changes)
   if (topics !== null) return [...changes, topics]
 
   const hasLoaded =
-    eventsOf(history, 'process').length > 0 && !/MODULE_NOT_FOUND|ENOENT/.test(clues.output)
+    eventsOf(history, 'process').length > 0 &&
+    !/MODULE_NOT_FOUND|ENOENT|SyntaxError/.test(clues.output)
   return changes.length === 0 && hasLoaded && !hasConnected ? [GIVE_VARIABLE] : changes
 }
 
@@ -114,8 +119,18 @@ function findFlowChanges(
     const outputs = history.contents.outputs[index] ?? []
     return !outputs.some(({ topic }) => target.isPrimary(topic) && !target.isDeadLetter(topic))
   })
+  const { inputs, outputs } = history.contents
+  const earlier = run.findEarlierRows()
+  const kept = findKeptField(scenario, inputs, [...outputs.flat(), ...earlier])
+  const isMismatch = run.thrown instanceof ConfigError
+  if (kept !== null && (isMismatch || empty.length > 0)) return [kept]
+
+  // The application has accepted such input before.
+  const hadRun = earlier.some(({ keyBytes }) => GENERATED_ID.test(String(keyBytes)))
+  if (hadRun && empty.some(({ isSink }) => isSink)) return [RESET_STATE]
+
   if (empty.length > 0) return findOutputChanges(surroundings, history, empty)
-  return run.thrown instanceof ConfigError ? [findIdChange(scenario)] : []
+  return isMismatch ? [findIdChange(scenario)] : []
 }
 
 function findInputChange(
@@ -125,7 +140,9 @@ function findInputChange(
 ): CommandChange | null {
   const topics = [...(fetched.size > 0 ? fetched : requested)]
   const [first] = topics
-  if (topics.includes(input)) return null
+  // An application that subscribes to its topics in turn may have stopped before it got to the input.
+  const isNamed = fetched.size === 0 && namesTopic(surroundings, input)
+  if (topics.includes(input) || (first !== undefined && isNamed)) return null
   if (first !== undefined) {
     const reason = `The application ${fetched.size > 0 ? 'fetches from' : 'asks for'} ${topics.map(quote).join(', ')}.`
     return { reason, add: [['--input', first]] }
@@ -141,13 +158,20 @@ function findInputChange(
   }
 }
 
+function namesTopic({ source, variables }: Surroundings, topic: string): boolean {
+  const isLiteral = ['"', "'", '`'].some((mark) => source?.includes(mark + topic + mark))
+  return isLiteral || Object.values(variables).some((value) => value?.split(',').includes(topic))
+}
+
 /** Many consumers exit or wait for ever if one of their topics does not exist yet. */
 function findTopicChange(
-  { scenario, traffic }: EndedRun,
+  { scenario, history, traffic }: EndedRun,
   source: string,
   others: readonly CommandChange[],
 ): CommandChange | null {
-  if (traffic.fetched.size > 0 || traffic.written.size > 0) return null
+  const hasCrashed = eventsOf(history, 'process').some(({ crash }) => crash !== undefined)
+  const hasWorked = traffic.fetched.size > 0 || traffic.written.size > 0
+  if (hasWorked && !(hasCrashed && others.length === 0)) return null
 
   const handled = [...source.matchAll(NEST_HANDLER)].flatMap(([, literal, constant]) => {
     const definition = new RegExp(`\\b${constant}\\b["'\\]]*\\s*[:=]\\s*["']([\\w.-]+)["']`)
@@ -163,6 +187,7 @@ function findTopicChange(
   return {
     reason: 'The application uses topics that do not exist when it starts.',
     add: missing.map((topic) => ['--topic', topic]),
+    isAutomatic: true,
   }
 }
 
@@ -178,7 +203,9 @@ function findPortChange(
 
   const moved = url.replace(/(?::(?:\d+|\{port\}))?(?=(?<!:|:\/)\/|$)/, `:${port}`)
   const reason = `The service listens on ${port === '{port}' ? 'the port in PORT' : `port ${port}`}.`
-  return moved === url ? null : { reason, add: [['--workload-http', moved]] }
+  // Only a port that the service itself has opened may get requests unasked.
+  const isAutomatic = listeningPorts.length > 0
+  return moved === url ? null : { reason, add: [['--workload-http', moved]], isAutomatic }
 }
 
 function findRequestChange(status: number, surroundings: Surroundings): CommandChange {

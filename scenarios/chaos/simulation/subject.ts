@@ -7,10 +7,12 @@ import {
   RELEASE_SETTING,
   settings,
 } from '../../../fixture/internal.ts'
+import { attempt } from '../../../src/base/attempt.ts'
 import { parseDurationMs, type Duration } from '../../../src/base/duration.ts'
 import { messageOf } from '../../../src/base/errors.ts'
 import { parseNodeCommand, type NodeCommand } from '../../sandbox/modules/node-command.ts'
 import { directoryOf } from '../app/app-process.ts'
+import { splitAddress } from '../external/dependency-address.ts'
 import { mainOptions, withDefaults } from '../environment.ts'
 import { OUTAGE } from '../faults/production-faults.ts'
 import { commandOf, expectationsOf, inputOf } from '../scenario-fields.ts'
@@ -50,6 +52,8 @@ const CLUSTER_OPTIONS = new Set([
 ])
 /** OpenTelemetry's other detectors contact a cloud's metadata service, or start a child process. */
 const LOCAL_DETECTORS = 'env,os,process'
+/** The name of a dependency that the user has named only as the database of a sink. */
+export const SINK_DATABASE = 'SINK_DATABASE'
 const LOCAL_URL = /^http:\/\/([^/@]*@)?(localhost|127\.0\.0\.1|0\.0\.0\.0|\[::1\])([:/?]|$)/i
 
 export interface Subject {
@@ -92,7 +96,7 @@ export function subjectOf(
   const [release = DEFAULT_RELEASE] = releasesOf(scenario)
 
   return {
-    scenario: { ...scenario, faults: [] },
+    scenario: { ...scenario, ...withSinkDatabase(scenario), faults: [] },
     command: parseNodeCommand(app.command, resolve(directoryOf(app.cwd) ?? '.'), {
       OTEL_NODE_RESOURCE_DETECTORS: LOCAL_DETECTORS,
       ...process.env,
@@ -114,6 +118,22 @@ export function subjectOf(
     timeoutMs: parseDurationMs(scenario.timeout ?? DEFAULT_TIMEOUT),
     outageMs: parseDurationMs(outage),
   }
+}
+
+/** The service has to write to the database of its SQL sink, so naming that is consent enough. */
+function withSinkDatabase(scenario: Scenario): Pick<Scenario, 'dependencies'> {
+  const { dependencies = {} } = scenario
+  const [database] = expectationsOf(scenario).flatMap((each) =>
+    'sink' in each && 'database' in each.sink ? each.sink.database : [],
+  )
+  const address = database && attempt(() => protocolOf(database) && splitAddress(database))
+  if (
+    !address ||
+    Object.values(dependencies).some((each) => splitAddress(each).port === address.port)
+  )
+    return {}
+
+  return { dependencies: { ...dependencies, [SINK_DATABASE]: database } }
 }
 
 /** Whether the runs share a real server, and therefore must not overlap. */

@@ -192,9 +192,10 @@ export class EvidenceIndex {
   }
 }
 
+/** Zeros may pad it, as in a UUID. */
 function hasWord(text: string, word: string): boolean {
   const literal = word.replaceAll(/\W/g, '\\$&')
-  return new RegExp(`(?<![\\dA-Za-z])${literal}(?![\\dA-Za-z])`).test(text)
+  return new RegExp(`(?:(?<![\\dA-Za-z])|(?<!\\d)0+)${literal}(?![\\dA-Za-z])`).test(text)
 }
 
 function describeOutcome({ error, isDelivered }: Outcome, success: string): string {

@@ -23,7 +23,7 @@ export interface RouteSkips {
 
 export interface Skips {
   readonly routes: readonly RouteSkips[]
-  /** Whether the application had input, and an expectation had no output of it. */
+  /** Whether the application had input, and a topic had no output of it. A sink shows its old rows. */
   readonly isSilent: boolean
   /** Whether it began at an offset that the input did not have yet. */
   readonly hasFetchedBeyondLog: boolean
@@ -66,7 +66,9 @@ export function findSkips(history: History, rules: Rules, hasFetchedBeyondLog: b
 
   const isSilent =
     routes.length > 0 &&
-    deliveries.some(({ delivered, target }) => delivered.length === 0 && !target.isFinal)
+    deliveries.some(
+      ({ delivered, target }) => delivered.length === 0 && !target.isFinal && !target.isSink,
+    )
   return { routes, isSilent, hasFetchedBeyondLog }
 }
 

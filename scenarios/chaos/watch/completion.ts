@@ -1,9 +1,11 @@
 // Gathers the evidence for a verdict: it sends markers, restarts the application and takes readings
 // until the history proves a result. Its timers decide only what to try next, and when to give up.
+import { isSamePartition } from '../../../platform/history/entries.ts'
 import { present } from '../../../src/base/assert.ts'
 import { topicPartitionKey } from '../../../src/base/topic-partition.ts'
 import { GRACE_MS, type Application } from '../app/application.ts'
 import { formatMs } from '../format-ms.ts'
+import { eventsOf, type History } from '../history/history.ts'
 import type { Reading } from '../history/reading.ts'
 import type { Recorder } from '../history/recorder.ts'
 import type { Source } from '../input/source.ts'
@@ -151,7 +153,7 @@ export class Completion {
 
   /** Waits until no output is missing, and inputs after `since` have taken every route. */
   async #settle(since: Reading): Promise<boolean> {
-    const { rules, source, timeoutMs, patienceMs } = this.#options
+    const { history, rules, source, timeoutMs, patienceMs } = this.#options
     let hasTriedProof = false
     let hasPushed = false
 
@@ -170,8 +172,8 @@ export class Completion {
         return (await this.#proveLoss()) ? 'progress' : 'ended'
       }
 
-      // A record at the end of the input cannot be overtaken.
-      if (!hasPushed && gaps.some(({ isReleased }) => isReleased)) {
+      // A record at the end of the input cannot be overtaken, and only a later one commits past a reset.
+      if (!hasPushed && gaps.some((gap) => gap.isReleased || wasReset(gap, history))) {
         hasPushed = true
         await this.#mark()
       }
@@ -316,6 +318,12 @@ type StepResult = boolean | 'progress' | 'ended'
 
 function isSuspect({ isReleased, isOvertaken }: Gap): boolean {
   return isReleased && isOvertaken
+}
+
+function wasReset({ record: { input } }: Gap, history: History): boolean {
+  return eventsOf(history, 'reset').some(
+    (reset) => isSamePartition(reset, input) && reset.offset > input.offset,
+  )
 }
 
 function isDue({ record }: Gap, reading: Reading): boolean {

@@ -26,7 +26,7 @@ export class Outputs {
   readonly #options: OutputsOptions
   readonly #sinks = new Map<Target, OpenSink>()
   /** The IDs that each sink had before the run. */
-  readonly #earlier = new Map<Target, ReadonlySet<string | null>>()
+  readonly #earlier = new Map<Target, ReadonlySet<string>>()
   /** Why a sink has been read as empty. */
   readonly #problems = new Map<Target, string>()
   #isClosed = false
@@ -39,6 +39,13 @@ export class Outputs {
   /** The variables that lead the application to the proxies. */
   get env(): Readonly<Record<string, string>> {
     return Object.fromEntries([...this.proxies].map(([name, { address }]) => [name, address]))
+  }
+
+  /** The rows that the sinks had before the run, without their values. */
+  get earlierRows(): readonly Item[] {
+    return [...this.#earlier].flatMap(([{ name }, ids]) =>
+      [...ids].map((id, index) => externalItem(name, index, { id, value: null })),
+    )
   }
 
   async open(context: HookContext, optionsOf: (index: number) => TargetOptions): Promise<void> {
@@ -129,12 +136,14 @@ export class Outputs {
   }
 
   async #readRows(target: Target, sink: OpenSink): Promise<readonly SinkRow[]> {
-    const rows = await sink.read().catch((error: unknown) => {
+    try {
+      const rows = await sink.read()
+      this.#problems.delete(target)
+      return rows
+    } catch (error) {
       if (!isNotCreatedYet(error)) throw error
       this.#problems.set(target, messageOf(error))
       return []
-    })
-    if (rows.length > 0) this.#problems.delete(target)
-    return rows
+    }
   }
 }

@@ -31,6 +31,7 @@ import { isLocalHost, KAFKA_PORT } from '../../setup/address-changes.ts'
 
 export const LOCALHOST = '127.0.0.1'
 const STATUS_LINE = /^HTTP\/1\.[01] (\d{3})/
+const REQUEST_LINE = /^[A-Z]+ \S+ HTTP\/1/
 const REGISTRY_REQUEST = /^\w+ \/(?:schemas|subjects|config)\//
 /** A client that is silent for this long waits for the server's greeting, as with MySQL. */
 const GREETING_MS = 500
@@ -140,12 +141,12 @@ export class ServiceNetwork {
     const site = sender.process.callSite()
     let kind: Stray['kind'] | undefined
 
-    const identify = (found: Stray['kind']): void => {
+    const identify = (found: Stray['kind'], isHttp = false): void => {
       if (kind !== undefined) return
       kind = found
       if (kind === 'broker' && this.#hasFixedBrokers) return
 
-      this.strays.push({ ...address, kind })
+      this.strays.push({ ...address, kind, isHttp })
       onStray({ ...address, kind }, site)
     }
     clock.after(GREETING_MS, 'stray.silent', () =>
@@ -153,7 +154,8 @@ export class ServiceNetwork {
     )
 
     const splitFirst: Splitter = (bytes) => {
-      identify(kind ?? recognizeClient(bytes))
+      if (kind === undefined)
+        identify(recognizeClient(bytes), REQUEST_LINE.test(bytes.toString('latin1')))
       return kind === 'broker' ? split(bytes) : []
     }
     return { connect: broker.connect, createSplitter: () => splitFirst }

@@ -226,6 +226,7 @@ export class SimulatedRun {
         history,
         traffic: this.#traffic,
         app: this.#app,
+        findEarlierRows: () => this.#outputs.earlierRows,
         thrown,
         workloadStatus: this.#sample.workload?.lastStatus,
       }),

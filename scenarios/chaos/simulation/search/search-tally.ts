@@ -6,7 +6,7 @@ import { allowHint } from '../../verdict/coverage.ts'
 import { combine, type Judgement } from '../../verdict/judge.ts'
 import { isLocal, signatureOf } from '../effect.ts'
 import { describeWeakerKinds, FAULT_TABLE, fitsInput, type FaultName } from '../fault-table.ts'
-import type { Subject } from '../subject.ts'
+import { SINK_DATABASE, type Subject } from '../subject.ts'
 import type { Trial } from './session.ts'
 import { findExclusion, listSingles, namesOf, type Selection, type Single } from './sweep.ts'
 import { listUnreached } from './unreached.ts'
@@ -130,7 +130,9 @@ export class SearchTally {
     }
 
     const unused = dependencyNames(scenario).find(
-      (name) => !this.#listing.points.some(({ dependency }) => dependency === name),
+      (name) =>
+        name !== SINK_DATABASE &&
+        !this.#listing.points.some(({ dependency }) => dependency === name),
     )
     if (unused === undefined || scenario.allowUntested?.includes('dependency') === true) return null
     return `the service sent no request to the dependency ${unused}. ${allowHint('dependency')}`

@@ -10,7 +10,7 @@ function next(typed: readonly string[], ...changes: readonly CommandChange[]) {
   const parser = chaosCommand()
   parser.parseOptions([...typed])
   const line = { typed, flags: parser.opts<ChaosFlags>(), command: ['node', 'my app.js'] }
-  return nextCommand(line, changes)
+  return nextCommand({ ...line, parse: () => ({}) }, changes)
 }
 
 describe.skipIf(process.platform === 'win32')('the next command', () => {

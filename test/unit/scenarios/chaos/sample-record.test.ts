@@ -57,9 +57,9 @@ describe('a sample record', () => {
     })
   })
 
-  it('keeps a number for a schema, and takes the field that --match names', () => {
+  it('keeps a number for a schema, and also varies the field that --match names', () => {
     const { value } = vary({ value: { id: 1, seat: 5n } }, 'json:seat')
-    expect(value).toEqual({ id: 1, seat: 12_345_678 })
+    expect(value).toEqual({ id: 12_345_678, seat: 12_345_678 })
   })
 })
 
