@@ -28,7 +28,8 @@ function placeOrder(id) {
 }
 
 async function publishOutbox() {
-  for (const { id } of db.prepare('SELECT id FROM outbox ORDER BY id').all()) {
+  for (const row of db.prepare('SELECT id FROM outbox ORDER BY id').all()) {
+    const id = Number(row.id)
     await producer.send({ topic: 'orders', messages: [{ key: `${id}`, value: 'placed' }] })
     db.prepare('DELETE FROM outbox WHERE id = ?').run(id)
   }

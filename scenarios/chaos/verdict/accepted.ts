@@ -25,12 +25,14 @@ export function withViolations<Report extends Pick<RunReport, 'verdict' | 'warni
   violations: readonly ViolationGroup[],
   { accept = [] }: Pick<Rules, 'accept'>,
 ): Report & Pick<RunReport, 'violations'> {
-  const found = violations.flatMap(({ violation }) => [
-    violation.cause,
-    violation.defect,
-    ...(violation.otherCauses ?? []),
-  ])
-  const unused = report.verdict === 'pass' ? accept.filter((name) => !found.includes(name)) : []
+  const found = new Set(
+    violations.flatMap(({ violation }) => [
+      violation.cause,
+      violation.defect,
+      ...(violation.otherCauses ?? []),
+    ]),
+  )
+  const unused = report.verdict === 'pass' ? accept.filter((name) => !found.has(name)) : []
   const warnings = unused.map((name) => `The accepted cause ${name} did not occur`)
 
   return {
