@@ -1,9 +1,10 @@
 // An application that stores offsets or processed IDs skips the input that an earlier run has had.
 // One history cannot tell that from a loss, so these rules compare it with a repeat without faults.
+import { fetchesOf } from '../../../platform/history/entries.ts'
 import { attempt } from '../../../src/base/attempt.ts'
-import type { History } from '../history/history.ts'
+import { eventsOf, type History } from '../history/history.ts'
 import { routesOf } from './compare-contents.ts'
-import { Findings } from './findings.ts'
+import { Findings, type Gap } from './findings.ts'
 import { EvidenceIndex } from './record-history.ts'
 import type { Rules } from './rules.ts'
 
@@ -38,6 +39,13 @@ export function findSkips(history: History, rules: Rules, hasFetchedBeyondLog: b
 
   const { deliveries, gaps } = findings
   const indexes = rules.targets.map((target) => new EvidenceIndex(history, target))
+  // An application that stores its offsets need not commit at all.
+  const neverCommits = eventsOf(history, 'commit').length === 0
+  const wasPassedOver = ({ record, isReleased, isOvertaken }: Gap): boolean =>
+    isReleased ||
+    isOvertaken ||
+    (neverCommits && fetchesOf(history.events, record.input).length > 0)
+
   const routes = routesOf(deliveries)
     .filter(({ partition }) => partition >= 0)
     .map(({ key, target, place, partition }) => {
@@ -45,9 +53,7 @@ export function findSkips(history: History, rules: Rules, hasFetchedBeyondLog: b
         .filter(({ input }) => input.partition === partition)
         .filter(({ outputs }) => outputs.some(({ topic }) => topic === place))
       const skipped = gaps
-        .filter(
-          ({ route, isReleased, isOvertaken }) => route.key === key && (isReleased || isOvertaken),
-        )
+        .filter((gap) => gap.route.key === key && wasPassedOver(gap))
         .filter(
           ({ record }) =>
             !indexes[target]?.copiesOf(record.id).some(({ topic }) => topic === place),
