@@ -7,7 +7,11 @@ import { chooseSchedule } from './chaos-schedule.ts'
 import { runAndReport } from './run-and-report.ts'
 import type { Scenario } from '../../scenarios/chaos/index.ts'
 import { formatNext } from '../../scenarios/chaos/report-text.ts'
-import { changesOf, REAL_TIME } from '../../scenarios/chaos/setup/command-change.ts'
+import {
+  changesOf,
+  MAY_NEED_RECORDS,
+  REAL_TIME,
+} from '../../scenarios/chaos/setup/command-change.ts'
 import { readVariables } from '../../scenarios/chaos/setup/variables.ts'
 import { hasErrorCode, isError } from '../../src/base/errors.ts'
 import { varySamples } from './chaos-records.ts'
@@ -28,8 +32,11 @@ export async function runChaos(line: CommandLine): Promise<void> {
       return runChaos(corrected)
     }
 
+    const { input, records } = line.flags
+    const isUntried = changes.includes(REAL_TIME) && input !== undefined && records === undefined
+    const hints = isUntried ? [MAY_NEED_RECORDS] : []
     if (changes.length > 0 && isError(error))
-      error.message += `\n${formatNext(nextCommand(line, changes))}`
+      error.message += `\n${formatNext(nextCommand(line, [...changes, ...hints]))}`
     throw error
   }
 }

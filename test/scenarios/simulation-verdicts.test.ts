@@ -167,7 +167,7 @@ describe('a search', { timeout: 300_000 }, () => {
     expect(textOf(report)).toContain('Violation: weak-acks, at app.mjs:6')
 
     const [, replay] = /replay: '(.*?)'/.exec(report.violations![2]!.rerun)!
-    expect(await run({ replay })).toMatchObject({
+    expect(await run({ replay, onOutput: () => undefined })).toMatchObject({
       violation: { cause: 'weak-acks' },
       replay: { difference: null },
     })

@@ -40,7 +40,7 @@ describe('a simulation', { timeout: 300_000 }, () => {
     expect(found.violation).toMatchObject({ kind: 'lost', cause: 'commit-before-processing' })
     expect(found.replay).toMatchObject({ records: 1, difference: null })
     expect(found.faults[0]!.description).toMatch(
-      /killed after app.mjs:2 committed offset 1 of orders-\d, before app.mjs:3 produced to "invoices"/,
+      /killed after app.mjs:2 \(called from library.mjs:11\) committed offset 1 of orders-\d, before app.mjs:3 produced to "invoices"/,
     )
 
     const lines: string[] = []
@@ -84,6 +84,7 @@ describe('a simulation', { timeout: 300_000 }, () => {
     const { violation } = await service(source).run({
       kinds: [kind],
       sample: 7,
+      quick: true,
       shrink: 0,
       outage: '30s',
     })
@@ -117,6 +118,7 @@ describe('a simulation', { timeout: 300_000 }, () => {
     const { violation, faults } = await service(source).run({
       kinds: [kind],
       sample: undefined,
+      quick: kind === 'app-kill',
       shrink: 0,
     })
     expect([violation?.kind, faults.length]).toEqual([result, 1])
@@ -194,7 +196,7 @@ describe('a simulation', { timeout: 300_000 }, () => {
       })`
     const { violation } = await service(source, {
       expect: { output: 'invoices', guarantee: 'exactly-once' },
-    }).run({ kinds: ['app-pause'] })
+    }).run({ kinds: ['app-pause'], quick: true })
     expect(violation).toMatchObject({ kind: 'duplicated', cause: 'zombie-not-fenced' })
   })
 
@@ -257,7 +259,7 @@ describe('a simulation', { timeout: 300_000 }, () => {
 
     expect(found).toMatchObject({ violation: { kind: 'lost' }, replay: { difference: null } })
     expect(found.faults[0]!.description).toContain(
-      'app.mjs:2 sent GET /schemas/ids/1 to SCHEMA_REGISTRY_URL',
+      'app.mjs:2 (called from library.mjs:11) sent GET /schemas/ids/1 to SCHEMA_REGISTRY_URL',
     )
   })
 

@@ -24,6 +24,12 @@ export const GIVE_RECORDS: CommandChange = {
   add: [['--records', 'FILE']],
 }
 
+/** For a run that ended before the application had any input. */
+export const MAY_NEED_RECORDS: CommandChange = {
+  reason:
+    'Each input is {"id":ID}. If the application needs more, also pass --records with a file that has one real record.',
+}
+
 export const RESET_STATE: CommandChange = {
   reason: 'Replace COMMAND with a shell command that removes the state of earlier runs.',
   add: [['--setup', 'COMMAND']],

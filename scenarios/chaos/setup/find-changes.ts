@@ -17,7 +17,13 @@ import {
   findRegistryChange,
   type Surroundings,
 } from './address-changes.ts'
-import { changesOf, REAL_TIME, RESET_STATE, type CommandChange } from './command-change.ts'
+import {
+  changesOf,
+  MAY_NEED_RECORDS,
+  REAL_TIME,
+  RESET_STATE,
+  type CommandChange,
+} from './command-change.ts'
 import { findKeptField } from './kept-field.ts'
 import { findIdChange, findOutputChanges, GIVE_BODY } from './output-changes.ts'
 import { readVariables } from './variables.ts'
@@ -36,11 +42,6 @@ const ALLOW_NO_COMMITS: CommandChange = {
   reason:
     'The application never commits. The next command accepts that, and leaves its commits untested.',
   add: [['--allow-untested', 'commits']],
-}
-
-const MAY_NEED_RECORDS: CommandChange = {
-  reason:
-    'Each input is {"id":ID}. If the application needs more, also pass --records with a file that has one real record.',
 }
 
 const GIVE_VARIABLE: CommandChange = {

@@ -72,7 +72,7 @@ export function findIdChange(scenario: Scenario): CommandChange {
 
 export const GIVE_BODY: CommandChange = {
   reason:
-    'Replace BODY with a request body that the service accepts, with {id} in place of its ID.',
+    'Replace BODY with a request body that the service accepts, with {id} in place of its ID, or {id:12} as the last group of a UUID.',
   add: [['--workload-body', 'BODY']],
 }
 
