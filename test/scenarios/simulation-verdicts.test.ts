@@ -71,6 +71,20 @@ describe('a request that fails', { timeout: 300_000 }, () => {
     expect(violation!.timeline.map(({ text }) => text).join('\n')).toMatch(/fails: [^]* accepts/)
   })
 
+  it('because the service is overloaded makes the workload send fewer at a time', async () => {
+    const source = `let queue = Promise.resolve()
+      http.createServer(({ url }, response) => {
+        queue = queue.then(() => new Promise((resolve) => setTimeout(resolve, 500)))
+          .then(() => producer.send(invoice({ key: url.slice(1), value: '' }))).then(() => response.end())
+      }).listen(3000)`
+    const { run } = service(source, {
+      input: undefined,
+      workload: { url: 'http://localhost:3000/{id}' },
+    })
+
+    expect((await run({ kinds: ['slow-brokers'], quick: true })).verdict).toBe('pass')
+  })
+
   it('may remove its row later', async () => {
     const place = `store(id); await publish(id).catch((error) => {
       setTimeout(() => db.prepare('DELETE FROM orders WHERE id = ?').run(id), 3000); throw error })`

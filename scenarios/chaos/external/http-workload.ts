@@ -9,6 +9,7 @@ import { MIB } from './hook-output.ts'
 import type { Clock } from '../../../src/ports/clock.ts'
 
 const REQUEST_TIMEOUT_MS = 10_000
+const NO_RESPONSE = `no response within ${formatMs(REQUEST_TIMEOUT_MS)}`
 const MAX_RESPONSE_BYTES = MIB
 const EXCERPT_BYTES = 200
 const RETRIABLE_STATUSES = new Set([408, 429])
@@ -18,10 +19,12 @@ export class RequestFailure extends Error {
   readonly status: number | undefined
   /** Whether a real caller would try again. */
   readonly isRetriable: boolean
+  readonly isTimeout: boolean
 
   constructor(reason: number | string, body = '') {
     super(`${reason} ${body.replaceAll(/\s+/g, ' ')}`.trim())
     this.status = typeof reason === 'number' ? reason : undefined
+    this.isTimeout = reason === NO_RESPONSE
     this.isRetriable = typeof reason === 'string' || reason >= 500 || RETRIABLE_STATUSES.has(reason)
   }
 }
@@ -80,10 +83,7 @@ export async function sendRequest(
   const problem = await within(limits, ended).finally(() => sent.destroy())
   if (status !== undefined && status >= 200 && status < 300) return true
 
-  throw new RequestFailure(
-    status ?? problem ?? `no response within ${formatMs(REQUEST_TIMEOUT_MS)}`,
-    excerpt,
-  )
+  throw new RequestFailure(status ?? problem ?? NO_RESPONSE, excerpt)
 }
 
 function fillIn(template: string, { id, port }: WorkloadItem): string {

@@ -9,6 +9,7 @@ import { findIdProblem, hookError, LineParser, OutputLimits, type SinkRow } from
 import { checkWorkloadUrl, RequestFailure, sendRequest } from './http-workload.ts'
 
 const MAX_CALLS = 32
+const MIN_CALLS = 4
 const PROBLEM_CHARS = 300
 const FIRST_BACKOFF_MS = 500
 const MAX_BACKOFF_MS = 5000
@@ -70,6 +71,8 @@ export class CallWorkload implements OpenWorkload {
   readonly #closed = new AbortController()
   readonly #signal: AbortSignal
   #turn = 0
+  /** A service that is too slow for all calls would let every one of them time out. */
+  #maxCalls = MAX_CALLS
 
   constructor(name: string, call: Call, context: CallLimits, events: WorkloadEvents) {
     this.#name = name
@@ -80,7 +83,7 @@ export class CallWorkload implements OpenWorkload {
   }
 
   get isBusy(): boolean {
-    return this.pending.size >= MAX_CALLS
+    return this.pending.size >= this.#maxCalls
   }
 
   offer(id: string): void {
@@ -121,7 +124,7 @@ export class CallWorkload implements OpenWorkload {
       result = await this.#call(item, this.#signal)
     } catch (error) {
       failure = error
-      if (error instanceof RequestFailure) this.lastStatus = error.status ?? this.lastStatus
+      if (error instanceof RequestFailure) this.#note(error)
     }
     if (this.#signal.aborted) return
     if (result !== false) return this.#accept(id, result)
@@ -134,6 +137,11 @@ export class CallWorkload implements OpenWorkload {
     const signal = AbortSignal.any([this.#signal])
     await within({ timeoutMs, clock, signal }, new Promise(() => undefined))
     return this.#send(id, attempt + 1)
+  }
+
+  #note({ status, isTimeout }: RequestFailure): void {
+    this.lastStatus = status ?? this.lastStatus
+    if (isTimeout) this.#maxCalls = Math.max(MIN_CALLS, this.#maxCalls - 1)
   }
 
   #accept(id: string, result: unknown): void {

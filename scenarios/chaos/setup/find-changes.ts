@@ -5,6 +5,7 @@ import { HookError } from '../external/hook-output.ts'
 import { hasFired } from '../history/fault-record.ts'
 import { eventsOf, type History } from '../history/history.ts'
 import { quote, type Item } from '../record-id.ts'
+import type { LaggingPartition } from '../report.ts'
 import { commandOf, inputOf } from '../scenario-fields.ts'
 import type { HttpWorkload, Scenario } from '../scenario.ts'
 import type { Judgement } from '../verdict/judge.ts'
@@ -229,14 +230,21 @@ function findRoute({ source, output }: Surroundings): string {
   return logged ?? declared ?? '/PATH'
 }
 
-function neverCommits({ history, rules }: EndedRun): boolean {
+function neverCommits({ history, rules, judgement: { conclusion } }: EndedRun): boolean {
+  if (rules.allowUntested.includes('commits')) return false
+
+  // One of several groups may never commit.
+  const lagging = 'stall' in conclusion ? (conclusion.stall?.partitions ?? []) : []
+  const isUncommitted = ({ pattern, committedOffset }: LaggingPartition): boolean =>
+    pattern === 'fetched-not-committed' && committedOffset === null
+  if (lagging.length > 0 && lagging.every(isUncommitted)) return true
+
   const [fetch] = eventsOf(history, 'fetch')
   const waitedMs = (history.events.at(-1)?.atMs ?? 0) - (fetch?.atMs ?? Infinity)
 
   return (
     waitedMs > COMMIT_MS &&
     history.contents.outputs.some(({ length }) => length > 0) &&
-    eventsOf(history, 'commit').length === 0 &&
-    !rules.allowUntested.includes('commits')
+    eventsOf(history, 'commit').length === 0
   )
 }

@@ -10,13 +10,15 @@ export const ACCEPTABLE_CAUSES = [
   'kafkajs-heartbeat-hang',
 ].sort() as readonly AcceptedCause[]
 
-/** If the evidence fits several causes, each of them must be accepted. */
+/** If the evidence fits several causes, each must be accepted, unless it matches a library's defect. */
 export function isAccepted(
-  { cause, otherCauses = [], defect }: Violation,
+  { cause, otherCauses = [], defect, pointsAtLibrary }: Violation,
   accepted: readonly string[] = [],
 ): boolean {
   if (defect !== undefined && accepted.includes(defect)) return true
-  return [cause, ...otherCauses].every((each) => accepted.includes(each))
+
+  const causes = pointsAtLibrary === true ? [cause] : [cause, ...otherCauses]
+  return causes.every((each) => accepted.includes(each))
 }
 
 /** Lists the violations in a report. A pass also names the accepted causes that did not occur. */

@@ -9,6 +9,15 @@ import { commit, fetch, historyOf, relay, runOf, send } from '../relay-history.t
 it.each<[Partial<Violation>, AcceptedCause[], boolean]>([
   [{ cause: 'weak-acks' }, ['weak-acks'], true],
   [{ cause: 'weak-acks', otherCauses: ['redelivery'] }, ['weak-acks'], false],
+  [
+    {
+      cause: 'kafkajs-dropped-partition',
+      otherCauses: ['ignored-send-error'],
+      pointsAtLibrary: true,
+    },
+    ['kafkajs-dropped-partition'],
+    true,
+  ],
   [{ cause: 'consumer-stopped' }, ['kafkajs-heartbeat-hang'], false],
   [
     { cause: 'consumer-stopped', defect: 'kafkajs-heartbeat-hang' },
