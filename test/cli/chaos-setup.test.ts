@@ -248,7 +248,7 @@ describe('a command corrects itself', { timeout: TIMEOUT_MS }, () => {
       net.connect(6379, 'localhost').write('*1\\r\\n$4\\r\\nPING\\r\\n')`)
 
     expect((await run(`--simulate --input orders --env BROKERS={bootstrap}`)).flags).toBe(
-      '--simulate --input orders --env BROKERS={bootstrap} --proxy SERVER_6379=localhost:6379',
+      '--simulate --input orders --env BROKERS={bootstrap} --proxy SERVER_6379=redis://localhost:6379',
     )
   })
 })

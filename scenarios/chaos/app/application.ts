@@ -74,7 +74,8 @@ export interface Clues {
 export interface Stray extends Address {
   /** `server` has a protocol that a simulation may support, and `foreign` has another. */
   readonly kind: 'broker' | 'registry' | 'server' | 'foreign'
-  readonly isHttp?: boolean
+  /** The URL scheme of its protocol, if the client has spoken first. */
+  readonly scheme?: string | null
 }
 
 export interface Restart {

@@ -16,6 +16,8 @@ const BROKER_VARIABLE =
 /** The variables that the runner sets, and that a Node service may read. */
 const BOOTSTRAP_VARIABLES = ['KAFKA_BOOTSTRAP_SERVERS', 'KAFKA_BROKERS', 'BOOTSTRAP_SERVERS']
 const BROKERS = /\{(?:bootstrap|broker)\}/
+/** A name that `findProxyChange` has made up. */
+const ALIAS = /^SERVER_\d+$|_SERVER$/
 const ADDRESS = /(?<![\w.-])([a-z][\w.-]*|[\d.]{7,15}):(\d{4,5})\b/gi
 const ADDRESS_LIST = /^[\w.-]+:\d+(?:, ?[\w.-]+:\d+)*$/
 const DATABASE_URL = /^(?:postgres|postgresql|mysql|mariadb|redis):\/\//
@@ -149,11 +151,13 @@ export function findProxyChange(surroundings: Surroundings): CommandChange | nul
 
   const first = declared.find((each) => isSameAddress(each, stray)) ?? {
     ...stray,
-    proxy: `SERVER_${stray.port}=${stray.isHttp ? 'http://' : ''}${stray.host}:${stray.port}`,
+    proxy: `SERVER_${stray.port}=${stray.host}:${stray.port}`,
   }
   const known = Object.values(scenario.dependencies ?? {}).map(splitAddress)
   const others = declared.filter(({ name, isDatabase }) => isDatabase && source?.includes(name))
-  const servers = [first, ...others].filter(
+  // Without a scheme, the simulator cannot tell the protocol of a connection that a fault keeps idle.
+  const proxy = stray.scheme ? first.proxy.replace('=', `=${stray.scheme}://`) : first.proxy
+  const servers = [{ ...first, proxy }, ...others].filter(
     (each, index, all) => ![...known, ...all.slice(0, index)].some((it) => isSameAddress(it, each)),
   )
 
@@ -170,7 +174,7 @@ export function findProxyChange(surroundings: Surroundings): CommandChange | nul
 export function dropUnreadProxies({ scenario, source }: Surroundings): CommandChange {
   const unread = Object.entries(scenario.dependencies ?? {}).filter(
     ([name, address]) =>
-      (ADDRESS_LIST.test(address) || name.startsWith('SERVER_')) && !source?.includes(name),
+      (ADDRESS_LIST.test(address) || ALIAS.test(name)) && !source?.includes(name),
   )
   return { remove: unread.map(([name]) => ['--proxy', name]) }
 }

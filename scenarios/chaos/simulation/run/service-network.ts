@@ -31,7 +31,6 @@ import { isLocalHost, KAFKA_PORT } from '../../setup/address-changes.ts'
 
 export const LOCALHOST = '127.0.0.1'
 const STATUS_LINE = /^HTTP\/1\.[01] (\d{3})/
-const REQUEST_LINE = /^[A-Z]+ \S+ HTTP\/1/
 const REGISTRY_REQUEST = /^\w+ \/(?:schemas|subjects|config)\//
 /** A client that is silent for this long waits for the server's greeting, as with MySQL. */
 const GREETING_MS = 500
@@ -141,21 +140,20 @@ export class ServiceNetwork {
     const site = sender.process.callSite()
     let kind: Stray['kind'] | undefined
 
-    const identify = (found: Stray['kind'], isHttp = false): void => {
+    const identify = ({ kind: found, scheme }: Pick<Stray, 'kind' | 'scheme'>): void => {
       if (kind !== undefined) return
       kind = found
       if (kind === 'broker' && this.#hasFixedBrokers) return
 
-      this.strays.push({ ...address, kind, isHttp })
+      this.strays.push({ ...address, kind, scheme })
       onStray({ ...address, kind }, site)
     }
     clock.after(GREETING_MS, 'stray.silent', () =>
-      identify(KAFKA_PORT.test(`${address.port}`) ? 'broker' : 'server'),
+      identify({ kind: KAFKA_PORT.test(`${address.port}`) ? 'broker' : 'server' }),
     )
 
     const splitFirst: Splitter = (bytes) => {
-      if (kind === undefined)
-        identify(recognizeClient(bytes), REQUEST_LINE.test(bytes.toString('latin1')))
+      if (kind === undefined) identify(recognizeClient(bytes))
       return kind === 'broker' ? split(bytes) : []
     }
     return { connect: broker.connect, createSplitter: () => splitFirst }
@@ -206,14 +204,16 @@ function normalize(host: string): string {
   return isLocalHost(host) ? LOCALHOST : host.toLowerCase()
 }
 
-function recognizeClient(bytes: Buffer): Stray['kind'] {
+function recognizeClient(bytes: Buffer): Pick<Stray, 'kind' | 'scheme'> {
   const splitter = createSplitter(null)
   splitter.push(bytes)
-  if (splitter.error === null)
-    return REGISTRY_REQUEST.test(bytes.toString('latin1')) ? 'registry' : 'server'
+  if (splitter.error === null) {
+    const isRegistry = REGISTRY_REQUEST.test(bytes.toString('latin1'))
+    return { kind: isRegistry ? 'registry' : 'server', scheme: splitter.protocol }
+  }
 
   const isKafka = bytes.readInt32BE() < bytes.length && readHeader(bytes.subarray(4)) !== null
-  return isKafka ? 'broker' : 'foreign'
+  return { kind: isKafka ? 'broker' : 'foreign' }
 }
 
 function keyOf({ host, port }: Address): string {
