@@ -116,23 +116,41 @@ describe.each([2, 3])("Redis's expiries with RESP%i", (version) => {
     expect(world.nowMs - startMs).toBeCloseTo(60_001, -1)
   })
 
-  it('leaves the rest of each virtual TTL, and does not touch other keys', async () => {
-    await direct.multi().set('named', 1, 'EX', 100).set('other', 1, 'EX', 100).exec()
-    const otherExpiry = await direct.pexpiretime('other')
+  it('leaves the rest of a virtual TTL, which the next run puts on its own time', async () => {
     {
       await using world = new OutsideWorld(port, 'redis')
       const { call } = await connect(world)
-      await call('GET named')
-      await call('SET new 1 EX 500')
-      expect(world.server.clockUse).toContain('"named"')
-
+      await call('SET lease 1 EX 500')
       await world.advance(200_000)
-      expect(world.server.clockUse).toBeUndefined()
+    }
+    expect(await direct.ttl('lease')).toBeCloseTo(300, -2)
+
+    await using world = new OutsideWorld(port, 'redis')
+    const { call } = await connect(world)
+    await call('GET lease')
+    expect(world.server.clockUse).toContain('"lease"')
+
+    await world.advance(301_000)
+    expect(await direct.exists('lease')).toBe(0)
+    expect(world.server.clockUse).toBeUndefined()
+  })
+
+  it('never changes an expiry that another client has set, and reports the key', async () => {
+    await direct.multi().set('token', 1, 'EX', 3600).set('other', 1, 'EX', 3600).exec()
+    const readExpiries = () => Promise.all(['token', 'other'].map((key) => direct.pexpiretime(key)))
+    const expiries = await readExpiries()
+    {
+      await using world = new OutsideWorld(port, 'redis')
+      const { call } = await connect(world)
+      await call('GET token')
+      await world.advance(7_200_000)
+
+      expect(await call('EXISTS token')).toBe(':1')
+      expect(Number((await call('TTL token')).slice(1))).toBeGreaterThan(3400)
+      expect(world.server.clockUse).toContain('"token"')
     }
 
-    expect(await direct.exists('named')).toBe(0)
-    expect(await direct.ttl('new')).toBeCloseTo(300, -2)
-    expect(await direct.pexpiretime('other')).toBe(otherExpiry)
+    expect(await readExpiries()).toEqual(expiries)
   })
 
   it('reports the commands that stay on real time', async () => {

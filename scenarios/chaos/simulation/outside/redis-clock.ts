@@ -1,5 +1,5 @@
-// Expires the keys of a real Redis server on virtual time. It changes only the expiry of keys that the
-// service has named, and at the end gives each the rest of its virtual TTL.
+// Expires the keys of a real Redis server on virtual time. It changes only an expiry that the service
+// has set, and at the end gives each such key the rest of its virtual TTL.
 import { hash, randomUUID } from 'node:crypto'
 import type { Clock, Timer } from '../../../../src/ports/clock.ts'
 import type { Address } from '../../../../src/ports/network.ts'
@@ -12,6 +12,7 @@ import { ServerSession } from './server-session.ts'
 /** How far real time may run ahead of virtual time. An interrupted run leaves TTLs longer by this much. */
 const MARGIN_MS = 600_000
 const TIMED_COMMAND = /^(?:P?(?:EXPIRE(?:AT|TIME)?|TTL|SETEX)|GETEX|TIME)$/
+const EXPIRY_READ = /^P?(?:TTL|EXPIRETIME)$/
 const TIMED_SCRIPT = /expire|ttl|[sg]etex|['"](?:[ep]x(?:at)?|time)['"]/i
 /** The idle times of streams and the expiries of hash fields stay real. A function's code is unknown. */
 const REAL_TIME_COMMAND =
@@ -37,6 +38,8 @@ export interface RedisClockOptions extends Address {
 }
 
 export class RedisClock {
+  /** The expiry times that the runs of this process have left, by server and key. */
+  static readonly #leftMs = new Map<string, number>()
   readonly session = new ServerSession()
   readonly #options: RedisClockOptions
   readonly #channel = `kafkette-${randomUUID()}`
@@ -47,7 +50,9 @@ export class RedisClock {
   /** The keys of each connection's current command or transaction. */
   readonly #pending = new Map<RedisResponses, Key[]>()
   /** The expiry times that stand for a virtual deadline, by who has set the expiry. */
-  readonly #origins = new Map<number, 'service' | 'unknown'>()
+  readonly #origins = new Map<number, 'this-run' | 'earlier-run'>()
+  /** The keys whose expiry another client has set. They stay on real time. */
+  readonly #foreign = new Set<string>()
   #realTimeUse: string | undefined
   #state: 'new' | 'unsupported' | 'idle' | 'active' = 'new'
   #offsetMs = 0
@@ -60,10 +65,9 @@ export class RedisClock {
   /** The first command that has relied on the server's real clock, or a TTL that real time has left. */
   get realTimeUse(): string | undefined {
     const inherited = [...this.#keys.values()].find(
-      (key) => key !== null && this.#origins.get(key.storedMs) === 'unknown',
+      (key) => key !== null && this.#origins.get(key.storedMs) === 'earlier-run',
     )
-    if (this.#realTimeUse !== undefined || !inherited) return this.#realTimeUse
-    return `the TTL that the key "${inherited.name}" already had`
+    return this.#realTimeUse ?? (inherited ? describeEarlierTtl(inherited) : undefined)
   }
 
   get #nowMs(): number {
@@ -92,12 +96,15 @@ export class RedisClock {
     if (this.#state === 'idle') return message
 
     const keys = await this.#name(words, client)
+    if (EXPIRY_READ.test(name) && keys.some((key) => this.#foreign.has(idOf(key)))) return message
+
     const times = [`${this.#nowMs}`, `${this.#offsetMs}`, client.database, this.#channel]
     const send = (...command: string[]): ClientMessage => ({
       ...message,
       bytes: encodeCommand(...command),
     })
-    if (isTimed) return send('EVAL', RUN_COMMAND, `${keys.length}`, ...keys, ...words, ...times)
+    const names = keys.map((key) => key.name)
+    if (isTimed) return send('EVAL', RUN_COMMAND, `${names.length}`, ...names, ...words, ...times)
     if (script !== null)
       return send(name.replace('SHA', ''), onVirtualTime(script), ...words.slice(2), ...times)
     if (!name.startsWith('EVALSHA')) return message
@@ -119,7 +126,7 @@ export class RedisClock {
     await this.#call('PING')
     for (const { bytes } of this.session.take()) {
       const [database = '', stored, ...name] = (wordsOf(bytes)[2] ?? '').split(' ')
-      this.#origins.set(Number(stored), 'service')
+      this.#origins.set(Number(stored), 'this-run')
       keys.push({ database, name: name.join(' ') })
     }
     await this.#refresh(keys)
@@ -129,7 +136,9 @@ export class RedisClock {
     for (const expiry of this.#keys.values()) {
       if (expiry === null || this.session.isClosed) continue
       const ttlMs = Math.max(1, expiry.storedMs - this.#offsetMs - this.#nowMs)
-      await this.#replace(expiry, 'PEXPIRE', ttlMs)
+      if (!(await this.#replace(expiry, 'PEXPIRE', ttlMs))) continue
+
+      RedisClock.#leftMs.set(this.#globalIdOf(expiry), (await this.#read(expiry)).storedMs)
     }
     this.session.destroy()
   }
@@ -164,14 +173,14 @@ export class RedisClock {
     return isLoad ? null : source
   }
 
-  /** Returns the keys of a command, after it has put the expiries of new keys on virtual time. */
-  async #name(words: readonly string[], client: RedisResponses): Promise<readonly string[]> {
-    const names = (await this.#call('COMMAND', 'GETKEYS', ...words)).items.map(({ text }) => text)
-    const keys = names.map((name) => ({ database: client.database, name }))
+  /** Returns the keys of a command, after it has looked up the expiries of new keys. */
+  async #name(words: readonly string[], client: RedisResponses): Promise<readonly Key[]> {
+    const { items } = await this.#call('COMMAND', 'GETKEYS', ...words)
+    const keys = items.map(({ text }) => ({ database: client.database, name: text }))
     this.#pending.set(client, [...(this.#pending.get(client) ?? []), ...keys])
 
     await this.#refresh(keys.filter((key) => !this.#keys.has(idOf(key))))
-    return names
+    return keys
   }
 
   /** Sets each key's timer to the expiry that the server now has. */
@@ -195,15 +204,22 @@ export class RedisClock {
     }
   }
 
-  /** Returns a key's expiry time. If that is on real time, the rest of its TTL first becomes virtual. */
+  /** Returns a key's expiry time if the service has set it. The TTL that an earlier run has left first becomes virtual. */
   async #adopt(key: Key): Promise<number | null> {
     const { storedMs, ttlMs } = await this.#read(key)
+    this.#foreign.delete(idOf(key))
     if (storedMs < 0) return null
     if (this.#origins.has(storedMs)) return storedMs
 
+    if (RedisClock.#leftMs.get(this.#globalIdOf(key)) !== storedMs) {
+      this.#foreign.add(idOf(key))
+      this.#realTimeUse ??= describeEarlierTtl(key)
+      return null
+    }
+
     const adoptedMs = this.#nowMs + ttlMs + this.#offsetMs
     await this.#replace({ ...key, storedMs }, 'PEXPIREAT', adoptedMs)
-    if (!this.#origins.has(adoptedMs)) this.#origins.set(adoptedMs, 'unknown')
+    if (!this.#origins.has(adoptedMs)) this.#origins.set(adoptedMs, 'earlier-run')
     return adoptedMs
   }
 
@@ -221,8 +237,22 @@ export class RedisClock {
     return { storedMs: Number(items[0]?.text), ttlMs: Number(items[1]?.text) }
   }
 
-  async #replace(key: Omit<Expiry, 'timer'>, command: string, ms: number): Promise<void> {
-    await this.#run(REPLACE_EXPIRY, key.name, key.database, `${key.storedMs}`, command, `${ms}`)
+  /** Returns false if another client has changed the expiry. */
+  async #replace(key: Omit<Expiry, 'timer'>, command: string, ms: number): Promise<boolean> {
+    const { name, database, storedMs } = key
+    const { text } = await this.#run(
+      REPLACE_EXPIRY,
+      name,
+      database,
+      `${storedMs}`,
+      command,
+      `${ms}`,
+    )
+    return text === '1'
+  }
+
+  #globalIdOf(key: Key): string {
+    return `${this.#options.host}:${this.#options.port} ${idOf(key)}`
   }
 
   async #run(script: string, key: string, ...args: readonly string[]): Promise<Value> {
@@ -240,4 +270,8 @@ export class RedisClock {
 
 function idOf({ database, name }: Key): string {
   return `${database} ${name}`
+}
+
+function describeEarlierTtl({ name }: Key): string {
+  return `the TTL that the key "${name}" already had`
 }

@@ -88,4 +88,4 @@ return { redis.call('PEXPIRETIME', KEYS[1]), redis.call('PTTL', KEYS[1]) }`
 
 /** Changes the expiry of a key in a database, unless another client has changed it. */
 export const REPLACE_EXPIRY = `redis.call('SELECT', ARGV[1])
-if redis.call('PEXPIRETIME', KEYS[1]) == tonumber(ARGV[2]) then redis.call(ARGV[3], KEYS[1], ARGV[4]) end`
+if redis.call('PEXPIRETIME', KEYS[1]) == tonumber(ARGV[2]) then return redis.call(ARGV[3], KEYS[1], ARGV[4]) end`
