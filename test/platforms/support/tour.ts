@@ -152,20 +152,24 @@ export function tour(platform: Platform, checks: readonly Check[]) {
 export function tourWithoutNode(platform: Platform, name: 'Bun' | 'Deno') {
   tour(platform, checksExcept('broker processes', 'KafkaContainer', 'compose', 'chaos --simulate'))
 
-  const limit = `.+ is not supported on ${name}; run Kafkette with Node, or .+\n$`
+  const limit = `.+ is not supported on ${name}; run Kafkette with Node, or .+\n`
 
   it.each(['broker processes', 'KafkaContainer'])('rejects %s', async (check) => {
     const output = await new Terminal(platform).run(['../tour.mjs', check], 1)
 
-    expect(output).toMatch(new RegExp(`^UNSUPPORTED: ${limit}`))
+    expect(output).toMatch(new RegExp(`^UNSUPPORTED: ${limit}$`))
   })
 
-  it.each(['compose', 'chaos --simulate --input orders -- node app.js'])(
-    'rejects %s',
-    async (command) => {
-      const output = await new Terminal(platform).kafkette(command, 1)
+  it('rejects compose', async () => {
+    const output = await new Terminal(platform).kafkette('compose', 1)
 
-      expect(output).toMatch(new RegExp(`^kafkette: ${limit}`))
-    },
-  )
+    expect(output).toMatch(new RegExp(`^kafkette: ${limit}$`))
+  })
+
+  it('rejects a simulation, and prints the command for real time', async () => {
+    const rest = '--input orders -- node app.js'
+    const output = await new Terminal(platform).kafkette(`chaos --simulate ${rest}`, 1)
+
+    expect(output).toMatch(new RegExp(`^kafkette: ${limit}.+\nNext: npx kafkette chaos ${rest}\n$`))
+  })
 }
