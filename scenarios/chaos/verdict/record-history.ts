@@ -13,7 +13,7 @@ import { quote, type Item } from '../record-id.ts'
 import type { RecordPosition } from '../report.ts'
 import type { Delivered, Missing } from './delivery.ts'
 import type { RecordRequests } from '../../../platform/causes/record-rule.ts'
-import type { Target } from './target.ts'
+import { isGeneratedId, listGeneratedIds, type Target } from './target.ts'
 
 /** How many records are examined to learn what the application usually does. */
 export const SAMPLE_RECORDS = 100
@@ -104,7 +104,7 @@ export class EvidenceIndex {
     const sinkEffectMs = outputs.length > 0 && produces.length === 0 ? 0 : undefined
     const effects = evidence
       .filter((entry) => entry.kind === 'effect')
-      .filter(({ data }) => hasWord(data, id))
+      .filter(({ data }) => hasId(data, id))
     const firstRequestMs = (produces[0] ?? commits[final])?.atMs ?? Infinity
     const firstEffectMs = sinkEffectMs ?? Math.min(firstRequestMs, effects[0]?.atMs ?? Infinity)
     const fetches = fetchesOf(evidence, input)
@@ -192,10 +192,12 @@ export class EvidenceIndex {
   }
 }
 
-/** Zeros may pad it, as in a UUID. */
-function hasWord(text: string, word: string): boolean {
-  const literal = word.replaceAll(/\W/g, '\\$&')
-  return new RegExp(`(?:(?<![\\dA-Za-z])|(?<!\\d)0+)${literal}(?![\\dA-Za-z])`).test(text)
+/** A generated ID is long enough to be found inside a word, as it is in an output. */
+function hasId(text: string, id: string): boolean {
+  if (isGeneratedId(id)) return listGeneratedIds(text).includes(id)
+
+  const literal = id.replaceAll(/\W/g, '\\$&')
+  return new RegExp(`(?<![\\dA-Za-z])${literal}(?![\\dA-Za-z])`).test(text)
 }
 
 function describeOutcome({ error, isDelivered }: Outcome, success: string): string {

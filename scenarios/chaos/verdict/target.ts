@@ -201,6 +201,14 @@ export class Target {
   }
 }
 
+export function listGeneratedIds(text: string): readonly string[] {
+  return text.match(ID_AS_NUMBER) ?? []
+}
+
+export function isGeneratedId(text: string): boolean {
+  return listGeneratedIds(text)[0] === text
+}
+
 /** Finds the run's IDs in the key, or else in the value, or else in the headers. */
 export function findIds(
   record: RecordContent,

@@ -107,3 +107,16 @@ it.each([
 
   expect([...index.describe(new Map([['0', history]])).values()].join()).toMatch(text)
 })
+
+it.each([
+  ['12345678', 'p12345678, MacBook', 1],
+  ['12345678', '507f1f77bcfa000012345678', 1],
+  ['12345678', '12345678x', 1],
+  ['12345678', '912345678, 123456789', 0],
+  ['7', 'order-7', 1],
+  ['7', 'p7, 17, 7a', 0],
+])('the effects of record %s include one with "%s": %i', (id, data, count) => {
+  const index = new EvidenceIndex(historyOf(1, [{ kind: 'effect', data }]), RELAY)
+
+  expect(index.historyOf({ id, input: item(IN, 0, 0), outputs: [] }).effects).toHaveLength(count)
+})
