@@ -133,9 +133,10 @@ function describeCoverage({ coverage, faults }: RunReport): readonly string[] {
   ]
 }
 
-function describeUntested({ untested = [], longestDelayMs }: RunReport): readonly string[] {
+function describeUntested(run: RunReport): readonly string[] {
+  const { verdict, untested = [], longestDelayMs } = run
   const late =
-    longestDelayMs === undefined
+    verdict !== 'pass' || longestDelayMs === undefined
       ? []
       : [`an output that follows its input by more than ${formatMs(longestDelayMs)}`]
 

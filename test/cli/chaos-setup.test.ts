@@ -215,6 +215,15 @@ describe('a command corrects itself', { timeout: TIMEOUT_MS }, () => {
     expect(stderr).toContain('Continuing with --topic products')
   })
 
+  it('for such a list, although the service survives and listens on a port', async () => {
+    const run = service(`http.createServer().listen(3000)
+      start({ brokers: [process.env.KAFKA_BROKERS] }).then(({ consume }) => consume(), console.error)`)
+
+    const { verdict, stderr } = await run(`${QUICK} --input orders`)
+    expect(stderr).toContain("Continuing with --env 'KAFKA_BROKERS={broker}'")
+    expect(verdict).toBe('pass')
+  })
+
   it('for the field of a sample that the outputs keep, and then names the lost write', async () => {
     const run = service(
       `const db = new (process.getBuiltinModule('node:sqlite').DatabaseSync)('shop.db')

@@ -10,6 +10,7 @@ import { commandOf, inputOf } from '../scenario-fields.ts'
 import type { HttpWorkload, Scenario } from '../scenario.ts'
 import type { Judgement } from '../verdict/judge.ts'
 import type { Rules } from '../verdict/rules.ts'
+import { isGeneratedId } from '../verdict/target.ts'
 import type { Traffic } from '../watch/traffic.ts'
 import {
   dropUnreadProxies,
@@ -32,7 +33,6 @@ import { mainOptions } from '../environment.ts'
 
 /** Twice the default commit interval of the usual clients. */
 const COMMIT_MS = 10_000
-const GENERATED_ID = /^[1-9]\d{7,9}$/
 /** A route in the log of NestJS, or in the source of an Express or Fastify service. */
 const POST_ROUTE =
   /Mapped \{(\/[\w/-]*), POST\}|\b(?:app|server|fastify)\.post\(\s*['"](\/[\w/-]*)['"]/
@@ -84,16 +84,19 @@ export function findChanges(run: EndedRun): readonly CommandChange[] {
   const hasConnected = eventsOf(history, 'client').length > 0
   // The simulator has ended such a run, so an output or a request may only have been late.
   const isCutShort = asked.includes(REAL_TIME) || clues.strays.some(({ kind }) => kind !== 'broker')
-
+  const broker = findBrokerChange(surroundings, hasConnected)
+  // Without brokers, a service can still reject a request, but shows nothing about its topics.
+  const isCutOff = broker !== null && !hasConnected && run.workloadStatus === undefined
+  const showsFlow = !isCutShort && !isCutOff && asked.length === 0
   const lacksRecords = inputOf(scenario) !== null && inputOf(scenario)?.records === undefined
 
   const changes = [
     ...asked,
-    findBrokerChange(surroundings, hasConnected),
+    broker,
     findRegistryChange(surroundings),
     asked.includes(REAL_TIME) ? dropUnreadProxies(surroundings) : findProxyChange(surroundings),
     findPortChange(run, surroundings),
-    ...(isCutShort || asked.length > 0 ? [] : findFlowChanges(run, surroundings)),
+    ...(showsFlow ? findFlowChanges(run, surroundings) : []),
     isCutShort && lacksRecords ? MAY_NEED_RECORDS : null,
     ...commits,
   ].filter((change) => change !== null)
@@ -128,7 +131,7 @@ function findFlowChanges(
   if (kept !== null && (isMismatch || empty.length > 0)) return [kept]
 
   // The application has accepted such input before.
-  const hadRun = earlier.some(({ keyBytes }) => GENERATED_ID.test(String(keyBytes)))
+  const hadRun = earlier.some(({ keyBytes }) => isGeneratedId(String(keyBytes)))
   if (hadRun && empty.some(({ isSink }) => isSink)) return [RESET_STATE]
 
   if (empty.length > 0) return findOutputChanges(surroundings, history, empty)
