@@ -1,6 +1,7 @@
 // Uses the connectors as a new user would: from the packed tarball, outside the checkout.
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { startPostgres } from '../launch/servers/database-servers.ts'
+import { PASSWORD, USER } from '../launch/servers/external-server.ts'
 import snowflake from '../launch/servers/snowflake-driver/package.json' with { type: 'json' }
 import { startMinio, startOpenSearch } from '../launch/servers/storage-servers.ts'
 import { installIntoWorkspace } from '../package/support/global-setup.ts'
@@ -34,6 +35,16 @@ for (const [name, config] of Object.entries(configs)) {
 }
 await k.stop()
 `
+
+const LEDGER = `const { Kafka } = require('kafkajs')
+const db = new (require('pg').Pool)({ connectionString: process.env.DATABASE_URL })
+const kafka = new Kafka({ brokers: process.env.KAFKA_BOOTSTRAP_SERVERS.split(',') })
+const consumer = kafka.consumer({ groupId: 'ledger' })
+const eachMessage = ({ message }) => db.query('INSERT INTO ledger VALUES ($1)', [String(message.key)])
+
+db.query('CREATE TABLE IF NOT EXISTS ledger (id text)')
+  .then(() => consumer.subscribe({ topic: 'orders', fromBeginning: true }))
+  .then(() => consumer.run({ eachMessage }))`
 
 const cleanup = new AsyncDisposableStack()
 let project: UserProject
@@ -89,4 +100,16 @@ it('runs examples/postgres-cdc, twice', async () => {
       '',
     ])
   }
+}, 300_000)
+
+it("reads a SQL sink with the project's own old release of pg", async () => {
+  await using postgres = await startPostgres()
+  const old = await UserProject.install(['pg@8.5.1', ...pinned('kafkajs')], 24)
+  old.write('ledger.cjs', LEDGER)
+
+  const report = await old.run(`
+    export DATABASE_URL=postgres://${USER}:${PASSWORD}@127.0.0.1:${postgres.port}/postgres
+    npx kafkette chaos --simulate --quick --sample 1 --faults app-kill --input orders \
+      --sink-sql 'SELECT id FROM ledger' --database DATABASE_URL -- node ledger.cjs`)
+  expect(report).toMatch(/verdict: pass\n$/)
 }, 300_000)

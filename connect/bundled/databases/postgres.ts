@@ -40,6 +40,8 @@ export async function connectPostgres(
     application_name: 'Kafkette Connect',
     types: AS_TEXT,
     ...more,
+    // Older releases of the driver take only a socket, and newer ones still accept that.
+    stream: more.stream?.() as Driver.ClientConfig['stream'],
   })
   // An idle connection's failure also rejects the next query.
   client.on('error', () => undefined)
