@@ -10,7 +10,7 @@ export const REMEDIES: Readonly<Record<Cause, string | null>> = {
   'weak-acks':
     'The producer did not wait for replication, so the record existed only on a leader that failed. Use acks=all, with min.insync.replicas of at least 2.',
   'offset-reset':
-    'The consumer started after the record. Without a valid committed offset, as after a crash before its first commit or after retention, it starts at the end of the partition, unless you set auto.offset.reset=earliest (fromBeginning in kafkajs).',
+    "The consumer started after the record. Without a valid committed offset, as after a crash before its first commit or after retention, it starts at the end of the partition, unless you set auto.offset.reset=earliest (fromBeginning in kafkajs; mode: 'committed' with fallbackMode: 'earliest' in @platformatic/kafka).",
   'non-idempotent-retry':
     'The producer retried a request that the broker had already appended. Enable idempotence (enable.idempotence=true, or idempotent in kafkajs), so that the broker discards the retry.',
   'application-retry':
