@@ -1,5 +1,6 @@
 // `node:module` for a simulated process.
 import RealModule from 'node:module'
+import { extname } from 'node:path'
 import type { ModuleHost } from './module-context.ts'
 
 const STATELESS_EXPORTS = new Set([
@@ -52,10 +53,34 @@ function unsupportedMethods(host: ModuleHost, name: string, keys: readonly strin
   return Object.fromEntries(methods) as object
 }
 
-export function createExtensions(host: ModuleHost, hasRunner: boolean): object {
-  const name = 'require.extensions'
-  const extensions = ['.js', '.json', '.node', ...(hasRunner ? ['.ts'] : [])]
-  return rejectHooks(host, name, unsupportedMethods(host, name, extensions))
+/** `require.extensions`. The loader never calls a handler, but a template engine may add one unasked. */
+export class Extensions {
+  readonly handlers: object
+  readonly #host: ModuleHost
+  readonly #added = new Set<PropertyKey>()
+
+  constructor(host: ModuleHost, hasRunner: boolean) {
+    const own = ['.js', '.json', '.node', ...(hasRunner ? ['.ts'] : [])]
+    const handlers = Object.fromEntries(own.map((name) => [name, () => this.#escape(name)]))
+
+    this.#host = host
+    this.handlers = new Proxy(handlers, {
+      defineProperty: (_, key, descriptor) => {
+        if (own.includes(String(key))) this.#escape(String(key))
+        this.#added.add(key)
+        return Reflect.defineProperty(handlers, key, descriptor)
+      },
+    })
+  }
+
+  /** Escapes if Node would pass this file to a handler that the service has added. */
+  check(path: string): void {
+    if (this.#added.size > 0 && this.#added.has(extname(path))) this.#escape(extname(path))
+  }
+
+  #escape(extension: string): never {
+    return this.#host.escape(`a module loader hook (require.extensions["${extension}"])`)
+  }
 }
 
 /** `provided` has the exports that depend on the process's loader. */

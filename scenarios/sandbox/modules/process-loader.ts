@@ -7,7 +7,7 @@ import { adaptAddon } from './addons.ts'
 import { EsModules } from './es-modules.ts'
 import { ImportHook, type RegisterOptions } from './import-hook.ts'
 import type { Linker } from './linker.ts'
-import { createExtensions, createModuleBuiltin, type RequireSteps } from './module-builtin.ts'
+import { createModuleBuiltin, Extensions, type RequireSteps } from './module-builtin.ts'
 import { ModuleContext } from './module-context.ts'
 import type { Loader, ModuleHost } from './module-context.ts'
 import type { ModuleFile, ModuleFiles } from './module-files.ts'
@@ -56,7 +56,7 @@ export class ProcessLoader implements Loader {
   readonly #files: ModuleFiles
   readonly #linker: Linker
   readonly #cache = Object.create(null) as Record<string, Module | undefined>
-  readonly #extensions: object
+  readonly #extensions: Extensions
   #moduleBuiltin: RequireSteps | null = null
 
   constructor(host: ModuleHost, files: ModuleFiles, linker: Linker, entry: ModuleFile) {
@@ -65,7 +65,7 @@ export class ProcessLoader implements Loader {
     this.esModules = new EsModules(this, linker)
     this.#files = files
     this.#linker = linker
-    this.#extensions = createExtensions(host, files.typeScript.hasRunner)
+    this.#extensions = new Extensions(host, files.typeScript.hasRunner)
   }
 
   async import(parent: ModuleFile, specifier: unknown, type?: string): Promise<unknown> {
@@ -85,6 +85,7 @@ export class ProcessLoader implements Loader {
     const cached = this.#cache[file.path]
     if (cached !== undefined) return cached.exports
 
+    this.#extensions.check(file.path)
     const { code } = file
     switch (code.format) {
       case 'builtin':
@@ -138,7 +139,7 @@ export class ProcessLoader implements Loader {
     resolve.paths = (specifier: string) => createRequire(module.filename).resolve.paths(specifier)
     require.resolve = resolve
     require.main = this.mainModule
-    require.extensions = this.#extensions
+    require.extensions = this.#extensions.handlers
     require.cache = this.#cache
     return require
   }
@@ -159,7 +160,7 @@ export class ProcessLoader implements Loader {
   get moduleBuiltin(): RequireSteps {
     return (this.#moduleBuiltin ??= createModuleBuiltin(this.host, {
       _cache: this.#cache,
-      _extensions: this.#extensions,
+      _extensions: this.#extensions.handlers,
       _load: (specifier: string, parent?: Parent) => this.#load(specifier, parent),
       _resolveFilename: (specifier: string, parent?: Parent, _?: boolean, options?: object) =>
         this.#resolveFilename(specifier, parent, options),

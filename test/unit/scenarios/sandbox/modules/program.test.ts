@@ -72,10 +72,20 @@ describe('Program', () => {
     [`require('module').register('./hooks.js')`, 'hook (module.register)'],
     [`require('module').prototype._compile = () => {}`, 'hook (Module.prototype._compile)'],
     [`module.constructor._findPath = () => {}`, 'hook (module._findPath)'],
-    [`require.extensions['.x'] = () => {}`, 'hook (require.extensions'],
+    [`require.extensions['.js'] = () => {}`, 'hook (require.extensions[".js"])'],
+    [`require.extensions['.x'] = () => {}; require('./a.x')`, 'hook (require.extensions[".x"])'],
   ])('escapes at %s', async (source, need) => {
-    const project = new ModuleProject({ 'main.js': source, 'addon.node': '' })
+    const project = new ModuleProject({ 'main.js': source, 'addon.node': '', 'a.x': '{{' })
     await expect(runProgram(project.program('node main.js'))).rejects.toThrow(need)
+  })
+
+  it('lets a template engine register an extension that is never required', async () => {
+    const project = new ModuleProject({
+      'main.js': `require.extensions['.hbs'] = () => {}; throw new Error(Object.keys(require.extensions))`,
+    })
+    await expect(runProgram(project.program('node main.js'))).rejects.toThrow(
+      '.js,.json,.node,.hbs',
+    )
   })
 
   it('ends a retry loop when the process is killed', async () => {
