@@ -1,6 +1,9 @@
 // The verdicts of the simulated search on failed requests, late timers and several bugs at once.
+import { once } from 'node:events'
+import { createServer } from 'node:http'
+import type { AddressInfo } from 'node:net'
 import { join } from 'node:path'
-import { describe, expect, it } from 'vitest'
+import { describe, expect, it, onTestFinished } from 'vitest'
 import { formatReport, type RunReport, type ScenarioEvent } from '../../scenarios/chaos/index.ts'
 import { RELAY, service } from '../support/simulated-service.ts'
 
@@ -210,6 +213,34 @@ describe('a search', { timeout: 300_000 }, () => {
     })
 
     expect(violations!.map(({ violation }) => violation.cause)).toEqual(['offset-reset'])
+  })
+
+  it("hits each point although a server's state changes the number of earlier effects", async () => {
+    let starts = 0
+    const server = createServer(({ url }, response) =>
+      response.end(`${url === '/start' && starts++}`),
+    )
+    onTestFinished(() => void server.close())
+    await once(server.listen(0, '127.0.0.1'), 'listening')
+
+    const source = `const get = (path) => fetch(process.env.API + path).then((response) => response.text())
+      for (let left = (await get('/start')) % 5; left >= 0; left--) await get('/page')
+      ${RELAY}`
+    const API = `http://127.0.0.1:${(server.address() as AddressInfo).port}`
+    const report = await service(source, { dependencies: { API } }).run({
+      kinds: ['app-kill'],
+      quick: true,
+    })
+
+    expect(report).toMatchObject({ verdict: 'pass', search: { isComplete: true } })
+  })
+
+  it('prints the output of a baseline that fails, if the output is wanted', async () => {
+    const lines: string[] = []
+    const { run } = service(`console.log('the first line'); await consume(() => undefined)`)
+
+    expect((await run({ onOutput: (text) => lines.push(text) })).verdict).toBe('error')
+    expect(lines.join('')).toContain('the first line')
   })
 
   it('labels the quick mode, and says what it left out', async () => {

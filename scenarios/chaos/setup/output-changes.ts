@@ -82,8 +82,9 @@ const GIVE_SCHEMA: CommandChange = {
 }
 
 const FIX_RECORDS: CommandChange = {
-  ...GIVE_RECORDS,
-  reason: 'The application may reject these records. Save one that it accepts as JSON in FILE.',
+  reason:
+    'The application may reject these records. Save one that it accepts as JSON in FILE; --verbose shows all of its output.',
+  add: [['--records', 'FILE'], ['--verbose']],
 }
 
 const GIVE_SINK: CommandChange = {

@@ -19,6 +19,8 @@ export interface Effect {
 export interface Point extends Effect {
   /** Its position among the effects of its run, from 1. */
   readonly number: number
+  /** Its position among the effects that have its signature, from 1. */
+  readonly ordinal: number
   /** Its source line, in a run that finds those. */
   readonly site?: string | undefined
 }

@@ -31,6 +31,7 @@ export class EffectLog {
   readonly #history: Recorder
   readonly #directory: string | null
   readonly #readsSinceWrite = new Set<string>()
+  readonly #ordinals = new Map<string, number>()
   readonly #logs = new Set<string>()
   readonly #lastWrites = new Map<Incarnation, string>()
   #isOpen = true
@@ -87,15 +88,19 @@ export class EffectLog {
   }
 
   #number({ effect, data }: Action, channel: number, site: string | undefined): Point {
+    const signature = signatureOf(effect)
+    const ordinal = (this.#ordinals.get(signature) ?? 0) + 1
+    this.#ordinals.set(signature, ordinal)
     this.count += 1
-    const point = { ...effect, number: this.count, site }
+
+    const point = { ...effect, number: this.count, ordinal, site }
     const key = `${channel} ${effect.summary} ${data}`
 
     if (this.#logs.has(effect.summary) && effect.isLog === true) return point
     if (effect.isLog === true) this.#logs.add(effect.summary)
 
-    const isNewWrite = effect.isWrite && !this.writes.has(signatureOf(effect))
-    if (isNewWrite) this.writes.set(signatureOf(effect), effect)
+    const isNewWrite = effect.isWrite && !this.writes.has(signature)
+    if (isNewWrite) this.writes.set(signature, effect)
     if (this.#isIdle ? isNewWrite : !this.#readsSinceWrite.has(key)) this.points.push(point)
 
     if (effect.isWrite) this.#readsSinceWrite.clear()

@@ -4,7 +4,7 @@ import { isActive, type Fired } from '../../history/fault-record.ts'
 import type { Recorder } from '../../history/recorder.ts'
 import type { Point } from '../effect.ts'
 import { FAULT_TABLE, type FaultName } from '../fault-table.ts'
-import type { PlannedFault } from '../run-plan.ts'
+import { isReached, type PlannedFault } from '../run-plan.ts'
 import type { Driver } from './driver.ts'
 import type { Occurrence } from './effect-log.ts'
 import { FAULT_ACTIONS, type Injection, type Stage } from './fault-actions.ts'
@@ -53,8 +53,9 @@ export class FaultTrigger {
   }
 
   /** Two broker failures at once could lose records that Kafka does not promise to keep. */
-  #isDue({ name, at }: PlannedFault, point: Point): boolean {
-    if (point.number < at || !FAULT_TABLE[name].appliesTo(point)) return false
+  #isDue(fault: PlannedFault, point: Point): boolean {
+    const { name } = fault
+    if (!isReached(fault, point) || !FAULT_TABLE[name].appliesTo(point)) return false
     return !failsBroker(name) || ![...this.#active.values()].some((each) => failsBroker(each.name))
   }
 

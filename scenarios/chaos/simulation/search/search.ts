@@ -18,7 +18,7 @@ import { reportReleases } from '../../scenario-release.ts'
 import { createRedactor } from '../../scenario-secrets.ts'
 import { isSameViolation } from '../../shrink-schedule.ts'
 import { isAccepted, withViolations } from '../../verdict/accepted.ts'
-import { formatReplay, type Replay, type RunPlan } from '../run-plan.ts'
+import { aimAt, formatReplay, type Replay, type RunPlan } from '../run-plan.ts'
 import type { SimulationOptions } from '../simulation-options.ts'
 import { hasServers, type Subject } from '../subject.ts'
 import { SearchTally } from './search-tally.ts'
@@ -114,7 +114,7 @@ export class Search {
   /** Every worker learns the same baseline, which also compiles the service. */
   async #learn(): Promise<Lesson | RunOutcome> {
     const { scenario, timeoutMs } = this.#subject
-    const { signal = new AbortController().signal } = this.#options
+    const { signal = new AbortController().signal, onOutput } = this.#options
     const { first, workers } = this.#pool
 
     if (typeof scenario.setup === 'object' && !hasServers(scenario))
@@ -122,7 +122,7 @@ export class Search {
 
     this.#progress('Simulating the service without faults', { kind: 'baseline' })
     const [lesson] = await Promise.all([
-      first.call('learn', this.#subject),
+      first.call('learn', this.#subject, { prints: onOutput !== undefined }),
       ...workers.slice(1).map((each) => each.call('learn', this.#subject)),
     ])
     return lesson
@@ -238,7 +238,7 @@ export class Search {
 
     const singles = tally.singles.map(({ name, point }) => ({
       ...listing.runPlan,
-      faults: [{ name, at: point.number }],
+      faults: [aimAt(name, point)],
       isAbridged: tally.isAbridged,
     }))
     const sweepEndMs = this.#startedMs + parseDurationMs(budget ?? DEFAULTS.sweep)

@@ -75,12 +75,15 @@ export class Session {
       : randomFirstId((limit) => random.below(limit))
   }
 
-  /** Returns the outcome of the last run if there is no baseline to be had. */
-  async learn(): Promise<Lesson | RunOutcome> {
+  /** If there is no baseline to be had, it returns the outcome of the last run, and may print its output. */
+  async learn({ prints }: Pick<TrialOptions, 'prints'> = {}): Promise<Lesson | RunOutcome> {
     const { scenario, seed } = this.#subject
     if (!needsBaseline(scenario)) return lessonOf(this.#subject, this.#firstId)
 
     let last: SimulatedResult | undefined
+    let output: string[] = []
+    const onOutput = prints === true ? (text: string) => void output.push(text) : undefined
+
     const run = async ({ firstId, count }: Partial<InputPlan>): Promise<BaselineRun> => {
       const plan = {
         firstId: firstId ?? this.#renew(this.#firstId),
@@ -89,8 +92,9 @@ export class Session {
       }
       // Another seed shows the fields that depend on time or on chance.
       const subject = { ...this.#subject, seed: last === undefined ? seed : seed + last.endMs }
+      output = []
       last = await this.#review(
-        await this.#createRun({ subject, plan, baseline: 'learning' }).run(),
+        await this.#createRun({ subject, plan, baseline: 'learning', onOutput }).run(),
         plan,
       )
 
@@ -106,7 +110,10 @@ export class Session {
     }
 
     const learned = await learnBaseline(scenario, run, REPLAY_RECORDS)
-    if (!('models' in learned)) return learned
+    if (!('models' in learned)) {
+      for (const text of output) this.#host.print(text)
+      return learned
+    }
 
     this.#baseline = learned
     this.#usualWrites = last?.writes ?? []
@@ -117,13 +124,12 @@ export class Session {
   }
 
   async run(plan: RunPlan, options: TrialOptions = {}): Promise<Trial> {
-    const { isAbridged: _, ...complete } = plan
     const trial = await this.#runOnce(plan, options)
 
     // Only a complete run can be replayed.
     return trial.wasAbridged && trial.judgement.conclusion.verdict !== 'pass'
-      ? this.#runOnce(complete, options)
-      : { ...trial, runPlan: { ...complete, firstId: trial.runPlan.firstId } }
+      ? this.#runOnce({ ...plan, isAbridged: false }, options)
+      : trial
   }
 
   async #runOnce(wanted: RunPlan, { explains, prints, records }: TrialOptions): Promise<Trial> {
@@ -150,10 +156,14 @@ export class Session {
 
     const finished = await run.run(page?.watch(run.cluster)).finally(() => callSites?.dispose())
     const { inputs: _, ...result } = await this.#review(finished, plan)
+    const faults = plan.faults.map((fault, index) =>
+      fault.aim === undefined ? fault : { ...fault, at: result.hits[index]?.number ?? fault.at },
+    )
+
     return {
       ...result,
       rules: { ...result.rules, targets: [] },
-      runPlan: plan,
+      runPlan: { firstId: plan.firstId, records: plan.records, faults },
       recording: page?.finish(result),
     }
   }

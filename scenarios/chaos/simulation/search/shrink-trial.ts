@@ -4,7 +4,7 @@ import type { Violation } from '../../report.ts'
 import { isSameViolation } from '../../shrink-schedule.ts'
 import { signatureOf } from '../effect.ts'
 import type { FaultName } from '../fault-table.ts'
-import type { RunPlan } from '../run-plan.ts'
+import { aimAt, type RunPlan } from '../run-plan.ts'
 import type { Trial } from './session.ts'
 import { until, type WorkerPool } from './worker-pool.ts'
 
@@ -83,10 +83,7 @@ export class Shrinker {
     const after = runPlan.faults.at(-1)?.at ?? 0
     const plans = points
       .filter((point) => point.number > after && signatureOf(point) === aim.signature)
-      .map(({ number }) => ({
-        ...runPlan,
-        faults: [...runPlan.faults, { name: aim.name, at: number }],
-      }))
+      .map((point) => ({ ...runPlan, faults: [...runPlan.faults, aimAt(aim.name, point)] }))
 
     const trials: Trial[] = []
     let found = await this.#options.pool.find(until(this.#deadlineMs, plans), (trial, index) => {

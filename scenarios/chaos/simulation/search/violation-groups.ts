@@ -2,7 +2,7 @@
 import type { Violation } from '../../report.ts'
 import { isSameViolation } from '../../shrink-schedule.ts'
 import type { Point } from '../effect.ts'
-import type { RunPlan } from '../run-plan.ts'
+import { isReached, type RunPlan } from '../run-plan.ts'
 import type { Trial } from './session.ts'
 import { violationOf } from './shrink-trial.ts'
 import type { SearchWorker } from './worker-pool.ts'
@@ -48,7 +48,8 @@ export class ViolationGroups {
     this.#points ??= worker
       .call('run', this.#listing, { explains: true })
       .then(({ points }) => points)
-    const point = (await this.#points).find(({ number }) => number === trial.hits[0]?.number)
+    const [fault] = trial.runPlan.faults
+    const point = (await this.#points).find((each) => fault !== undefined && isReached(fault, each))
     const failed = trial.judgement.tallies.filter(({ passed }) => !passed).map(({ name }) => name)
     const appearance = JSON.stringify([causeOf(violation), failed, point?.site])
 

@@ -7,7 +7,7 @@ export const FATAL_PREFIX = 'kafkette-worker: '
 
 export type WorkerCalls = {
   /** Begins a session. Every subject of a worker must have the same command. */
-  learn(subject: Subject): ReturnType<Session['learn']>
+  learn(subject: Subject, ...args: Parameters<Session['learn']>): ReturnType<Session['learn']>
   run: Session['run']
   /** It follows the baseline, whose records must not hit breakpoints. A run is too short not to wait. */
   awaitDebugger(flags: readonly string[]): void

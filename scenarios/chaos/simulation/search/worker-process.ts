@@ -40,15 +40,21 @@ async function createHost({ command, scenario }: Subject): Promise<SessionHost> 
 }
 
 const calls: WorkerCalls = {
-  async learn(subject: Subject): ReturnType<Session['learn']> {
+  async learn(
+    subject: Subject,
+    ...args: Parameters<Session['learn']>
+  ): ReturnType<Session['learn']> {
     host ??= await createHost(subject)
     session = new Session(subject, host)
-    return session.learn()
+
+    const lesson = await session.learn(...args)
+    if (args[0]?.prints === true) await flushOutput()
+    return lesson
   },
 
   async run(...args: Parameters<Session['run']>): ReturnType<Session['run']> {
     const trial = await present(session, 'the session').run(...args)
-    if (args[1]?.prints === true) await new Promise((resolve) => process.stdout.write('', resolve))
+    if (args[1]?.prints === true) await flushOutput()
     return trial
   },
 
@@ -69,3 +75,7 @@ const calls: WorkerCalls = {
 
 installSandbox()
 serveCalls(calls)
+
+function flushOutput(): Promise<unknown> {
+  return new Promise((resolve) => process.stdout.write('', resolve))
+}

@@ -10,10 +10,10 @@ import { SimRandom } from '../../../../../src/sim/sim-random.ts'
 import { ROOT } from '../../../../../tools/build/manifest.ts'
 
 const POINTS: Point[] = [
-  { number: 1, kind: 'request', api: 'Metadata', summary: 'Metadata', isWrite: false },
-  { number: 2, kind: 'statement', summary: 'INSERT', isWrite: true, dependency: 'DB' },
-  { number: 3, kind: 'request', api: 'Produce', summary: 'Produce', isWrite: true },
-  { number: 4, kind: 'request', api: 'Produce', summary: 'Produce', isWrite: true },
+  { number: 1, ordinal: 1, kind: 'request', api: 'Metadata', summary: 'Metadata', isWrite: false },
+  { number: 2, ordinal: 1, kind: 'statement', summary: 'INSERT', isWrite: true, dependency: 'DB' },
+  { number: 3, ordinal: 1, kind: 'request', api: 'Produce', summary: 'Produce', isWrite: true },
+  { number: 4, ordinal: 2, kind: 'request', api: 'Produce', summary: 'Produce', isWrite: true },
 ]
 const VALUE = '10199901+2/kill@23,lost-response@40/9f2c41d07be35a68'
 
