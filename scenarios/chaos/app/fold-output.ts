@@ -2,7 +2,7 @@
 import { redactText } from '../../../src/base/redaction.ts'
 
 /** How much of the output of a process is kept. */
-export const OUTPUT_CHARS = 2000
+export const OUTPUT_CHARS = 8000
 const MAX_ROWS = 8
 const COLUMNS = 120
 /** The message of a structured log line often begins after the first row. */
@@ -12,11 +12,12 @@ const VARYING = /\b[\da-f]{4,}\b|\w*\d\w*/gi
 /** Punctuation, Node's version, and the stack frames of Node and of libraries. */
 const NOISE = /^[\s^{}[\](),]*$|^Node\.js v\d|^\s+at .*(?:node:|node_modules|<anonymous>\))/
 const COLOUR = /\p{Cc}\[[\d;]*m/gu
+const EXCEPTION = /\b[A-Z]\w*(?:Error|Exception): /
 const PROBLEM = /error|exception|fail|invalid|fatal/i
 
 /**
  * Indents the lines. Of those that differ only in timestamps or IDs, it keeps the last. If too
- * many remain, it prefers errors, and then the latest lines.
+ * many remain, it prefers exceptions, then other errors, and then the latest lines.
  */
 export function foldOutput(output: string): string {
   const lines = redactText(output.replaceAll(COLOUR, '')).split(/\r?\n/)
@@ -35,7 +36,8 @@ export function foldOutput(output: string): string {
   const kept = new Set<string>()
   let rows = 0
   for (const line of new Set([
-    ...folded.filter((each) => PROBLEM.test(each)),
+    ...folded.filter((each) => EXCEPTION.test(each)).toReversed(),
+    ...folded.filter((each) => PROBLEM.test(each)).toReversed(),
     ...folded.toReversed(),
   ])) {
     rows += Math.ceil(line.length / COLUMNS)

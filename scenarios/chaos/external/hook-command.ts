@@ -12,6 +12,7 @@ import { hookError, type LineParser } from './hook-output.ts'
 
 /** How long a command's background processes may keep its output open after it has exited. */
 const LINGER_MS = 1000
+const SHOWN_CHARS = 2000
 const SHOWN_LINES = 30
 
 export interface HookContext extends CommandContext {
@@ -95,7 +96,7 @@ export class HookProcess extends AppProcess {
   /** Adds the end of the command's diagnostic output. */
   error(problem: string): Error {
     const lines = (this.#parser === undefined ? this.output : this.stderr).trim().split('\n')
-    const output = lines.slice(-SHOWN_LINES).join('\n')
+    const output = lines.slice(-SHOWN_LINES).join('\n').slice(-SHOWN_CHARS)
     return hookError(`${this.#name} ${problem}${output === '' ? '' : `: ${output}`}`)
   }
 

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { foldOutput } from '../../../../scenarios/chaos/app/fold-output.ts'
+import { foldOutput, OUTPUT_CHARS } from '../../../../scenarios/chaos/app/fold-output.ts'
 
 const lines = (length: number, line: (index: number) => string) =>
   Array.from({ length }, (_, index) => line(index)).join('\n')
@@ -23,4 +23,11 @@ it('hides a password before it shortens the line', () => {
   const folded = foldOutput(`${'x'.repeat(185)} postgres://app:hunter-two-three@db/shop`)
   expect(folded).toMatch(/\.\.\.$/)
   expect(folded).not.toContain('hunter')
+})
+
+it("keeps an exception that a framework's long error lines follow", () => {
+  const logged = lines(6, (at) => `ERROR [Runner] ${'step '.repeat(at)}${'x'.repeat(900)}`)
+  const output = `${logged}\nERROR TypeError: no logger\n${logged}`.slice(-OUTPUT_CHARS)
+
+  expect(foldOutput(output)).toContain('TypeError: no logger')
 })
