@@ -5,6 +5,7 @@ import { startPostgres } from '../../launch/servers/database-servers.ts'
 import { PASSWORD, USER } from '../../launch/servers/external-server.ts'
 import { startRedis } from './redis-server.ts'
 
+const SERVICES = new URL('services/', import.meta.url)
 const SEARCH = { pairs: 0, sample: 1, kinds: ['app-kill'], shrink: 0 } as const
 const RESET = `DROP TABLE IF EXISTS leases, ledger; CREATE TABLE ledger (id bigint PRIMARY KEY);
   CREATE TABLE leases (id bigint PRIMARY KEY, at timestamptz DEFAULT now())`
@@ -15,7 +16,7 @@ function createScenario(
   sink: HookCommand | SqlSink,
 ): SimulatedScenario {
   return {
-    app: { command: ['node', 'lease.mjs'], cwd: new URL('services/', import.meta.url) },
+    app: { command: ['node', 'lease.mjs'], cwd: SERVICES },
     input: 'orders',
     baseline: false,
     dependencies: { DATABASE_URL: url },
@@ -34,6 +35,22 @@ it('passes a service that waits for a Redis lease after a crash', async () => {
   const { runs } = await assertSimulation(createScenario(url, [...client, 'FLUSHDB'], sink), SEARCH)
   expect(runs).toMatchObject([{ search: { isComplete: true } }])
 })
+
+it('does not take the expiry of an output for a loss, and still finds a real one', async () => {
+  const server = await startRedis()
+  onTestFinished(() => server.stop())
+  const url = `redis://default:${PASSWORD}@127.0.0.1:${server.port}`
+  const client = ['redis-cli', '--no-auth-warning', '-u', url]
+  const sink = { command: [...client, '--scan', '--pattern', '[0-9]*'] }
+  const search = (...args: string[]) => {
+    const app = { command: ['node', 'cache.mjs', ...args], cwd: SERVICES }
+    const scenario = { ...createScenario(url, [...client, 'FLUSHDB'], sink), app }
+    return assertSimulation(scenario, { ...SEARCH, quick: true })
+  }
+
+  expect(await search()).toMatchObject({ verdict: 'pass' })
+  await expect(search('marks-first')).rejects.toThrow(/was lost[^]*marked-before-processing/)
+}, 300_000)
 
 it("is inconclusive for a lease on PostgreSQL's clock, and names the statement", async () => {
   const server = await startPostgres()

@@ -44,6 +44,7 @@ export interface OutsideServerOptions extends Address {
   readonly protocol: Protocol | null
   /** The run's virtual time, on which Redis keys expire. */
   readonly clock: Clock
+  readonly beforeExpiry?: (key: string) => Promise<void>
   /** No scheduler event may run while `work` is pending. It never rejects. */
   hold(work: Promise<unknown>): void
   /** Receives a digest of each request and response. Equal databases give equal digests. */
@@ -97,7 +98,7 @@ export class OutsideServer {
     this.#protocol = options.protocol
     this.#redisClock = new RedisClock({
       ...options,
-      submit: (expire) => this.#submit(null, () => expire().then(() => void (this.#activity += 1))),
+      submit: (expire) => this.#submit(null, expire),
     })
   }
 

@@ -33,6 +33,7 @@ interface Expiry extends Key {
 
 export interface RedisClockOptions extends Address {
   readonly clock: Clock
+  readonly beforeExpiry?: ((key: string) => Promise<void>) | undefined
   /** Runs `work` while virtual time waits. */
   submit(work: () => Promise<void>): void
 }
@@ -225,6 +226,7 @@ export class RedisClock {
 
   /** Unlike a deletion, a TTL of 1 ms also gives subscribers the `expired` notification. */
   async #expire(expiry: Expiry): Promise<void> {
+    await this.#options.beforeExpiry?.(expiry.name)
     await this.#replace(expiry, 'PEXPIRE', 1)
 
     let { ttlMs } = await this.#read(expiry)

@@ -22,6 +22,7 @@ import type { Driver } from './driver.ts'
 import { LOCALHOST, type ServiceNetwork } from './service-network.ts'
 import type { SimulatedApp } from './simulated-app.ts'
 import type { NodePorts } from '../../../../src/ports/ports.ts'
+import { ExpiringSink } from './expiring-sink.ts'
 import type { RealRegistry } from './real-registry.ts'
 
 const SINK_PORT = 17_999
@@ -47,6 +48,7 @@ export class ExternalSystems {
   readonly #options: ExternalOptions
   readonly #servers: OutsideServer[] = []
   readonly #httpModules: ReturnType<typeof httpOn>[] = []
+  readonly #commandSinks: ExpiringSink[] = []
   #hasApi = false
 
   constructor(options: ExternalOptions) {
@@ -57,6 +59,11 @@ export class ExternalSystems {
     return this.#servers.flatMap(({ name, clockUse }) =>
       clockUse === undefined ? [] : [{ server: name, use: clockUse }],
     )
+  }
+
+  /** Grows with everything that the service does to its files and servers. */
+  get #version(): number {
+    return this.#servers.reduce((sum, { activity }) => sum + activity, this.#options.files.version)
   }
 
   /** Without a server, no run changes anything, so the search runs the setup command only once. */
@@ -85,12 +92,13 @@ export class ExternalSystems {
       )
 
     const directory = resolve(directoryOf(sink.cwd) ?? '.')
+    const expiring = new ExpiringSink(() =>
+      readCommand({ ...sink, cwd: files.mirror(directory) }, 'the sink command', context),
+    )
+    this.#commandSinks.push(expiring)
+
     return this.#poll('the sink command', async () => {
-      const rows = await readCommand(
-        { ...sink, cwd: files.mirror(directory) },
-        'the sink command',
-        context,
-      )
+      const rows = await expiring.read()
       if (rows.length > 0 || files.version === 0) return rows
 
       throw new NotCreatedYetError(
@@ -139,6 +147,9 @@ export class ExternalSystems {
       port,
       protocol,
       clock: driver.ports.clock,
+      beforeExpiry: async (key) => {
+        for (const sink of this.#commandSinks) await sink.beforeExpiry(key, this.#version)
+      },
       hold: (work) => void driver.hold(work),
       trace: (digest) => driver.trace('server.exchange', digest),
       onInexact: (reason) => void this.inexact.add(reason),
@@ -193,11 +204,11 @@ export class ExternalSystems {
 
   /** Files and databases change only through the service, but an API may store a request later. */
   #poll(name: string, readRows: Read): OpenSink {
-    const { driver, files } = this.#options
+    const { driver } = this.#options
     let last: { readonly version: number; readonly rows: ReturnType<Read> } | undefined
 
     const read: Read = () => {
-      const version = this.#servers.reduce((sum, { activity }) => sum + activity, files.version)
+      const version = this.#version
       if (last?.version !== version || this.#hasApi)
         last = { version, rows: driver.hold(readRows()) }
       return last.rows
