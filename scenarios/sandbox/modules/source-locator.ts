@@ -1,7 +1,9 @@
+import { existsSync } from 'node:fs'
 import { SourceMap } from 'node:module'
 import type { SourceMapPayload } from 'node:module'
-import { resolve } from 'node:path'
+import { dirname, resolve } from 'node:path'
 import { fileURLToPath, pathToFileURL } from 'node:url'
+import { getOrInsert } from '../../../src/base/get-or-insert.ts'
 import type { SourceLine } from '../runtime.ts'
 import { isDependency, readText } from './package-scope.ts'
 import type { SourceEdits } from './source-edits.ts'
@@ -17,6 +19,7 @@ export class SourceLocator {
   readonly #file: string
   readonly #edits: SourceEdits
   readonly #projectDirectory: string
+  readonly #paths = new Map<string, string>()
   #map: LoadedMap | null | undefined
 
   constructor(file: string, edits: SourceEdits, projectDirectory: string) {
@@ -35,7 +38,8 @@ export class SourceLocator {
     if (!('originalSource' in entry) || entry.generatedLine !== line - 1) return null
     if (typeof entry.originalSource !== 'string') return null
 
-    const file = this.#resolveSource(sourceRoot + entry.originalSource, url)
+    const source = sourceRoot + entry.originalSource
+    const file = getOrInsert(this.#paths, source, () => this.#resolveSource(source, url))
     return isDependency(file) ? null : { file, line: entry.originalLine + 1 }
   }
 
@@ -46,8 +50,15 @@ export class SourceLocator {
     const inProject = /^[\w-]+:\/\/(?:@[^/]*\/)?[^/]*\/(.*)/.exec(source)?.[1]
     return inProject === undefined
       ? resolve(fileURLToPath(new URL('.', mapUrl)), source)
-      : resolve(this.#projectDirectory, inProject)
+      : (findUpwards(this.#projectDirectory, inProject) ??
+          resolve(this.#projectDirectory, inProject))
   }
+}
+
+/** A build may have a package.json of its own, below the project that has the sources. */
+function findUpwards(directory: string, path: string): string | null {
+  if (existsSync(resolve(directory, path))) return resolve(directory, path)
+  return dirname(directory) === directory ? null : findUpwards(dirname(directory), path)
 }
 
 function loadMap(file: string, source: string): LoadedMap | null {

@@ -38,14 +38,17 @@ describe('Program', () => {
   })
 
   it.each([
-    ['../src/a.ts', true],
-    ['webpack://app/./src/a.ts', true],
-    ['../node_modules/a/a.js', false],
-  ])('follows the map of a minified bundle to %s', async (source, isOwn) => {
+    ['../src/a.ts', true, {}],
+    ['webpack://app/./src/a.ts', true, {}],
+    // Nx writes a manifest beside the bundle.
+    ['webpack://@shop/app/./src/a.ts', true, { 'dist/package.json': '{}', 'src/a.ts': '' }],
+    ['../node_modules/a/a.js', false, {}],
+  ])('follows the map of a minified bundle to %s', async (source, isOwn, files) => {
     const text = `import{trace as t}from'tracer';\n[t,t,t,t];\nt();\n1;\n2`
     const bundle = new MagicString(text).replaceAll('\n', '')
     const project = new ModuleProject({
       ...TRACER,
+      ...files,
       'package.json': '{}',
       'dist/main.mjs': `${bundle.toString()}\n//# sourceMappingURL=main.map`,
       'dist/main.map': bundle.generateMap({ source, hires: true }).toString(),
