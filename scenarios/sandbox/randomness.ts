@@ -7,9 +7,10 @@ export interface Randomness {
   readonly getRandomValues: <T extends ArrayBufferView>(target: T) => T
 }
 
-export function createRandomness(random: Random): Randomness {
+/** Another `salt` changes only the values of `crypto`. */
+export function createRandomness(random: Random, salt = ''): Randomness {
   const math = random.fork('sandbox math')
-  const crypto = random.fork('sandbox crypto')
+  const crypto = random.fork(`sandbox crypto${salt}`)
 
   return {
     random: () => math.u32() / 2 ** 32,

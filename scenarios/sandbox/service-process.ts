@@ -37,6 +37,8 @@ export interface ProcessExit {
 }
 
 export interface ServiceProcessOptions {
+  /** See `createRandomness`. */
+  readonly salt?: string
   readonly program: Program
   readonly ports: NodePorts
   readonly env: Readonly<Record<string, string>>
@@ -100,7 +102,7 @@ export class ServiceProcess implements ProcessContext {
 
     // A restart on the same ports must not repeat the IDs that its predecessor generated.
     this.random = ports.random.fork(`process ${pid} at ${ports.clock.monoMs()}`)
-    this.randomness = createRandomness(this.random)
+    this.randomness = createRandomness(this.random, options.salt)
     this.timers = createServiceTimers(this)
     this.process = createProcessObject(this, this.#command, pid, env)
     this.cwd = this.process.cwd.bind(null)

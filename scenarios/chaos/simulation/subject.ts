@@ -196,3 +196,8 @@ function withPaths(scenario: Scenario): Scenario {
     ),
   }
 }
+
+/** Whether a server keeps the records of earlier runs, so that each run needs new IDs. */
+export function keepsEarlierRuns(scenario: Scenario): boolean {
+  return hasServers(scenario) && scenario.setup === undefined
+}

@@ -27,6 +27,8 @@ export interface Surroundings {
   readonly effects: EffectLog
   readonly callSites: CallSites | null
   readonly timers: TimerWatch | null
+  /** Differs between runs whose UUIDs would otherwise collide in a server's rows. */
+  readonly salt: string
   readonly onOutput: ((text: string) => void) | undefined
 }
 
@@ -75,6 +77,7 @@ export function createProcess(
     env,
     pid,
     hostname: name,
+    salt: surroundings.salt,
     ports: {
       ...ports,
       clock: surroundings.timers?.follow(ports.clock) ?? ports.clock,

@@ -38,6 +38,7 @@ import { EffectLog } from './effect-log.ts'
 import { ExternalSystems, type SimulatedSink } from './external-systems.ts'
 import { FaultTrigger } from './fault-trigger.ts'
 import { ServiceNetwork } from './service-network.ts'
+import { keepsEarlierRuns } from '../subject.ts'
 import { SimulatedApp } from './simulated-app.ts'
 import { SimulatedKafka } from './simulated-kafka.ts'
 import type { RealRegistry } from './real-registry.ts'
@@ -150,7 +151,8 @@ export class SimulatedRun {
       baseline === 'learning'
         ? new TimerWatch(program, () => clock.nowMs(), TIMER_TIMEOUTS * timeoutMs)
         : null
-    const app = new SimulatedApp({ ...parts, files, timers, onOutput, log })
+    const salt = keepsEarlierRuns(scenario) ? `${plan.firstId}` : ''
+    const app = new SimulatedApp({ ...parts, files, timers, salt, onOutput, log })
     this.#timers = timers
     this.#external = external
     this.#app = app

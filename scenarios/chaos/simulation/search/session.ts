@@ -18,7 +18,7 @@ import {
   type SimulatedResult,
   type SimulatedRunOptions,
 } from '../run/simulated-run.ts'
-import { hasServers, type Subject } from '../subject.ts'
+import { hasServers, keepsEarlierRuns, type Subject } from '../subject.ts'
 import type { RealRegistry } from '../run/real-registry.ts'
 import { isAggregate } from '../../verdict/baseline-model.ts'
 import { lessonOf, MAX_DEFAULT_SAMPLE, type Lesson } from './lesson.ts'
@@ -55,7 +55,6 @@ export interface SessionHost {
 export class Session {
   readonly #subject: Subject
   readonly #host: SessionHost
-  /** Whether a server keeps the records of earlier runs, so that each run needs new IDs. */
   readonly #needsNewIds: boolean
   readonly #firstId: number
   readonly #state: EarlierState
@@ -69,7 +68,7 @@ export class Session {
     this.#subject = subject
     this.#host = host
     this.#state = new EarlierState(subject.scenario)
-    this.#needsNewIds = hasServers(subject.scenario) && subject.scenario.setup === undefined
+    this.#needsNewIds = keepsEarlierRuns(subject.scenario)
     this.#firstId = this.#needsNewIds
       ? randomFirstId()
       : randomFirstId((limit) => random.below(limit))
