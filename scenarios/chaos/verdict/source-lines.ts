@@ -10,6 +10,7 @@ import type { Stage } from './stage.ts'
 import type { Target } from './target.ts'
 
 const MAX_WRITES = 3
+const READ_TABLE = /\b(?:from|join)\s+(?:\W?\w+\W?\.)?\W?(\w+)/gi
 
 type Lines = Pick<Violation, 'line' | 'lostWrites'>
 
@@ -54,7 +55,9 @@ function listSinkWrites(record: Missing, { index, delivered, target }: Stage): r
   const model = delivered.find(({ id }) => id !== record.id)
   if (model === undefined) return []
 
-  const usual = index.historyOf(model).effects.filter((effect) => mayReach(effect, target))
+  const writes = index.historyOf(model).effects.filter((effect) => mayReach(effect, target))
+  const direct = writes.filter((effect) => namesTable(effect, target))
+  const usual = direct.length > 0 ? direct : writes
   const done = new Set(index.historyOf(record).effects.map(({ signature }) => signature))
   const skipped = usual.filter(({ signature }) => !done.has(signature))
 
@@ -70,4 +73,11 @@ function mayReach({ isWrite, medium }: EffectEntry, { comparison }: Target): boo
   if ('http' in sink) return isWrite && medium === 'http'
   if ('sql' in sink) return isWrite && medium === 'statement'
   return isWrite && medium !== 'response'
+}
+
+/** Whether a statement names a table that the sink's query reads. */
+function namesTable({ data }: EffectEntry, { comparison }: Target): boolean {
+  const sink: object = Object('sink' in comparison && comparison.sink)
+  const tables = 'sql' in sink ? [...String(sink.sql).matchAll(READ_TABLE)] : []
+  return tables.some(([, name]) => new RegExp(`\\b${name}\\b`, 'i').test(data))
 }
