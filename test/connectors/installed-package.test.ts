@@ -102,14 +102,16 @@ it('runs examples/postgres-cdc, twice', async () => {
   }
 }, 300_000)
 
-it("reads a SQL sink with the project's own old release of pg", async () => {
+it("reads a SQL sink with the old release of pg in a workspace's package", async () => {
   await using postgres = await startPostgres()
-  const old = await UserProject.install(['pg@8.5.1', ...pinned('kafkajs')], 24)
-  old.write('ledger.cjs', LEDGER)
+  const old = await UserProject.install(pinned('kafkajs'), 24)
+  old.write('ledger/package.json', { scripts: { start: 'node ledger.cjs' } })
+  old.write('ledger/ledger.cjs', LEDGER)
+  await old.run('npm install --prefix ledger pg@8.5.1')
 
   const report = await old.run(`
     export DATABASE_URL=postgres://${USER}:${PASSWORD}@127.0.0.1:${postgres.port}/postgres
     npx kafkette chaos --simulate --quick --sample 1 --faults app-kill --input orders \
-      --sink-sql 'SELECT id FROM ledger' --database DATABASE_URL -- node ledger.cjs`)
+      --sink-sql 'SELECT id FROM ledger' --database DATABASE_URL -- npm --prefix ledger start`)
   expect(report).toMatch(/verdict: pass\n$/)
 }, 300_000)

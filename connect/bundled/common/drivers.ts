@@ -20,6 +20,13 @@ export const DRIVER_VERSIONS = {
 
 export type DriverName = keyof typeof DRIVER_VERSIONS
 
+const moreDirectories = new Set<string>()
+
+/** In a workspace, only the package of a service may have its driver. */
+export function searchForDrivers(directory: string): void {
+  moreDirectories.add(directory)
+}
+
 /**
  * Throws a `ConnectError` with one install command for all of the drivers that are missing. `user`
  * names the feature in the message, as in "The PostgreSQL connector".
@@ -61,7 +68,9 @@ function resolve(specifier: string): string | null {
     if (!hasDriverCode(error, 'ERR_MODULE_NOT_FOUND')) throw error
   }
   try {
-    return pathToFileURL(createRequire(join(process.cwd(), 'index.js')).resolve(specifier)).href
+    const paths = [process.cwd(), ...moreDirectories]
+    const require = createRequire(join(process.cwd(), 'index.js'))
+    return pathToFileURL(require.resolve(specifier, { paths })).href
   } catch (error) {
     if (!hasDriverCode(error, 'MODULE_NOT_FOUND')) throw error
     return null

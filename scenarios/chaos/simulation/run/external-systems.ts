@@ -1,6 +1,7 @@
 // The sinks, the servers and the workload of a simulated run.
 import { resolve } from 'node:path'
 import type { Network } from '../../../../src/ports/network.ts'
+import type { Program } from '../../../sandbox/modules/program.ts'
 import type { FileSystem } from '../../../sandbox/files/file-system.ts'
 import { httpOn } from '../../../sandbox/network/network-modules.ts'
 import { ADMIN_MACHINE } from '../../../simulator/plan/cluster-nodes.ts'
@@ -33,6 +34,7 @@ type Read = () => Promise<readonly SinkRow[]>
 
 export interface ExternalOptions {
   readonly scenario: Scenario
+  readonly program: Program
   readonly driver: Driver
   readonly network: ServiceNetwork
   readonly files: FileSystem
@@ -183,9 +185,12 @@ export class ExternalSystems {
   }
 
   async #createSqlRead(name: string, sink: SqlSink): Promise<Read> {
-    const { files, context } = this.#options
+    const { files, program, context } = this.#options
     const { createSqlReader, parseDatabase, queryError } =
       await import('../../external/sql-sink.ts')
+    const { searchForDrivers } = await import('../../../../connect/bundled/common/drivers.ts')
+    searchForDrivers(program.command.cwd)
+
     const database = parseDatabase(sink.database)
     if (database.kind !== 'sqlite') return createSqlReader(sink).bind(null, name, context)
 
