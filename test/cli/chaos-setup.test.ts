@@ -118,6 +118,30 @@ describe('the next command of a simulation', { timeout: TIMEOUT_MS }, () => {
     expect((await run(flags!)).verdict).toBe('pass')
   })
 
+  it('replaces the proxy of a fixed address by the HTTP sink on its port', async () => {
+    const api = createServer((_, response) => response.end()).listen(0, '127.0.0.1')
+    onTestFinished(() => void api.close())
+    await once(api, 'listening')
+    const { port } = api.address() as AddressInfo
+    const run = service(
+      consumer(`({ id }) => fetch('http://127.0.0.1:${port}/' + id, { method: 'PUT' })`),
+    )
+
+    const { flags } = await run(
+      `${SERIAL} --input orders --proxy SERVER_${port}=http://127.0.0.1:${port}`,
+    )
+    expect(flags).toBe(`${SERIAL} --input orders --sink-http ${port}`)
+  })
+
+  it('leads from an API at a fixed address to the HTTP sink on its port', async () => {
+    const post = `(order) => fetch('http://localhost:3003/orders', { method: 'POST', body: JSON.stringify(order) })`
+    const run = service(consumer(post))
+
+    const { flags } = await run(`${SERIAL} --input orders`)
+    expect(flags).toBe(`${SERIAL} --input orders --sink-http 3003`)
+    expect((await run(flags!)).verdict).toBe('pass')
+  })
+
   it('names every database of the service at once, without its password', async () => {
     const run = service(
       `net.connect(process.env.DB_PORT, process.env.DB_HOST); process.env.CACHE_URL`,

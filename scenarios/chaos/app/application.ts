@@ -76,6 +76,8 @@ export interface Stray extends Address {
   readonly kind: 'broker' | 'registry' | 'server' | 'foreign'
   /** The URL scheme of its protocol, if the client has spoken first. */
   readonly scheme?: string | null
+  /** Whether its first request is an HTTP write. */
+  readonly isWrite?: boolean
 }
 
 export interface Restart {

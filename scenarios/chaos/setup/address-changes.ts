@@ -3,7 +3,7 @@ import { attempt } from '../../../src/base/attempt.ts'
 import type { Address } from '../../../src/ports/network.ts'
 import type { Clues } from '../app/application.ts'
 import { splitAddress } from '../external/dependency-address.ts'
-import { commandOf } from '../scenario-fields.ts'
+import { commandOf, comparisonsOf } from '../scenario-fields.ts'
 import type { Scenario } from '../scenario.ts'
 import { REAL_TIME, type CommandChange, type Flag } from './command-change.ts'
 import type { Variables } from './variables.ts'
@@ -11,13 +11,14 @@ import type { Variables } from './variables.ts'
 /** 9092 and its usual variants, such as 9094 and 29092. */
 export const KAFKA_PORT = /^(?:[1-5]?909[1-9]|\d\d092)$/
 export const REGISTRY_CLIENT = /schema.?registry|magic byte/i
+export const HTTP_WRITE = /^(?:POST|PUT|PATCH|DELETE) \S+/
 const BROKER_VARIABLE =
   /\b(?:[A-Z_]*KAFKA[A-Z_]*(?:BROKER|SERVER|UR[IL])|BROKER|BOOTSTRAP_SERVER)S?\b/
 /** The variables that the runner sets, and that a Node service may read. */
 const BOOTSTRAP_VARIABLES = ['KAFKA_BOOTSTRAP_SERVERS', 'KAFKA_BROKERS', 'BOOTSTRAP_SERVERS']
 const BROKERS = /\{(?:bootstrap|broker)\}/
 /** A name that `findProxyChange` has made up. */
-const ALIAS = /^SERVER_\d+$|_SERVER$/
+export const ALIAS = /^SERVER_\d+$|_SERVER$/
 const ADDRESS = /(?<![\w.-])([a-z][\w.-]*|[\d.]{7,15}):(\d{4,5})\b/gi
 const ADDRESS_LIST = /^[\w.-]+:\d+(?:, ?[\w.-]+:\d+)*$/
 const DATABASE_URL = /^(?:postgres|postgresql|mysql|mariadb|redis):\/\//
@@ -87,7 +88,7 @@ function findUnsplitList({ scenario, source, output }: Surroundings): CommandCha
   if (names.length === 0) return null
 
   return {
-    reason: 'The application does not split a list of brokers.',
+    reason: 'The application may not split a list of brokers.',
     add: names.map((name) => ['--env', `${name}={broker}`]),
     isAutomatic: true,
   }
@@ -149,7 +150,16 @@ export function findProxyChange(surroundings: Surroundings): CommandChange | nul
       reason: 'The application also uses MongoDB, which needs a run in real time.',
     }
 
-  const first = declared.find((each) => isSameAddress(each, stray)) ?? {
+  const own = declared.find((each) => isSameAddress(each, stray))
+  const namesOutput = comparisonsOf(scenario).some((each) => 'sink' in each || each.output !== '*')
+  if (own === undefined && stray.isWrite === true && isLocalHost(stray.host) && !namesOutput) {
+    return {
+      reason: `The application sends writes to port ${stray.port}, which --sink-http records.`,
+      add: [['--sink-http', `${stray.port}`]],
+    }
+  }
+
+  const first = own ?? {
     ...stray,
     proxy: `SERVER_${stray.port}=${stray.host}:${stray.port}`,
   }

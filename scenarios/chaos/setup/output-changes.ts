@@ -1,15 +1,21 @@
 // Finds the flags for an application that took its input, but wrote nothing where it was expected.
+import { splitAddress } from '../external/dependency-address.ts'
 import { eventsOf, type History } from '../history/history.ts'
 import { findTopicRoles } from '../history/topic-use.ts'
 import { isDeadLetterName, quote } from '../record-id.ts'
 import { inputOf } from '../scenario-fields.ts'
 import type { Scenario } from '../scenario.ts'
 import type { Target } from '../verdict/target.ts'
-import { REGISTRY_CLIENT, type Surroundings } from './address-changes.ts'
+import {
+  ALIAS,
+  HTTP_WRITE,
+  isLocalHost,
+  REGISTRY_CLIENT,
+  type Surroundings,
+} from './address-changes.ts'
 import { GIVE_RECORDS, type CommandChange, type Flag } from './command-change.ts'
 
 const INSERT = /^(?:INSERT|REPLACE)\b[\w ]*? INTO\s+([^\s(]+)\s*\(([^)]*)/i
-const HTTP_WRITE = /^(?:POST|PUT|PATCH|DELETE) \S+/
 const SQL_URL = /^(?:postgres|postgresql|mysql|mariadb):\/\//
 const SQL_PORTS = new Set([5432, 3306])
 
@@ -105,13 +111,13 @@ function findSink(
   const dependencies = Object.entries(scenario.dependencies ?? {})
 
   const [call] = HTTP_WRITE.exec(write) ?? []
-  const [name, url] = dependencies.find(([, address]) => address.startsWith('http:')) ?? []
-  if (call !== undefined && name !== undefined) {
-    const path = (url ?? '').replace(/^http:\/\/[^/]*/, '')
+  const [name, url = ''] = dependencies.find(([, address]) => address.startsWith('http:')) ?? []
+  const add = name === undefined ? null : redirectToSink(name, url)
+  if (call !== undefined && add !== null) {
     return {
       reason: `The application sends requests such as ${call}, which --sink-http records in place of ${name}.`,
       remove: [...remove, ['--proxy', name]],
-      add: [['--sink-http'], ['--env', `${name}={sink}${path}`]],
+      add,
     }
   }
 
@@ -132,6 +138,15 @@ function findSink(
       ['--database', file === undefined ? variable : `sqlite:${file}`],
     ],
   }
+}
+
+/** The service does not read the variable of a fixed address, so the sink has to take that port. */
+function redirectToSink(name: string, url: string): readonly Flag[] | null {
+  const path = url.replace(/^http:\/\/[^/]*/, '')
+  if (!ALIAS.test(name)) return [['--sink-http'], ['--env', `${name}={sink}${path}`]]
+
+  const { host, port } = splitAddress(url)
+  return isLocalHost(host) ? [['--sink-http', `${port}`]] : null
 }
 
 /** The values follow the statement in the order of its columns, unless the statement omits some. */

@@ -27,7 +27,7 @@ import type { SimulatedKafka } from './simulated-kafka.ts'
 import { CLIENT_PORT } from '../../../simulator/plan/cluster-nodes.ts'
 import { readHeader } from '../../../../platform/history/messages/decode.ts'
 import type { Stray } from '../../app/application.ts'
-import { isLocalHost, KAFKA_PORT } from '../../setup/address-changes.ts'
+import { HTTP_WRITE, isLocalHost, KAFKA_PORT } from '../../setup/address-changes.ts'
 
 export const LOCALHOST = '127.0.0.1'
 const STATUS_LINE = /^HTTP\/1\.[01] (\d{3})/
@@ -37,6 +37,7 @@ const GREETING_MS = 500
 
 export type Connect = (ports: NodePorts, handler: ConnectionHandler) => Connection
 
+type Client = Omit<Stray, keyof Address>
 type OnStray = (stray: Stray, site: SourceLine | null) => void
 
 interface Route {
@@ -140,12 +141,12 @@ export class ServiceNetwork {
     const site = sender.process.callSite()
     let kind: Stray['kind'] | undefined
 
-    const identify = ({ kind: found, scheme }: Pick<Stray, 'kind' | 'scheme'>): void => {
+    const identify = (client: Client): void => {
       if (kind !== undefined) return
-      kind = found
+      kind = client.kind
       if (kind === 'broker' && this.#hasFixedBrokers) return
 
-      this.strays.push({ ...address, kind, scheme })
+      this.strays.push({ ...address, ...client })
       onStray({ ...address, kind }, site)
     }
     clock.after(GREETING_MS, 'stray.silent', () =>
@@ -204,12 +205,13 @@ function normalize(host: string): string {
   return isLocalHost(host) ? LOCALHOST : host.toLowerCase()
 }
 
-function recognizeClient(bytes: Buffer): Pick<Stray, 'kind' | 'scheme'> {
+function recognizeClient(bytes: Buffer): Client {
   const splitter = createSplitter(null)
   splitter.push(bytes)
   if (splitter.error === null) {
-    const isRegistry = REGISTRY_REQUEST.test(bytes.toString('latin1'))
-    return { kind: isRegistry ? 'registry' : 'server', scheme: splitter.protocol }
+    const text = bytes.toString('latin1')
+    const kind = REGISTRY_REQUEST.test(text) ? 'registry' : 'server'
+    return { kind, scheme: splitter.protocol, isWrite: HTTP_WRITE.test(text) }
   }
 
   const isKafka = bytes.readInt32BE() < bytes.length && readHeader(bytes.subarray(4)) !== null
