@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { hasDriverCode } from '../../../connect/bundled/common/driver-errors.ts'
+import { searchForDrivers } from '../../../connect/bundled/common/drivers.ts'
 import { UTC } from '../../../connect/bundled/common/time-zone.ts'
 import type { Cell, Dialect, ResultColumn, Session } from '../../../connect/bundled/jdbc/dialect.ts'
 import { MysqlDialect } from '../../../connect/bundled/jdbc/dialects/mysql-dialect.ts'
@@ -39,8 +40,13 @@ const READ_ONLY = {
 
 type Reader = (name: string, context: CommandContext) => Promise<readonly SinkRow[]>
 
-/** Throws `ConfigError` for an invalid URL. Aborting the context's signal closes the connection. */
-export function createSqlReader({ sql, database }: SqlSink): Reader {
+/**
+ * Throws `ConfigError` for an invalid URL. Aborting the context's signal closes the connection. The
+ * driver may also be installed in `serviceDirectory`.
+ */
+export function createSqlReader({ sql, database }: SqlSink, serviceDirectory?: string): Reader {
+  if (serviceDirectory !== undefined) searchForDrivers(serviceDirectory)
+
   const target = parseDatabase(database)
   const query =
     target.kind === 'sqlite'

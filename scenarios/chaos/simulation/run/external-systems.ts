@@ -188,11 +188,9 @@ export class ExternalSystems {
     const { files, program, context } = this.#options
     const { createSqlReader, parseDatabase, queryError } =
       await import('../../external/sql-sink.ts')
-    const { searchForDrivers } = await import('../../../../connect/bundled/common/drivers.ts')
-    searchForDrivers(program.command.cwd)
-
     const database = parseDatabase(sink.database)
-    if (database.kind !== 'sqlite') return createSqlReader(sink).bind(null, name, context)
+    if (database.kind !== 'sqlite')
+      return createSqlReader(sink, program.command.cwd).bind(null, name, context)
 
     const path = resolve(database.path)
     return () => {
