@@ -16,9 +16,15 @@ const USES = [
   /\bnew ActiveFaults\(\s*'[^']+',\s*'(\w+)'/g,
   /'([A-Z_]+)'(?<=^export type \w+ErrorCode = .*)/gm,
 ]
-/** These sources raise the errors that Node would raise in their place. */
+/** These sources raise the errors that Node or SQLite would raise in their place. */
 const NODE_CODES = Object.entries({
   'scenarios/sandbox/': ['ABORT_ERR', 'ERR_INVALID_ARG_TYPE', 'ERR_UNHANDLED_REJECTION'],
+  'scenarios/sandbox/files/sqlite-connection.ts': [
+    'SQLITE_CANTOPEN',
+    'SQLITE_IOERR_READ',
+    'SQLITE_IOERR_WRITE',
+  ],
+  'scenarios/sandbox/network/telemetry.ts': ['ECONNREFUSED'],
   'src/real/shared-port.ts': ['EADDRINUSE'],
 })
 
