@@ -255,7 +255,7 @@ describe('a search', { timeout: 300_000 }, () => {
       db.exec('CREATE TABLE IF NOT EXISTS seats (id); CREATE TABLE IF NOT EXISTS notices (id)')
       await consume(({ key }) => { try {
         db.exec('BEGIN'); db.prepare('INSERT INTO seats VALUES (?)').run(String(key)); db.exec('COMMIT')
-        db.prepare('INSERT INTO notices VALUES (?)').run(String(key))
+        db.prepare('INSERT INTO notices VALUES (?)').run('seats:' + key)
       } catch { if (db.isTransaction) db.exec('ROLLBACK') } })`)
     const sink = { sql: 'SELECT id FROM seats', database: `sqlite:${join(cwd, 'shop.db')}` }
 

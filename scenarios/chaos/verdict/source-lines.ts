@@ -10,7 +10,7 @@ import type { Stage } from './stage.ts'
 import type { Target } from './target.ts'
 
 const MAX_WRITES = 3
-const READ_TABLE = /\b(?:from|join)\s+(?:\W?\w+\W?\.)?\W?(\w+)/gi
+const TABLE = /\b(?:from|join|into|update)\s+(?:\W?\w+\W?\.)?\W?(\w+)/g
 
 type Lines = Pick<Violation, 'line' | 'lostWrites'>
 
@@ -78,6 +78,10 @@ function mayReach({ isWrite, medium }: EffectEntry, { comparison }: Target): boo
 /** Whether a statement names a table that the sink's query reads. */
 function namesTable({ data }: EffectEntry, { comparison }: Target): boolean {
   const sink: object = Object('sink' in comparison && comparison.sink)
-  const tables = 'sql' in sink ? [...String(sink.sql).matchAll(READ_TABLE)] : []
-  return tables.some(([, name]) => new RegExp(`\\b${name}\\b`, 'i').test(data))
+  const read = 'sql' in sink ? listTables(String(sink.sql)) : []
+  return listTables(data).some((name) => read.includes(name))
+}
+
+function listTables(sql: string): readonly string[] {
+  return [...sql.toLowerCase().matchAll(TABLE)].map(([, name = '']) => name)
 }
