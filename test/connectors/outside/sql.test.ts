@@ -88,6 +88,7 @@ function sharedCases(protocol: 'postgres' | 'mysql', start: () => Promise<Extern
     expect(requests[0]).toMatchObject({ summary: 'log in', data: '' })
     expect(requests.at(-3)).toEqual({
       kind: 'statement',
+      sql: expect.stringMatching(/^INSERT INTO stock/),
       summary: expect.stringMatching(/^INSERT INTO stock/),
       data: 'order-7, 42',
       isWrite: true,
