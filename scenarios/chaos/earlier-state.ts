@@ -21,12 +21,16 @@ export class EarlierState {
     this.#scenario = scenario
   }
 
-  /** `repeat` runs the same input without faults, on the state that this run has left. */
+  /**
+   * `repeat` runs the same input without faults, on the state that this run has left. If the
+   * application `hasWorked` in an earlier run, a run without any output is suspect too.
+   */
   async review<Result extends RunResult>(
     result: Result,
     repeat: () => Promise<RunResult>,
+    hasWorked = false,
   ): Promise<Result> {
-    const places = this.#findSuspects(result)
+    const places = this.#findSuspects(result, hasWorked)
     if (places.length === 0) return this.#hintIfSilent(result)
     if (result.skips.hasFetchedBeyondLog) return this.#doubt(result, 'seek')
 
@@ -48,11 +52,16 @@ export class EarlierState {
     return isDoubtful ? this.#doubt(result, 'files') : this.#hintIfSilent(result)
   }
 
-  #findSuspects({ judgement: { conclusion }, skips, plan, rules }: RunResult): readonly string[] {
+  #findSuspects(result: RunResult, hasWorked = false): readonly string[] {
+    const { judgement, skips, plan, rules } = result
+    const { conclusion } = judgement
     const scenario = this.#scenario
     const input = inputOf(scenario)
-    if (input === null || conclusion.verdict !== 'fail') return []
-    if (!['lost', 'stalled'].includes(conclusion.violation.kind)) return []
+    const lacksOutputs =
+      conclusion.verdict === 'fail'
+        ? ['lost', 'stalled'].includes(conclusion.violation.kind)
+        : hasWorked && conclusion.verdict === 'error' && skips.isSilent
+    if (input === null || !lacksOutputs) return []
 
     const repeatsIds = plan.firstId === null || rules.input === 'finite' || !isGenerated(input)
     const keepsIds = scenario.setup === undefined && commandOf(scenario) !== null

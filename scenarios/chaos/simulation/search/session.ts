@@ -171,10 +171,13 @@ export class Session {
     if (!hasServers(this.#subject.scenario))
       return this.#state.reviewCopy(result, result.writes.some(isLocal))
 
-    return this.#state.review(result, () => {
+    const repeat = (): Promise<SimulatedResult> => {
       const firstId = this.#baseline?.replay?.firstId ?? this.#renew(plan.firstId)
       return this.#createRun({ plan: { ...plan, firstId, faults: [] } }).run()
-    })
+    }
+
+    // A search plans faults only after a run without them has passed.
+    return this.#state.review(result, repeat, plan.faults.length > 0)
   }
 
   #createRun(
