@@ -77,6 +77,14 @@ const CATALOGUE = [
   project('programs', PROGRAMS, { ...SIMULATION, maxConcurrency: 2 }),
 ]
 
+// Complete searches of `kafkette chaos` take minutes too, so they have `npm run test:chaos`.
+const CHAOS = [project('chaos', ['test/chaos/*.test.ts'], { ...SYSTEM, testTimeout: 300_000 })]
+
+const PROJECTS_BY_MODE: Record<string, typeof DEFAULT_PROJECTS> = {
+  catalogue: CATALOGUE,
+  chaos: CHAOS,
+}
+
 export default defineConfig(({ mode }) => ({
   test: {
     reporters: ['./tools/tests/reporter.ts'],
@@ -88,6 +96,6 @@ export default defineConfig(({ mode }) => ({
       exclude: ['src/wire/{messages,records}/**'],
       reporter: ['text-summary', 'html'],
     },
-    projects: mode === 'catalogue' ? CATALOGUE : DEFAULT_PROJECTS,
+    projects: PROJECTS_BY_MODE[mode] ?? DEFAULT_PROJECTS,
   },
 }))

@@ -6,6 +6,7 @@ import { describe, expect, it } from 'vitest'
 import type { SimulationOptions } from '../../scenarios/chaos/index.ts'
 import { skipWithout } from '../support/platform.ts'
 import { IMPORTS, RELAY, service } from '../support/simulated-service.ts'
+import { CORE } from '../support/tiers/core-tests.ts'
 
 const EARLY_COMMIT = `await consume(async (order, partition) => { console.log('got', String(order.key))
   await consumer.commitOffsets([{ topic: 'orders', partition, offset: String(+order.offset + 1) }])
@@ -19,8 +20,8 @@ function batcher(flush: string) {
     setInterval(async () => { for (const order of batch.splice(0)) { ${flush} } }, 20_000)`
 }
 
-describe('a simulation', { timeout: 300_000 }, () => {
-  it('passes a correct relay after every single fault and some pairs', async () => {
+describe('a simulation', () => {
+  it('passes a correct relay after every single fault and some pairs', CORE, async () => {
     const { verdict, search, coverage, untested } = await service(RELAY).run({ jobs: 2, pairs: 10 })
 
     expect(verdict).toBe('pass')
@@ -34,7 +35,7 @@ describe('a simulation', { timeout: 300_000 }, () => {
     expect(untested!.join()).toMatch(/backlog.*requires a run in real time/)
   })
 
-  it('shrinks a loss, names its lines, and repeats it in another process', async () => {
+  it('shrinks a loss, names its lines, and repeats it in another process', CORE, async () => {
     const { cwd, run } = service(EARLY_COMMIT)
     const found = await run({ sample: 7, kinds: ['app-kill'], quick: true })
     expect(found.violation).toMatchObject({ kind: 'lost', cause: 'commit-before-processing' })

@@ -6,6 +6,7 @@ import { join } from 'node:path'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { formatReport, type RunReport, type ScenarioEvent } from '../../scenarios/chaos/index.ts'
 import { RELAY, service } from '../support/simulated-service.ts'
+import { CORE } from '../support/tiers/core-tests.ts'
 
 const textOf = (run: RunReport) =>
   formatReport({ format: 1, scenario: 'test', verdict: run.verdict, runs: [run] })
@@ -39,7 +40,7 @@ function intake(place: string, { retries = 0, sql = 'SELECT id FROM orders' } = 
     )
 }
 
-describe('a request that fails', { timeout: 300_000 }, () => {
+describe('a request that fails', () => {
   it.each([
     [
       'store(id); await publish(id)',
@@ -51,7 +52,7 @@ describe('a request that fails', { timeout: 300_000 }, () => {
       'in "invoices", but not in the SQL sink',
       /^app.mjs:4 \(called from app.mjs:8\) ran "REPLACE/,
     ],
-  ])('is a dual write in: %s', async (place, problem, write) => {
+  ])('is a dual write in: %s', CORE, async (place, problem, write) => {
     const { violation } = await intake(place)('app-kill')
 
     expect(violation).toMatchObject({
@@ -103,7 +104,7 @@ describe('a request that fails', { timeout: 300_000 }, () => {
   })
 })
 
-describe("a service's timers", { timeout: 300_000 }, () => {
+describe("a service's timers", () => {
   const ANY_TOPIC = { expect: { output: '*', guarantee: 'at-least-once' }, timeout: '10s' } as const
   const usage = `(key) => producer.send({ topic: 'usage', messages: [{ key, value: '' }] })`
 
@@ -149,7 +150,7 @@ describe("a service's timers", { timeout: 300_000 }, () => {
   })
 })
 
-describe('a search', { timeout: 300_000 }, () => {
+describe('a search', () => {
   const TWO_BUGS = `exitOnCrash()
     const publish = async (topic, { key }) => { await null; await producer.send({ topic, messages: [{ key, value: '' }] }) }
     async function bill({ message: order }) {
@@ -169,26 +170,30 @@ describe('a search', { timeout: 300_000 }, () => {
   const listGroups = ({ violations }: RunReport) =>
     violations!.map(({ violation, isAccepted }) => [violation.cause, violation.line, isAccepted])
 
-  it('continues after a violation, prints each cause and line at once, and can repeat each', async () => {
-    const events: ScenarioEvent[] = []
-    const { run } = service(TWO_BUGS, scenario)
-    const report = await run({ ...options, jobs: 2, onProgress: (event) => events.push(event) })
+  it(
+    'continues after a violation, prints each cause and line at once, and can repeat each',
+    CORE,
+    async () => {
+      const events: ScenarioEvent[] = []
+      const { run } = service(TWO_BUGS, scenario)
+      const report = await run({ ...options, jobs: 2, onProgress: (event) => events.push(event) })
 
-    expect(report.search).toMatchObject({ isComplete: true })
-    expect(listGroups(report)).toEqual([
-      ['ignored-send-error', 'app.mjs:2 (called from app.mjs:4)', false],
-      ['ignored-send-error', 'app.mjs:2 (called from app.mjs:5)', false],
-      ['weak-acks', 'app.mjs:6', false],
-    ])
-    expect(events.filter(({ kind }) => kind === 'violation')).toHaveLength(3)
-    expect(textOf(report)).toContain('Violation: weak-acks, at app.mjs:6')
+      expect(report.search).toMatchObject({ isComplete: true })
+      expect(listGroups(report)).toEqual([
+        ['ignored-send-error', 'app.mjs:2 (called from app.mjs:4)', false],
+        ['ignored-send-error', 'app.mjs:2 (called from app.mjs:5)', false],
+        ['weak-acks', 'app.mjs:6', false],
+      ])
+      expect(events.filter(({ kind }) => kind === 'violation')).toHaveLength(3)
+      expect(textOf(report)).toContain('Violation: weak-acks, at app.mjs:6')
 
-    const [, replay] = /replay: '(.*?)'/.exec(report.violations![2]!.rerun)!
-    expect(await run({ replay, onOutput: () => undefined })).toMatchObject({
-      violation: { cause: 'weak-acks' },
-      replay: { difference: null },
-    })
-  })
+      const [, replay] = /replay: '(.*?)'/.exec(report.violations![2]!.rerun)!
+      expect(await run({ replay, onOutput: () => undefined })).toMatchObject({
+        violation: { cause: 'weak-acks' },
+        replay: { difference: null },
+      })
+    },
+  )
 
   it('lists an accepted cause, and still fails for any other', async () => {
     const { run } = service(TWO_BUGS, scenario)

@@ -11,6 +11,7 @@ import type { ScenarioReport } from '../../scenarios/chaos/index.ts'
 import { findFreePort } from '../../src/real/free-port.ts'
 import { ROOT } from '../../tools/build/manifest.ts'
 import { MAIN } from '../support/process/cli-process.ts'
+import { CORE } from '../support/tiers/core-tests.ts'
 
 const LIBRARY = `import { existsSync } from 'node:fs'
 import { Kafka } from 'kafkajs'
@@ -66,8 +67,8 @@ function service(source: string, files: Record<string, string> = {}) {
 const SIMULATE = '--simulate --pairs 0 --sample 1 --jobs 1'
 const SERIAL = '--simulate --pairs 0 --sample 1'
 
-describe('the next command of a simulation', { timeout: TIMEOUT_MS }, () => {
-  it('asks for a record, and passes with one real sample', async () => {
+describe('the next command of a simulation', () => {
+  it('asks for a record, and passes with one real sample', CORE, async () => {
     const run = service(VALIDATING, {
       FILE: '{\n  "orderId": "3f2b8c1e-9a4d-4e7b-b1c2-5d6e7f8a9b0c"\n}',
     })
@@ -218,7 +219,7 @@ describe('the next command of a simulation', { timeout: TIMEOUT_MS }, () => {
   })
 })
 
-describe('a command corrects itself', { timeout: TIMEOUT_MS }, () => {
+describe('a command corrects itself', () => {
   const QUICK = '--simulate --quick --sample 1 --jobs 1'
 
   it('for a list of brokers that is not split, and for the topics that a consumer needs', async () => {
@@ -286,7 +287,7 @@ describe('a command corrects itself', { timeout: TIMEOUT_MS }, () => {
   })
 })
 
-describe('the next command in real time', { timeout: TIMEOUT_MS }, () => {
+describe('the next command in real time', () => {
   const SMALL = '--brokers 1 --timeout 10s'
 
   it('has the variable of the brokers', async () => {
@@ -299,7 +300,7 @@ describe('the next command in real time', { timeout: TIMEOUT_MS }, () => {
     )
   })
 
-  it('has the fixed address that a client logs', async () => {
+  it('has the fixed address that a client logs', CORE, async () => {
     const run = service(`console.error('connect ECONNREFUSED 127.0.0.1:29092')`)
     expect((await run(`${SMALL} --input orders`)).flags).toBe(
       `${SMALL} --input orders --port 29092`,
