@@ -1,5 +1,6 @@
 // Patches the functions that Node's own modules and generated code reach without the module loader.
 // Each patch acts only while a simulated process is running.
+import { getEventListeners } from 'node:events'
 import { registerHooks } from 'node:module'
 import process from 'node:process'
 import zlib from 'node:zlib'
@@ -38,6 +39,7 @@ export function installSandbox(): void {
   patchQueues()
   patchTime()
   patchAtomics()
+  patchCombinedSignals()
   patchZlib()
   patchWebAssembly()
   guardImports()
@@ -130,6 +132,19 @@ function patchTime(): void {
     const abort = (): void => controller.abort(new DOMException(message, 'TimeoutError'))
     timers.setTimeout(abort, delayMs).unref()
     return controller.signal
+  })
+}
+
+/** Node keeps a combined signal while it has a listener, which would keep an ended process too. */
+function patchCombinedSignals(): void {
+  intercept(AbortSignal, 'any', (context, args, real) => {
+    const signal = real(...args) as AbortSignal
+
+    context.onExit(() => {
+      for (const listener of getEventListeners(signal, 'abort'))
+        signal.removeEventListener('abort', listener as () => void)
+    })
+    return signal
   })
 }
 

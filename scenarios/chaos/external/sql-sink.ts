@@ -165,7 +165,7 @@ class ServerQuery {
 
   async read(name: string, context: CommandContext): Promise<readonly SinkRow[]> {
     const wasConnected = this.#session !== null
-    context.signal.addEventListener('abort', this.#disconnect)
+    context.signal.addEventListener('abort', this.#disconnect, { once: true })
     try {
       const rows = await within(context, this.#query(name))
       if (rows !== undefined) return rows

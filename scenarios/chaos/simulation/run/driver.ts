@@ -56,7 +56,8 @@ export class Driver {
     const { world, clock } = this
     let isOver = false
     const end = (): void => void (isOver = true)
-    clock.signal.addEventListener('abort', end)
+    // Node never frees a combined signal that still has a listener, and this one references the run.
+    clock.signal.addEventListener('abort', end, { once: true })
     this.spawn(main.then(end))
 
     const isAtLimit = (): boolean => world.scheduler.eventsRun >= MAX_EVENTS
