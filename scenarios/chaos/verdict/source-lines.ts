@@ -55,9 +55,7 @@ function listSinkWrites(record: Missing, { index, delivered, target }: Stage): r
   const model = delivered.find(({ id }) => id !== record.id)
   if (model === undefined) return []
 
-  const writes = index.historyOf(model).effects.filter((effect) => mayReach(effect, target))
-  const direct = writes.filter((effect) => namesTable(effect, target))
-  const usual = direct.length > 0 ? direct : writes
+  const usual = selectSinkWrites(index.historyOf(model).effects, target)
   const done = new Set(index.historyOf(record).effects.map(({ signature }) => signature))
   const skipped = usual.filter(({ signature }) => !done.has(signature))
 
@@ -68,18 +66,22 @@ function listSinkWrites(record: Missing, { index, delivered, target }: Stage): r
   }))
 }
 
-function mayReach({ isWrite, medium }: EffectEntry, { comparison }: Target): boolean {
+/** The writes that may reach the sink. Those to a table that its query reads take precedence. */
+function selectSinkWrites(
+  effects: readonly EffectEntry[],
+  { comparison }: Target,
+): readonly EffectEntry[] {
   const sink: object = Object('sink' in comparison && comparison.sink)
-  if ('http' in sink) return isWrite && medium === 'http'
-  if ('sql' in sink) return isWrite && medium === 'statement'
-  return isWrite && medium !== 'response'
-}
+  const writes = effects.filter(({ isWrite }) => isWrite)
+  if ('http' in sink) return writes.filter(({ medium }) => medium === 'http')
+  if (!('sql' in sink)) return writes.filter(({ medium }) => medium !== 'response')
 
-/** Whether a statement names a table that the sink's query reads. */
-function namesTable({ data }: EffectEntry, { comparison }: Target): boolean {
-  const sink: object = Object('sink' in comparison && comparison.sink)
-  const read = 'sql' in sink ? listTables(String(sink.sql)) : []
-  return listTables(data).some((name) => read.includes(name))
+  const read = listTables(String(sink.sql))
+  const statements = writes.filter(({ medium }) => medium === 'statement')
+  const direct = statements.filter(({ data }) =>
+    listTables(data).some((name) => read.includes(name)),
+  )
+  return direct.length > 0 ? direct : statements
 }
 
 function listTables(sql: string): readonly string[] {

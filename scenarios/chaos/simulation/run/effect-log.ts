@@ -64,10 +64,10 @@ export class EffectLog {
     if (effect.api !== undefined) sender.sentMs.set(effect.api, this.#driver.clock.nowMs())
     if (effect.isWrite) this.lastWriteMs = this.#driver.clock.nowMs()
 
+    const signature = signatureOf(effect)
     const previous = this.#lastWrites.get(sender)
-    const fate = this.#isOpen
-      ? this.decide({ point: this.#number(action, channel, site), sender, site, text, previous })
-      : PROCEED
+    const point = this.#isOpen ? this.#number(action, signature, channel, site) : null
+    const fate = point === null ? PROCEED : this.decide({ point, sender, site, text, previous })
     const takesPlace =
       sender.process.isAlive && (fate.kind === 'proceed' || fate.kind === 'lose-response')
 
@@ -76,7 +76,7 @@ export class EffectLog {
       this.#history.add({
         kind: 'effect',
         medium: effect.kind,
-        signature: signatureOf(effect),
+        signature,
         site,
         isWrite: effect.isWrite,
         description: text.replace(/^the /, 'The '),
@@ -87,8 +87,12 @@ export class EffectLog {
     return { fate, site }
   }
 
-  #number({ effect, data }: Action, channel: number, site: string | undefined): Point {
-    const signature = signatureOf(effect)
+  #number(
+    { effect, data }: Action,
+    signature: string,
+    channel: number,
+    site: string | undefined,
+  ): Point {
     const ordinal = (this.#ordinals.get(signature) ?? 0) + 1
     this.#ordinals.set(signature, ordinal)
     this.count += 1
