@@ -1,5 +1,6 @@
 import { readdirSync } from 'node:fs'
 import { beforeAll, describe, expect, it } from 'vitest'
+import { CACHED_RUNS, countRetainedRuns } from '../support/sandbox/retained-runs.ts'
 import { UserProject } from './support/user-project.ts'
 
 const SEARCH = 'npx kafkette chaos --simulate --input orders --pairs 0 --jobs 1 --shrink 0s'
@@ -84,6 +85,13 @@ describe('a simulated service with better-sqlite3', () => {
       'Sweep: complete',
     )
     expect(readdirSync(project.path).filter((name) => name.includes('.db'))).toEqual([])
+  })
+
+  it('is freed after each run, although its statements are native objects', async () => {
+    const sink = { sql: 'SELECT id FROM moves', database: 'sqlite:stock.db' }
+    const retained = await countRetainedRuns(project.path, ['stock.cjs', 'transaction'], { sink })
+
+    expect(retained).toBeLessThanOrEqual(CACHED_RUNS)
   })
 
   it('loses a record between two statements', async () => {

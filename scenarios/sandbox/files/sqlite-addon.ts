@@ -1,6 +1,7 @@
 // Stands in for the native addon of better-sqlite3 in one process. The real addon opens the private
 // copy of the file and runs every statement, so values and errors are exact.
-import { escaping, type Escapes, type Members } from '../module-copy.ts'
+import { escaping, type Members } from '../module-copy.ts'
+import type { Runtime } from '../runtime.ts'
 import {
   reportEffects,
   type Connections,
@@ -83,7 +84,7 @@ class AddonConnection implements NativeDatabase {
 export function adaptSqliteAddon(
   real: SqliteAddon,
   connections: Connections,
-  runtime: Escapes,
+  runtime: Runtime,
 ): object {
   const initializer = INITIALIZERS.find((name) => name in real)
   if (initializer === undefined) runtime.escape('a version of better-sqlite3 from 7 to 13')
@@ -102,8 +103,9 @@ export function adaptSqliteAddon(
       enter,
       createError: ({ message, code }) => new (classes[0] as ErrorClass)(message, code),
       open(file, isReadOnly) {
-        const log = (sql: string): unknown => native.isInternal || (logger as Method)(sql)
-        const flags = [isAnonymous, isReadOnly, mustExist, 0, logger && log, buffer]
+        const log = (sql: unknown): unknown => native.isInternal || (logger as Method)(sql)
+        const verbose = logger && lend(log, runtime)
+        const flags = [isAnonymous, isReadOnly, mustExist, 0, verbose, buffer]
         const native = new AddonConnection(new real.Database(file, name, ...flags, fd, ...rest))
         return native
       },
@@ -133,5 +135,19 @@ export function adaptSqliteAddon(
     })
   }
 
-  return { Database, [initializer]: (...given: unknown[]) => void (classes = given) }
+  function initialize(errorClass: unknown, ...factories: Method[]): void {
+    classes = [errorClass, ...factories.map((factory) => lend(factory, runtime))]
+  }
+
+  return { Database, [initializer]: initialize }
+}
+
+/**
+ * A native object holds its callbacks as roots. They reference the process, which references that
+ * object, so neither would ever be collected.
+ */
+function lend(callback: Method, runtime: Runtime): Method {
+  const { proxy, revoke } = Proxy.revocable(callback, {})
+  runtime.onExit(revoke)
+  return proxy
 }
