@@ -1,6 +1,8 @@
 import { execFile } from 'node:child_process'
-import { join } from 'node:path'
+import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
+
+const PROGRAM = fileURLToPath(new URL('./search-memory.ts', import.meta.url))
 
 /** Node's caches can reference the first and the latest runs. */
 export const CACHED_RUNS = 3
@@ -13,7 +15,7 @@ export async function countRetainedRuns(cwd: string, args: string[], target: obj
     cluster: { brokers: 1 },
     expect: { ...target, guarantee: 'at-least-once' },
   }
-  const words = [join(import.meta.dirname, 'search-memory.ts'), JSON.stringify(scenario)]
+  const words = [PROGRAM, JSON.stringify(scenario)]
   const { stdout } = await promisify(execFile)(process.execPath, words, { cwd })
 
   return Number.parseInt(stdout)
