@@ -97,7 +97,7 @@ describe('a simulated service with better-sqlite3', () => {
   it('loses a record between two statements', async () => {
     const output = await project.run(`${search} -- node stock.cjs`, 1)
     expect(output).toMatch(
-      /killed after stock\.cjs:10 \(called from stock\.cjs:17\) ran .*, before stock\.cjs:11 /,
+      /killed after stock\.cjs:10 \(called from stock\.cjs:17\) ran .*, before stock\.cjs:11 \(called from stock\.cjs:17\) ran/,
     )
     expect(output).toContain('marked-before-processing')
     expect(output).toContain('The replay was exact')

@@ -199,7 +199,7 @@ describe('a NestJS microservice in TypeScript', () => {
   it.each(commands)('fails with the TypeScript lines of its bug: %s', async (command) => {
     const output = await project.run(`${search} -- ${command} buggy`, 1)
     expect(output).toMatch(
-      /killed after src\/ledger\.ts:15 \(called from src\/main\.ts:12\) ran .*, before src\/ledger\.ts:17 /,
+      /killed after src\/ledger\.ts:15 \(called from src\/main\.ts:12\) ran .*, before src\/ledger\.ts:17 \(called from src\/main\.ts:12\) ran/,
     )
     expect(output).toContain('The replay was exact')
   })
