@@ -34,7 +34,7 @@ const LAYERS = [
   ['broker', 'connect', 'platform/registry', 'platform/monitor'],
   ['connect/mirror', 'platform/streams'],
   ['connect/bundled'],
-  ['platform/history'],
+  ['platform/history', 'platform/faults'],
   ['platform/causes'],
   ['dashboard/model'],
   ['dashboard/frames'],
@@ -145,6 +145,7 @@ const DASHBOARD_SERVER = [
   ...DASHBOARD,
 ]
 const SIMULATOR = [...CORE, 'src/client', 'src/sim', ...FRAMES, 'scenarios/simulator']
+const FAULTS = 'platform/faults'
 
 /** Further limits on a folder's or file's external imports. The longest matching key applies. */
 const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
@@ -287,6 +288,7 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   'connect/bundled/testing.ts': ['connect/bundled', 'connect/testing/index.ts'],
   'platform/monitor': [...CORE, 'src/client'],
   'platform/monitor/http': [...CORE, 'src/real', 'platform/monitor'],
+  'platform/faults': ['src/base', 'src/ports', 'src/client'],
   'platform/history': CORE,
   'platform/history/records': [
     ...CORE,
@@ -312,11 +314,12 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   'teaching/model': MODEL,
   'teaching/ledger': ['src/base', 'src/ports', 'broker/index.ts', ...FRAMES],
   'teaching/app': [...MODEL, 'dashboard/app', 'teaching/model'],
-  'scenarios/simulator': [...SIMULATOR, 'broker/index.ts', 'connect/index.ts'],
-  'scenarios/simulator/plan': ['src/base', 'scenarios/simulator/invariants.ts'],
+  'scenarios/simulator': [...SIMULATOR, FAULTS, 'broker/index.ts', 'connect/index.ts'],
+  'scenarios/simulator/plan': ['src/base', FAULTS, 'scenarios/simulator/invariants.ts'],
   'scenarios/simulator/history': [],
   'scenarios/simulator/checks': [
     'src/base',
+    FAULTS,
     'scenarios/simulator/plan',
     'scenarios/simulator/history',
     'scenarios/simulator/invariants.ts',
@@ -351,6 +354,7 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
     'platform/monitor/index.ts',
     'platform/history',
     'platform/causes',
+    FAULTS,
     'platform/registry',
     'connect/mirror',
     'connect/bundled',
@@ -362,6 +366,7 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   'scenarios/chaos': [
     'src',
     ...DASHBOARD,
+    FAULTS,
     'scenarios/simulator/plan',
     'scenarios/simulator/shrink/subsets.ts',
     'fixture',
@@ -400,6 +405,7 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
     'fixture',
     'fixture/launch',
     ...DASHBOARD,
+    FAULTS,
     'scenarios/simulator',
     'scenarios/sandbox',
     'scenarios/chaos',
@@ -408,6 +414,7 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   'scenarios/sandbox': ['src/base', 'src/ports', 'src/real/remove-files.ts', 'src/sim'],
   'scenarios/campaigns': [
     'src',
+    FAULTS,
     'scenarios/sandbox',
     'scenarios/simulator',
     'dashboard/server/replay',
@@ -424,6 +431,7 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
     'src',
     'platform/streams',
     ...DASHBOARD,
+    FAULTS,
     'scenarios/simulator',
     'fixture',
     'fixture/launch',
@@ -434,6 +442,7 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
     'src',
     'broker/index.ts',
     ...DASHBOARD,
+    FAULTS,
     'scenarios/simulator',
     'fixture',
     'fixture/launch',
@@ -648,7 +657,7 @@ describe('tidy', () => {
   it('imports no Node module at all in the folders that also run in a browser', () => {
     const wrong = imports.filter(
       ([file, target]) =>
-        ['scenarios/simulator', ...FRAMES].some((folder) => isIn(file, folder)) &&
+        ['scenarios/simulator', FAULTS, ...FRAMES].some((folder) => isIn(file, folder)) &&
         isBuiltin(target),
     )
     expect(wrong).toEqual([])

@@ -7,7 +7,7 @@ import {
   FAULTS_BY_NAME,
   kindOfName,
 } from '../scenarios/simulator/plan/fault.ts'
-import { SELECTORS } from '../scenarios/simulator/plan/target.ts'
+import { SELECTORS } from '../platform/faults/target.ts'
 
 const TARGETS: Readonly<Record<FaultDefinition['targets'], string>> = {
   node: 'nodes',

@@ -1,4 +1,4 @@
-import { resolveTarget } from '../simulator/plan/resolve-target.ts'
+import { resolveTarget } from '../../platform/faults/resolve-target.ts'
 import { linkClusters, startCluster, type Cluster, type ClusterLink } from '../../fixture/index.ts'
 import type {
   Broker,

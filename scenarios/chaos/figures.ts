@@ -1,6 +1,6 @@
 import Table from 'cli-table3'
 import * as v from 'valibot'
-import { array, assertValid, expected, number, plainObject } from '../simulator/plan/schema.ts'
+import { array, assertValid, expected, number, plainObject } from '../../src/base/value-schema.ts'
 import type { Redactor } from '../../src/base/redaction.ts'
 import type { FigureRow, Figures } from './report.ts'
 

@@ -8,7 +8,7 @@ import {
   integer,
   nonEmptyString,
   object,
-} from '../simulator/plan/schema.ts'
+} from '../../src/base/value-schema.ts'
 import { parseDurationMs, type Duration } from '../../src/base/duration.ts'
 import { present } from '../../src/base/assert.ts'
 import { ConfigError, KafketteError } from '../../src/base/errors.ts'

@@ -15,8 +15,8 @@ import {
   plainObject,
   positiveMs,
   string,
-} from '../simulator/plan/schema.ts'
-import { parseTarget } from '../simulator/plan/target.ts'
+} from '../../src/base/value-schema.ts'
+import { parseTarget } from '../../platform/faults/target.ts'
 import { ConfigError, messageOf } from '../../src/base/errors.ts'
 import { isObject } from '../../src/base/is-object.ts'
 import { didYouMean } from '../../src/base/nearest-name.ts'

@@ -11,7 +11,7 @@ import {
   plainObject,
   string,
   stringMap,
-} from '../simulator/plan/schema.ts'
+} from '../../src/base/value-schema.ts'
 import { ConfigError, messageOf } from '../../src/base/errors.ts'
 import { isObject } from '../../src/base/is-object.ts'
 import { didYouMean } from '../../src/base/nearest-name.ts'

@@ -10,7 +10,7 @@ import {
   object,
   plainObject,
   string,
-} from '../../scenarios/simulator/plan/schema.ts'
+} from '../../src/base/value-schema.ts'
 import { ConfigError, messageOf } from '../../src/base/errors.ts'
 import { SANDBOX_ACTIONS } from './sandbox/action-schema.ts'
 

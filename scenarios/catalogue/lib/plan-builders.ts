@@ -19,7 +19,7 @@ import type {
 } from '../../simulator/plan/workload-plan.ts'
 import { parseDurationMs, type Duration } from '../../../src/base/duration.ts'
 
-export * from '../../simulator/plan/selectors.ts'
+export * from '../../../platform/faults/selectors.ts'
 
 const PARTITIONS = 3
 

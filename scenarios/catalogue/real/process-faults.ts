@@ -1,6 +1,6 @@
 import type { Random } from '../../../src/ports/random.ts'
 import type { Fault } from '../../simulator/plan/fault.ts'
-import { splitTargets } from '../../simulator/plan/target.ts'
+import { splitTargets } from '../../../platform/faults/target.ts'
 import type { ClientHost } from './client-host.ts'
 import type { LinkConnection, LinkProxy } from './link-proxy.ts'
 import { isHost, type LinkMatch, type LinkTable, type Undo } from './link-table.ts'

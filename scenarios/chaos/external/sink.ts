@@ -1,5 +1,5 @@
 import { types } from 'node:util'
-import { expected } from '../../simulator/plan/schema.ts'
+import { expected } from '../../../src/base/value-schema.ts'
 import { messageOf } from '../../../src/base/errors.ts'
 import { isObject } from '../../../src/base/is-object.ts'
 import { monotonicMs } from '../../../src/real/system-timers.ts'

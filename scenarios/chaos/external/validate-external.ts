@@ -8,7 +8,7 @@ import {
   plainObject,
   string,
   stringMap,
-} from '../../simulator/plan/schema.ts'
+} from '../../../src/base/value-schema.ts'
 import { messageOf } from '../../../src/base/errors.ts'
 import { isObject } from '../../../src/base/is-object.ts'
 import { MAX_RETRIES } from '../limits.ts'

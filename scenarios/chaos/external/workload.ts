@@ -1,4 +1,4 @@
-import { expected } from '../../simulator/plan/schema.ts'
+import { expected } from '../../../src/base/value-schema.ts'
 import { messageOf } from '../../../src/base/errors.ts'
 import { within, type WaitLimits } from '../../../src/real/until.ts'
 import { quote } from '../record-id.ts'

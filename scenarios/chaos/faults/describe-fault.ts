@@ -1,4 +1,4 @@
-import { describeSelector } from '../../simulator/plan/target.ts'
+import { describeSelector } from '../../../platform/faults/target.ts'
 import { parseDurationMs } from '../../../src/base/duration.ts'
 import { isMachineFault, MACHINE_EFFECTS } from './machine-faults.ts'
 import { formatMs } from '../format-ms.ts'

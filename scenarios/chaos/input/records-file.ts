@@ -1,6 +1,12 @@
 import { readFileSync, statSync } from 'node:fs'
 import * as v from 'valibot'
-import { assertValid, expected, integer, object, plainObject } from '../../simulator/plan/schema.ts'
+import {
+  assertValid,
+  expected,
+  integer,
+  object,
+  plainObject,
+} from '../../../src/base/value-schema.ts'
 import type { ProduceOptions, RecordToProduce, RecordValue } from '../../../fixture/index.ts'
 import { isBase64 } from '../../../src/base/base64.ts'
 import { ConfigError, messageOf } from '../../../src/base/errors.ts'

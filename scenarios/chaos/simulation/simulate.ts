@@ -9,7 +9,7 @@ import {
   object,
   plainObject,
   string,
-} from '../../simulator/plan/schema.ts'
+} from '../../../src/base/value-schema.ts'
 import { MAX_JOBS, MAX_SAMPLE, wrapSeed } from '../limits.ts'
 import type { RunReport, ScenarioReport } from '../report.ts'
 import { createViewer, SHARED_OPTIONS } from '../run-scenario.ts'

@@ -1,7 +1,7 @@
 import type { Fault } from '../plan/fault.ts'
 import type { FaultContext, Injected, Injectors } from './fault-context.ts'
-import { resolveTarget } from '../plan/resolve-target.ts'
-import { splitTargets } from '../plan/target.ts'
+import { resolveTarget } from '../../../platform/faults/resolve-target.ts'
+import { splitTargets } from '../../../platform/faults/target.ts'
 import { metadataOf } from './cluster-metadata.ts'
 
 const LATENCY_FACTOR = 50

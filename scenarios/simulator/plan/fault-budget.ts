@@ -2,7 +2,7 @@ import { hasTransactions } from './client-names.ts'
 import { nodesOf } from './cluster-nodes.ts'
 import type { Fault, FaultKind } from './fault.ts'
 import type { Plan } from './plan.ts'
-import { parseTarget } from './target.ts'
+import { parseTarget } from '../../../platform/faults/target.ts'
 
 /**
  * The guarantees that still apply under the faults of a plan. A plan is over the durability budget

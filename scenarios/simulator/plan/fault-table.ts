@@ -1,5 +1,5 @@
 import * as v from 'valibot'
-import { boolean, number, oneOf, string } from './schema.ts'
+import { boolean, number, oneOf, string } from '../../../src/base/value-schema.ts'
 
 /** A fault, and how each runner offers it. */
 export interface FaultRow {

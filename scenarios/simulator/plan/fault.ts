@@ -5,8 +5,16 @@ import {
   type FaultDefinition,
   type FaultRow,
 } from './fault-table.ts'
-import { byKind, integer, ms, nonEmptyString, object, plainObject, string } from './schema.ts'
-import type { Infer } from './schema.ts'
+import {
+  byKind,
+  integer,
+  ms,
+  nonEmptyString,
+  object,
+  plainObject,
+  string,
+} from '../../../src/base/value-schema.ts'
+import type { Infer } from '../../../src/base/value-schema.ts'
 
 type Table = typeof FAULT_TABLE
 

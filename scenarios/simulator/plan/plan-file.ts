@@ -4,7 +4,7 @@ import { ConfigError, messageOf } from '../../../src/base/errors.ts'
 import { isObject } from '../../../src/base/is-object.ts'
 import { kindOfName } from './fault.ts'
 import type { Plan } from './plan.ts'
-import { assertValid, object, oneOf, string } from './schema.ts'
+import { assertValid, object, oneOf, string } from '../../../src/base/value-schema.ts'
 import { validatePlan } from './validate-plan.ts'
 
 const FORMAT = 'kafkette-schedule'

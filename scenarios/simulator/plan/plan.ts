@@ -11,7 +11,7 @@ import {
   positiveMs,
   stringMap,
   type Infer,
-} from './schema.ts'
+} from '../../../src/base/value-schema.ts'
 import { MAX_PARTITIONS, workloadSchema } from './workload-plan.ts'
 
 export const PROFILES = ['data', 'groups', 'quorum', 'connect', 'transactions', 'shares'] as const

@@ -13,7 +13,7 @@ import {
   permille,
   positiveMs,
   type Infer,
-} from './schema.ts'
+} from '../../../src/base/value-schema.ts'
 
 export const MAX_PARTITIONS = 1000
 

@@ -1,5 +1,5 @@
 import { faultTopic, type Fault } from '../plan/fault.ts'
-import { describeSelector, splitTargets } from '../plan/target.ts'
+import { describeSelector, splitTargets } from '../../../platform/faults/target.ts'
 import { FAULT_VERBS } from '../run/describe-fired.ts'
 import type { FiredFault } from '../run/run-result.ts'
 

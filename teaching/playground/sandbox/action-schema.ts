@@ -7,13 +7,7 @@ import {
   SANDBOX_LIMITS,
   TOPIC_SETTINGS,
 } from '../../model/sandbox.ts'
-import {
-  expected,
-  integer,
-  object,
-  oneOf,
-  string,
-} from '../../../scenarios/simulator/plan/schema.ts'
+import { expected, integer, object, oneOf, string } from '../../../src/base/value-schema.ts'
 
 const { nameLength, textLength } = SANDBOX_LIMITS
 

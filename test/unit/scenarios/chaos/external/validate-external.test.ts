@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import * as schemas from '../../../../../scenarios/chaos/external/validate-external.ts'
-import { assertValid } from '../../../../../scenarios/simulator/plan/schema.ts'
+import { assertValid } from '../../../../../src/base/value-schema.ts'
 
 const { hookCommand, sink, workload, dependencies } = schemas
 const SCHEMAS = { hookCommand, sink, workload, dependencies }

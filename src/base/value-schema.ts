@@ -1,8 +1,8 @@
-// Valibot schemas with the limits and error messages that schedule files use.
+// Valibot schemas with the limits and error messages that hand-written files and options use.
 import * as v from 'valibot'
-import { ConfigError } from '../../../src/base/errors.ts'
-import { isObject } from '../../../src/base/is-object.ts'
-import { didYouMean } from '../../../src/base/nearest-name.ts'
+import { ConfigError } from './errors.ts'
+import { isObject } from './is-object.ts'
+import { didYouMean } from './nearest-name.ts'
 
 const MAX_MS = 86_400_000
 const SHOWN_CHARACTERS = 60

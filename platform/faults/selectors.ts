@@ -1,4 +1,4 @@
-// Selectors for a fault's target. `scenarios/simulator/plan/target.ts` parses them.
+// Selectors for a fault's target. `target.ts` parses them.
 
 /** The leader of the partition at the time the fault fires. */
 export function leaderOf(name: string, partition: number): string {

@@ -1,4 +1,4 @@
-import { coordinatorPartition } from '../../../src/base/java-hash.ts'
+import { coordinatorPartition } from '../../src/base/java-hash.ts'
 import { parseTarget, type Target } from './target.ts'
 
 /** A snapshot of a simulated or real cluster, against which targets are resolved. */
