@@ -40,6 +40,13 @@ export function checkObjectOption(name: string, value: unknown, example: string)
   )
 }
 
+export function checkBooleanOption(name: string, value: unknown): boolean {
+  if (typeof value === 'boolean') return value
+  throw new ConfigError(
+    `Option "${name}" must be true or false, not a value of type ${tagOf(value)}`,
+  )
+}
+
 export function checkIntegerOption(name: string, value: number, low: number, high: number): number {
   if (Number.isInteger(value) && value >= low && value <= high) return value
   const found = typeof value === 'string' ? `the string "${String(value)}"` : String(value)

@@ -13,6 +13,11 @@ export interface ClientPorts {
   readonly events?: EventSink
   /** By client ID, the API versions to use in place of those that the brokers advertise. */
   readonly knownApis?: ReadonlyMap<string | null, Readonly<ApiVersionsResponse['apiKeys']>>
+  /**
+   * Returns a broker's current address, if it may differ from the one that the client knows. The
+   * bootstrap servers have the IDs -1, -2 and so on.
+   */
+  readonly locate?: (broker: number) => Address | undefined
 }
 
 /** Replaces the clock with `Clock.steady`, which is the clock that clients must use. */

@@ -39,6 +39,8 @@ export interface NodeNetworkOptions {
 export class NodeNetwork implements Network {
   readonly #options: NodeNetworkOptions
   readonly #connectionOptions: ConnectionOptions
+  /** The listening servers, by port. */
+  readonly #servers = new Map<number, Server>()
 
   constructor(options: NodeNetworkOptions = {}) {
     this.#options = options
@@ -87,16 +89,25 @@ export class NodeNetwork implements Network {
       // A failed accept, for lack of file descriptors for example, must not stop the listener.
       server.on('error', () => {})
       const closeSecond = bothLoopbacks ? acceptOnIpv6Loopback(server, address) : null
-      const onClose = (): void => {
+      const listener = listenerOf(server, address, () => {
+        this.#servers.delete(listener.address.port)
         closeSecond?.()
         abortHandshakes()
-      }
-      done(null, listenerOf(server, address, onClose))
+      })
+      this.#servers.set(listener.address.port, server)
+      done(null, listener)
     })
 
     const bind = (): unknown => withDirectListen(server).listen({ host, port, backlog: BACKLOG })
     if (isPort(port, 0)) rejectSharedPort(address).then(bind).catch(fail)
     else setImmediate(fail, new Error(`ERR_SOCKET_BAD_PORT: ${port} is not a valid port`))
+  }
+
+  /** Gives the listener on `port` a socket that another server accepted and has not read from. */
+  accept(port: number, socket: Socket): void {
+    const server = this.#servers.get(port)
+    if (server === undefined) socket.destroy()
+    else server.emit('connection', socket)
   }
 
   connect(address: ConnectAddress, handler: ConnectionHandler): Connection {

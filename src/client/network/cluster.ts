@@ -264,7 +264,8 @@ export class Cluster {
 
   #open(peer: Peer, lane: Lane): BrokerChannel {
     const { clock } = this.ports
-    const { host, port, id } = peer.node
+    const { id } = peer.node
+    const { host, port } = this.ports.locate?.(id) ?? peer.node
     const channel: BrokerChannel = new BrokerChannel({
       network: this.#network,
       clock,
