@@ -17,6 +17,7 @@ import { runSetupCommand, type HookContext } from './external/hook-command.ts'
 import { Schedule } from './faults/schedule.ts'
 import { checkFigures } from './figures.ts'
 import { formatMs } from './format-ms.ts'
+import { needsOf } from './faults/fault-table.ts'
 import type { NumberedFault } from './history/fault-record.ts'
 import { Recorder } from './history/recorder.ts'
 import { randomFirstId, type InputPlan } from './input/input-records.ts'
@@ -88,7 +89,7 @@ class AppRun {
     this.#options = options
     this.#clock = new RunClock(options.clock, options.signal)
     this.#history = new Recorder(this.#clock, options.faults)
-    this.#traffic = new Traffic(this.#clock, this.#history.events)
+    this.#traffic = new Traffic(this.#clock, this.#history.events, this.#history.generations)
     this.#redactor = createRedactor(options.scenario)
     this.#timeoutMs = parseDurationMs(options.scenario.timeout ?? DEFAULT_TIMEOUT)
     const environment = new RunEnvironment(options.scenario, options.faults)
@@ -120,6 +121,9 @@ class AppRun {
     let reason: unknown
     try {
       await this.#environment.start(seed, this.#clock.signal, (event) => this.#onEvent(event))
+      if (history.faults.some(({ fault }) => needsOf(fault).includes('connections'))) {
+        this.#environment.clients.watch(this.#environment.cluster, this.#environment.appIds)
+      }
       this.#watch = await viewer?.watchCluster(this.#environment.cluster, {
         nowMs: () => this.#clock.nowMs(),
         listFaults: (ofCluster) => this.#listFaults(ofCluster),

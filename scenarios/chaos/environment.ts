@@ -29,7 +29,6 @@ import {
   hasSasl,
   inputOf,
   isRemote,
-  watchesClients,
 } from './scenario-fields.ts'
 import type { HeldRecords } from './watch/held-records.ts'
 import type { RecordPosition } from './report.ts'
@@ -121,8 +120,6 @@ export class RunEnvironment {
       const own = options?.dataDir === undefined && { seed: wrapSeed(seed + index) }
       this.clusters.set(alias, await startCluster({ ...withDefaults(options), ...own, signal }))
     }
-
-    if (this.#faults.some(watchesClients)) this.clients.watch(this.cluster, this.appIds)
   }
 
   startLinks(): Promise<void> {

@@ -31,7 +31,7 @@ import type {
 } from './report.ts'
 import type { NegativeControl, Scenario } from './scenario.ts'
 import { connectorAppOf, needsBaseline } from './scenario-fields.ts'
-import { numberFaults } from './history/fault-record.ts'
+import { numberFaults } from './faults/describe-fault.ts'
 import { listFaults, shrinkSchedule } from './shrink-schedule.ts'
 import { duration, fn, scheduleOf } from './validate-faults.ts'
 import { applyControl, defineScenario } from './validate.ts'

@@ -98,17 +98,6 @@ export function dependencyNames(scenario: Scenario): readonly string[] {
   return expectationsOf(scenario).some(isHttpSink) ? [...names, SINK_URL] : names
 }
 
-export function actsOnWorkers(fault: ScheduledFault): boolean {
-  const target = 'target' in fault && fault.fault !== 'dependency' ? fault.target : undefined
-  return fault.fault === 'restart-task' || target === 'worker' || target === 'workers'
-}
-
-/** Whether the fault signals or starts the application's processes. */
-export function actsOnApp(fault: ScheduledFault): boolean {
-  const isOwn = ['kill-if-ahead', 'scale-out', 'scale-in'].some((name) => name === fault.fault)
-  return isOwn || ('target' in fault && fault.target === 'app')
-}
-
 /** Whether the runner follows the application's progress between these faults. */
 export function hasKinds(faults: readonly { readonly fault: ScheduledFault }[]): boolean {
   return faults.some(({ fault }) => fault.kind !== undefined)
@@ -116,32 +105,4 @@ export function hasKinds(faults: readonly { readonly fault: ScheduledFault }[]):
 
 export function hasSasl({ cluster }: Scenario): boolean {
   return (cluster?.security?.users ?? cluster?.security?.mechanisms) !== undefined
-}
-
-const INPUT_FAULTS = [
-  'backlog',
-  'transactional-input',
-  'compressed-input',
-  'compaction',
-  'retention',
-  'new-partition',
-] as const
-
-/** A fault that changes the log of the input topic. */
-export type LogFault = Extract<ScheduledFault, { readonly fault: (typeof INPUT_FAULTS)[number] }>
-
-export function isLogFault(fault: ScheduledFault): fault is LogFault {
-  return INPUT_FAULTS.some((name) => name === fault.fault)
-}
-
-/** Whether the fault takes control of the input topic. */
-export function controlsInput(fault: ScheduledFault): boolean {
-  return (
-    isLogFault(fault) || (fault.fault === 'interrupted-recovery' && fault.cause === 'retention')
-  )
-}
-
-/** Whether the fault depends on the application's connections. */
-export function watchesClients(fault: ScheduledFault): boolean {
-  return controlsInput(fault) || fault.fault === 'idle-reset' || fault.fault === 'idle-drop'
 }

@@ -9,6 +9,7 @@ import {
 } from '../../fixture/internal.ts'
 import { ConfigError } from '../../src/base/errors.ts'
 import { withDefaults } from './environment.ts'
+import { definitionOf } from './faults/fault-table.ts'
 import type { RunReport } from './report.ts'
 import type { Scenario, ScheduledFault } from './scenario.ts'
 
@@ -31,16 +32,12 @@ export function reportReleases(scenario: Scenario): Pick<RunReport, 'releases'> 
 
 /** The reason why the oldest broker cannot have this fault, or null. */
 export function findReleaseObstacle(scenario: Scenario, fault: ScheduledFault): string | null {
-  const [oldest = DEFAULT_RELEASE] = releasesOf(scenario)
-  const needs = (feature: string, since: ReleaseName): string | null =>
-    compareReleases(oldest, since) < 0 ? `Kafka ${oldest} does not support ${feature}` : null
+  const used = definitionOf(fault).findFeature?.(fault) ?? null
+  if (used === null) return null
 
-  if (fault.fault === 'reauthentication') return needs('re-authentication', '2.2')
-  if (fault.fault === 'compressed-input' && fault.codecs?.includes('zstd') === true)
-    return needs('zstd', '2.1')
-  if (fault.fault === 'transactional-input' || fault.fault === 'aborted-input')
-    return needs('transactions', '0.11.0')
-  return null
+  const [oldest = DEFAULT_RELEASE] = releasesOf(scenario)
+  const isTooOld = compareReleases(oldest, used.since) < 0
+  return isTooOld ? `Kafka ${oldest} does not support ${used.feature}` : null
 }
 
 /** Throws `ConfigError` if the user asked for a fault that the release cannot have. */

@@ -5,7 +5,7 @@ import { hasFired, isActive } from '../history/fault-record.ts'
 import type { Recorder } from '../history/recorder.ts'
 import type { FaultStep } from '../report.ts'
 import type { RunClock } from '../run-clock.ts'
-import { actsOnApp, inputOf } from '../scenario-fields.ts'
+import { inputOf } from '../scenario-fields.ts'
 import type { RunContext, Scenario } from '../scenario.ts'
 import type { Conclusion, Judgement } from '../verdict/judge.ts'
 import { exponentialBackoffMs } from '../../../src/base/backoff.ts'
@@ -141,7 +141,7 @@ export async function requireFault(
 
 /** Whether a fault is active that can keep the application from starting. */
 export function isUnderFault({ faults }: Recorder): boolean {
-  return faults.some((each) => isActive(each) && !actsOnApp(each.fault))
+  return faults.some((each) => isActive(each) && !each.actsOnApp)
 }
 
 export function quoteOutput(output: string): readonly string[] {

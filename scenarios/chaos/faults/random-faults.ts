@@ -1,10 +1,10 @@
-import { FAULTS_BY_NAME } from '../../simulator/plan/fault.ts'
 import { ConfigError } from '../../../src/base/errors.ts'
 import { didYouMean } from '../../../src/base/nearest-name.ts'
 import type { Random } from '../../../src/ports/random.ts'
 import { SimRandom } from '../../../src/sim/sim-random.ts'
 import type { FaultGenerator, Scenario, ScheduledFault } from '../scenario.ts'
 import { commandOf } from '../scenario-fields.ts'
+import { SCENARIO_FAULTS } from './fault-table.ts'
 
 export const RANDOM_FAULT_KINDS = [
   'leader-loss',
@@ -90,13 +90,15 @@ export function randomFaults(
 
 export function kindsNamed(name: string, known: readonly string[]): readonly string[] {
   if (known.includes(name)) return [name]
-  const row = FAULTS_BY_NAME.get(name)
-  const kinds = row?.chaos?.filter((kind) => known.includes(kind)) ?? []
+
+  const kinds = SCENARIO_FAULTS.filter((each) => (each.alias ?? each.name) === name)
+    .flatMap((each) => each.kinds ?? [])
+    .filter((kind) => known.includes(kind))
   if (kinds.length > 0) return kinds
-  const problem =
-    row?.scenario === true
-      ? `the fault "${name}" requires a scenario file`
-      : `unknown fault "${name}"${didYouMean(name, known)}`
+
+  const problem = SCENARIO_FAULTS.some((each) => each.name === name)
+    ? `the fault "${name}" requires a scenario file`
+    : `unknown fault "${name}"${didYouMean(name, known)}`
   throw new ConfigError(`${problem}; expected one of ${known.join(', ')}`)
 }
 

@@ -3,7 +3,6 @@ import type { ObservedRequest, ObserverResult } from '../../../fixture/index.ts'
 import type { ErrorFault, RecoveryFault, RequestName } from '../scenario.ts'
 import { interpretOnce } from '../watch/observed-facts.ts'
 import type { AppFaults } from './app-faults.ts'
-import { RECOVERY_CAUSES } from './describe-fault.ts'
 import { warnOfDefect, type Firing, type InjectorOptions } from './firing.ts'
 import { rotateLeaders } from './replica-sizes.ts'
 import { restartApp } from './restart-app.ts'
@@ -36,6 +35,14 @@ const DEFECTS = [
   ['OffsetFetch', 'offset-fetch'],
   ['ListOffsets', 'list-offsets'],
 ] as const
+
+export const RECOVERY_CAUSES = {
+  'coordinator-move': 'a coordinator change',
+  'leader-move': 'a leader change',
+  restart: 'a crash',
+  rebalance: 'a rebalance',
+  retention: 'an offset out of range',
+}
 
 interface Effect {
   remove(): void

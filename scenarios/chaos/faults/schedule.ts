@@ -1,20 +1,26 @@
+import { present } from '../../../src/base/assert.ts'
 import { parseDurationMs } from '../../../src/base/duration.ts'
-import { describeTrigger } from './describe-fault.ts'
-import { FaultInjector } from './fault-injector.ts'
+import { AppFaults } from './app-faults.ts'
+import { BatchFaults } from './batch-faults.ts'
+import { BrokerFaults } from './broker-faults.ts'
+import type { Injectors } from './definitions/definition.ts'
+import { describeTrigger } from './describe-trigger.ts'
+import { actsOnApp, definitionOf, findPlatformObstacle, needsOf } from './fault-table.ts'
 import { FAULT_KINDS } from './fault-kinds.ts'
 import { DEFAULT_MS, TRIGGER_TIMEOUT_MS, type Firing, type InjectorOptions } from './firing.ts'
-import { killIfAhead } from './kill-if-ahead.ts'
 import { saveLeaders } from './replica-sizes.ts'
 import type { ScenarioStep, Witness } from '../report.ts'
 import { formatMs } from '../format-ms.ts'
-import { actsOnApp, actsOnWorkers, requestsOf } from '../scenario-fields.ts'
+import { requestsOf } from '../scenario-fields.ts'
+import { findReleaseObstacle } from '../scenario-release.ts'
 import type { ScheduledFault } from '../scenario.ts'
 import type { Triggered } from '../watch/traffic.ts'
 import { hasFired, isActive, type FaultRecord } from '../history/fault-record.ts'
 import { eventsOf } from '../history/history.ts'
 import { findWorkingSinceMs } from '../history/processes.ts'
 import { WitnessCounter } from './witness.ts'
-import { findPlatformObstacle } from './platform-limits.ts'
+import { ServiceFaults } from './service-faults.ts'
+import { WorkerFaults } from './worker-faults.ts'
 
 /** Limits the time that a fault for every topic takes. */
 const MAX_TOPICS = 10
@@ -33,7 +39,7 @@ export interface ScheduleOptions extends InjectorOptions {
 /** Arms each fault at its time or after its predecessor, and fires it on its trigger. */
 export class Schedule {
   readonly #options: ScheduleOptions
-  readonly #injector: FaultInjector
+  readonly #injectors: Injectors
   #startedMs = Infinity
   /** The faults that have ended since the last check. */
   readonly #unchecked: FaultRecord[] = []
@@ -45,7 +51,16 @@ export class Schedule {
 
   constructor(options: ScheduleOptions) {
     this.#options = options
-    this.#injector = new FaultInjector(options)
+
+    const app = new AppFaults(options)
+    this.#injectors = {
+      options,
+      app,
+      batches: new BatchFaults(options, app),
+      brokers: new BrokerFaults(options),
+      services: new ServiceFaults(options),
+      workers: new WorkerFaults(options),
+    }
   }
 
   /** Runs the faults that must not wait for the application's first output. */
@@ -61,7 +76,7 @@ export class Schedule {
     this.#startedMs = clock.nowMs()
 
     const all = history.faults.filter(({ fault }) => fault.atStart !== true)
-    const standing = all.filter(({ fault }) => fault.fault === 'kill-if-ahead')
+    const standing = all.filter(isStanding)
     const others = all.filter((each) => !standing.includes(each))
     const ends: Promise<void>[] = []
     let previous = Promise.resolve()
@@ -90,7 +105,8 @@ export class Schedule {
 
   async #watch(record: FaultRecord, until: Promise<unknown>): Promise<void> {
     const onKilled = (records: number): void => this.#end(record, { kind: 'in-flight', records })
-    const reason = await killIfAhead(this.#options, this.#firingOf(record, null), {
+    const watch = present(definitionOf(record.fault).watch, 'the watch of a standing fault')
+    const reason = await watch(this.#options, this.#firingOf(record, null), {
       until,
       onKilled,
     })
@@ -177,10 +193,11 @@ export class Schedule {
 
     const held = 'held' in trigger ? trigger.held : null
     const counter = new WitnessCounter(this.#options, fault, held)
-    const missed = await this.#injector.inject(
-      fault,
-      this.#firingOf(record, held, counter, onFired),
-    )
+    const firing = this.#firingOf(record, held, counter, onFired)
+    const missed =
+      findReleaseObstacle(this.#options.scenario, fault) ??
+      (await definitionOf(fault).inject?.(fault, firing, this.#injectors)) ??
+      null
     held?.release()
 
     if (isActive(record)) this.#end(record, await counter.finish())
@@ -208,7 +225,7 @@ export class Schedule {
       clock.until(uptimeMs + timeoutMs, isOver, NUDGE_MS / 4)
 
     // A loss that `kill-if-ahead` causes in the meantime need not wait for this fault.
-    const standing = history.faults.filter(({ fault }) => fault.fault === 'kill-if-ahead')
+    const standing = history.faults.filter(isStanding)
     const hasVictim = (): boolean =>
       kind !== undefined &&
       standing.some((each) => hasFired(each) && !isActive(each)) &&
@@ -222,7 +239,7 @@ export class Schedule {
   /** An application that commits rarely or never must still be killed, unless that would hide a stall. */
   async #firesAnyway(fault: ScheduledFault): Promise<boolean> {
     if (fault.kind === undefined || fault.optional !== true || fault.atStart === true) return false
-    if (!actsOnApp(fault) && !actsOnWorkers(fault)) return false
+    if (!actsOnApp(fault) && !needsOf(fault).includes('workers')) return false
     return (await this.#options.catchUp?.wait()) === null
   }
 
@@ -295,6 +312,10 @@ export class Schedule {
         feed?.burst(1).catch((error: unknown) => clock.abort(error))
     }
   }
+}
+
+function isStanding({ fault }: FaultRecord): boolean {
+  return definitionOf(fault).watch !== undefined
 }
 
 function shouldRepeat({ fault, outcome }: FaultRecord): boolean {

@@ -3,7 +3,6 @@
 // reason why it did not apply.
 import type { Fault } from '../../../fixture/index.ts'
 import { ErrorCode } from '../../../src/wire/error-codes.ts'
-import { describeEffect } from './describe-fault.ts'
 import type { ActiveEffect } from '../external/dependency-proxy.ts'
 import {
   BURST_RECORDS,
@@ -15,7 +14,13 @@ import {
 import { quote } from '../record-id.ts'
 import { EVIDENCE_APIS } from '../watch/watched-apis.ts'
 import { formatMs } from '../format-ms.ts'
-import type { ClusterFault, DependencyFault, ErrorFault, FaultTiming } from '../scenario.ts'
+import type {
+  ClusterFault,
+  DependencyFault,
+  ErrorFault,
+  FaultTiming,
+  RequestFault,
+} from '../scenario.ts'
 
 const ERROR_MS = 300
 const DELAY_MS = 300
@@ -24,12 +29,38 @@ const REJECTED_WRITES = 8
 const REJECTION_DELAY_MS = 60
 const REJECTING_MS = 3000
 const ALWAYS = { times: Infinity, optional: true }
+const DEPENDENCY_EFFECTS = {
+  refuse: 'refuses connections',
+  'reset-before': 'resets connections before it gets a request',
+  'reset-after': 'resets connections instead of replying',
+  delay: 'gets its requests late',
+}
 
 export class ServiceFaults {
   readonly #options: InjectorOptions
 
   constructor(options: InjectorOptions) {
     this.#options = options
+  }
+
+  async dropRequest(fault: RequestFault, { held, log }: Firing): Promise<null> {
+    if (held === null) return null
+
+    const lost = `${held.api} ${describeHalf(fault)}`
+    const text = `The connection to broker ${held.broker} breaks, and the ${lost} is lost`
+    log('injected', text, held.broker)
+    held.drop()
+    return null
+  }
+
+  async delayRequest(fault: RequestFault, { held, log }: Firing): Promise<null> {
+    if (held === null) return null
+
+    const delayMs = durationMs(fault, DEFAULT_MS)
+    const text = `The ${held.api} ${describeHalf(fault)} is delayed by ${formatMs(delayMs)}`
+    log('injected', text, held.broker)
+    await this.#options.clock.within(delayMs, held.ended)
+    return null
   }
 
   error(fault: ErrorFault, firing: Firing): Promise<string | null> {
@@ -128,7 +159,7 @@ export class ServiceFaults {
       typeof effect === 'number' ? endpoint?.reject(effect) : proxies.get(target)?.apply(effect)
     this.#burst(fault)
     return this.#hold(active === undefined ? [] : [active], fault, firing, {
-      injected: describeEffect(fault),
+      injected: describeDependencyFault(fault),
       undone: `${target} works again`,
       missed: `the application did not use ${target}`,
     })
@@ -188,4 +219,12 @@ export class ServiceFaults {
     for (const effect of effects) effect.remove()
     return hasHit ? null : `${texts.missed} within ${formatMs(limitMs)}`
   }
+}
+
+export function describeDependencyFault({ target, effect }: DependencyFault): string {
+  return `${target} ${typeof effect === 'number' ? `responds with ${effect}` : DEPENDENCY_EFFECTS[effect]}`
+}
+
+function describeHalf({ after }: RequestFault): string {
+  return after === undefined ? 'request' : 'response'
 }

@@ -1,13 +1,12 @@
 // Counts the records that one firing of a fault affects.
 import type { FaultStep, Witness } from '../report.ts'
-import { actsOnApp, actsOnWorkers, isCustom, isInline } from '../scenario-fields.ts'
+import { isCustom, isInline } from '../scenario-fields.ts'
 import type { ScheduledFault } from '../scenario.ts'
 import { EVIDENCE_APIS } from '../watch/watched-apis.ts'
 import type { HeldRequest } from '../watch/traffic.ts'
+import { definitionOf } from './fault-table.ts'
 import { BURST_RECORDS, type InjectorOptions } from './firing.ts'
 
-const ENDING = new Set<unknown>(['kill', 'stop', 'scale-in', 'rolling-restart', 'restart-task'])
-const REASSIGNING = new Set<unknown>(['rebalance', 'scale-out', 'scale-in'])
 /** The requests with which the application writes or commits records that it has received. */
 const WORK_APIS = new Set<unknown>(EVIDENCE_APIS.filter((api) => api !== 'Fetch'))
 /** The events of a broker in another process arrive a little later. */
@@ -57,25 +56,24 @@ export class WitnessCounter {
   async finish(): Promise<Witness | null> {
     const { source, scenario, clock } = this.#options
     const fault = this.#fault
-    if (fault.fault === 'kill' && fault.unreplicated === true) {
+    const { witness: kind = 'in-flight' } = definitionOf(fault)
+    if (kind === 'unreplicated') {
       const count = (): number => this.#countTruncated()
       await clock.until(EVENT_DELAY_MS, () => count() > 0)
-      return { kind: 'unreplicated', records: count() }
+      return { kind, records: count() }
     }
 
     if (source === null || isCustom(fault) || !isInline(scenario)) return null
 
     await this.#writing
     const arrived = this.#inputs === null ? 0 : source.items.length + source.offered - this.#inputs
-    const kind = REASSIGNING.has(fault.fault) ? 'reassigned' : 'in-flight'
     return { kind, records: this.#known ?? this.#inFlight + arrived }
   }
 
   /** The end of a process affects only what it has then. Other faults also affect later input. */
   #isInstant(): boolean {
-    const fault = this.#fault
     const isAtWork = this.#held === null || WORK_APIS.has(this.#held.api)
-    return (actsOnApp(fault) || actsOnWorkers(fault)) && ENDING.has(fault.fault) && isAtWork
+    return definitionOf(this.#fault).endsProcess === true && isAtWork
   }
 
   /**

@@ -1,4 +1,3 @@
-import { describeFault } from '../faults/describe-fault.ts'
 import type { FaultReport, Witness } from '../report.ts'
 import type { ScheduledFault } from '../scenario.ts'
 
@@ -8,6 +7,9 @@ export interface NumberedFault {
   /** Faults that overlap have the same step. */
   readonly step: number
   readonly fault: ScheduledFault
+  readonly description: string
+  /** Whether its purpose is to signal or start the application's processes. */
+  readonly actsOnApp: boolean
 }
 
 export interface Fired {
@@ -34,14 +36,6 @@ export interface FaultRecord extends NumberedFault {
   readonly outcome: FaultOutcome
 }
 
-export function numberFaults(schedule: readonly ScheduledFault[]): readonly NumberedFault[] {
-  let step = 0
-  return schedule.map((fault, index) => {
-    if (schedule[index - 1]?.overlaps !== true) step += 1
-    return { fault, number: index + 1, step }
-  })
-}
-
 export function hasFired({ outcome }: FaultRecord): boolean {
   return outcome.state === 'fired'
 }
@@ -50,8 +44,7 @@ export function isActive({ outcome }: FaultRecord): boolean {
   return outcome.state === 'fired' && outcome.endedMs === null
 }
 
-export function reportOf({ number, fault, outcome }: FaultRecord): FaultReport {
-  const description = describeFault(fault)
+export function reportOf({ number, description, outcome }: FaultRecord): FaultReport {
   if (outcome.state !== 'fired') {
     const missed = outcome.state === 'pending' ? 'the run ended first' : outcome.reason
     return { number, description, firedMs: null, endedMs: null, broker: null, missed }

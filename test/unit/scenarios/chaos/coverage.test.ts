@@ -4,7 +4,8 @@ import { coverageOf, findUntested } from '../../../../scenarios/chaos/verdict/co
 import type { Scenario, ScheduledFault } from '../../../../scenarios/chaos/index.ts'
 import { runCustomCheck } from '../../../../scenarios/chaos/custom-check.ts'
 import { findRiskySettings } from '../../../../scenarios/chaos/verdict/risky-settings.ts'
-import { numberFaults, type FaultRecord } from '../../../../scenarios/chaos/history/fault-record.ts'
+import { numberFaults } from '../../../../scenarios/chaos/faults/describe-fault.ts'
+import type { FaultRecord } from '../../../../scenarios/chaos/history/fault-record.ts'
 import { KafketteError } from '../../../../src/base/errors.ts'
 
 const ofKind = (kind: string): ScheduledFault => ({ fault: 'rebalance', kind, optional: true })

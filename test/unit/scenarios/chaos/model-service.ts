@@ -1,4 +1,5 @@
 // A model of a service and its cluster, on virtual time. The real runner gathers its evidence.
+import { numberFaults } from '../../../../scenarios/chaos/faults/describe-fault.ts'
 import { Recorder } from '../../../../scenarios/chaos/history/recorder.ts'
 import { NO_CONTENTS } from '../../../../scenarios/chaos/history/history.ts'
 import type { Guarantee } from '../../../../scenarios/chaos/index.ts'
@@ -200,7 +201,7 @@ export async function runModel(model: Model) {
   const world = new SimWorld({ seed: 1 })
   const time = world.node('model').ports.clock
   const clock = new RunClock(time)
-  const history = new Recorder(clock, [{ number: 1, step: 1, fault: { fault: 'rebalance' } }])
+  const history = new Recorder(clock, numberFaults([{ fault: 'rebalance' }]))
   const service = new ModelService(model, time, history)
   const rules = rulesOf(
     model.bug === 'kill' || model.bug === 'late-stray' ? 'at-least-once' : 'exactly-once',

@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest'
-import { findPlatformObstacle } from '../../../../scenarios/chaos/faults/platform-limits.ts'
+import { numberFaults } from '../../../../scenarios/chaos/faults/describe-fault.ts'
+import { findPlatformObstacle } from '../../../../scenarios/chaos/faults/fault-table.ts'
 import { productionFaults } from '../../../../scenarios/chaos/faults/production-faults.ts'
 import { randomFaults } from '../../../../scenarios/chaos/faults/random-faults.ts'
 import type { FaultRecord } from '../../../../scenarios/chaos/history/fault-record.ts'
@@ -18,13 +19,13 @@ const SERVICE: Scenario = {
 const JAVA = { connect: { java: { pluginPath: ['plugins'] } } }
 
 function unsupported(fault: ScheduledFault): FaultRecord {
-  return { number: 1, step: 1, fault, outcome: { state: 'unsupported', reason: 'no signal' } }
+  return { ...numberFaults([fault])[0]!, outcome: { state: 'unsupported', reason: 'no signal' } }
 }
 
 const FIRED: FaultRecord = {
+  ...numberFaults([{ fault: 'retention', kind: 'retention', optional: true }])[0]!,
   number: 2,
   step: 2,
-  fault: { fault: 'retention', kind: 'retention', optional: true },
   outcome: { state: 'fired', firedMs: 0, endedMs: 1, broker: null, witness: null },
 }
 

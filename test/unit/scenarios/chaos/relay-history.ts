@@ -91,6 +91,8 @@ export function historyOf(inputs: number, steps: object[], more: Partial<Content
         number,
         step: number,
         fault: { fault: 'kill', target: 'app' },
+        description: 'Kill the application',
+        actsOnApp: true,
         outcome: {
           state: 'fired',
           firedMs: own[0]!.atMs,

@@ -2,8 +2,8 @@ import { describe, expect, it } from 'vitest'
 import { describeFault } from '../../../../scenarios/chaos/faults/describe-fault.ts'
 import { FAULT_KINDS } from '../../../../scenarios/chaos/faults/fault-kinds.ts'
 import { RANDOM_FAULT_KINDS } from '../../../../scenarios/chaos/faults/random-faults.ts'
-import { FAULTS_BY_NAME } from '../../../../scenarios/simulator/plan/fault.ts'
-import { FAULT_SCHEMAS, scheduleOf } from '../../../../scenarios/chaos/validate-faults.ts'
+import { SCENARIO_FAULTS } from '../../../../scenarios/chaos/faults/fault-table.ts'
+import { scheduleOf } from '../../../../scenarios/chaos/validate-faults.ts'
 import {
   defineScenario,
   leaderOf,
@@ -163,11 +163,7 @@ describe('randomFaults', () => {
   })
 })
 
-it('has exactly the faults that the fault table lists for it', () => {
-  const rows = [...FAULTS_BY_NAME]
-  const inFiles = rows.filter(([, { scenario }]) => scenario === true).map(([name]) => name)
-  expect(inFiles.sort()).toEqual(Object.keys(FAULT_SCHEMAS).sort())
-  expect(rows.flatMap(([, { chaos = [] }]) => chaos).sort()).toEqual(
-    Object.keys(FAULT_KINDS).sort(),
-  )
+it('has a fault for every kind', () => {
+  const injected = new Set(SCENARIO_FAULTS.flatMap(({ kinds = [] }) => kinds))
+  expect([...injected].sort()).toEqual(Object.keys(FAULT_KINDS).sort())
 })

@@ -3,6 +3,7 @@ import type {
   FaultOutcome,
   FaultRecord,
 } from '../../../../../scenarios/chaos/history/fault-record.ts'
+import { numberFaults } from '../../../../../scenarios/chaos/faults/describe-fault.ts'
 import type { ScheduledFault } from '../../../../../scenarios/chaos/index.ts'
 import {
   coverageOf,
@@ -17,9 +18,7 @@ const MISSED = { state: 'missed', reason: 'it was idle' } as const
 const UNSUPPORTED = { state: 'unsupported', reason: 'it needs signals' } as const
 const SCALE = { fault: 'rebalance', kind: 'scale', optional: true } as const
 const record = (outcome: FaultOutcome, fault: ScheduledFault = SCALE): FaultRecord => ({
-  number: 1,
-  step: 1,
-  fault,
+  ...numberFaults([fault])[0]!,
   outcome,
 })
 

@@ -1,14 +1,8 @@
+// The faults that act on brokers. Each method resolves when its fault has ended, with null or with the
+// reason why it did not apply.
 import { parseDurationMs } from '../../../src/base/duration.ts'
 import type { Broker, Cluster } from '../../../fixture/index.ts'
-import { KafketteError, messageOf } from '../../../src/base/errors.ts'
 import { AlterOperation, ConfigResourceType } from '../../../src/client/index.ts'
-import { AppFaults } from './app-faults.ts'
-import { BatchFaults } from './batch-faults.ts'
-import { awaitReauthentication, dropIdle, resetIdle } from './connection-faults.ts'
-import { addPartition } from './new-partition.ts'
-import { InterruptedRecovery } from './recovery-faults.ts'
-import { applyRetention, compactInput } from './topic-faults.ts'
-import { describePosition } from '../verdict/delivery.ts'
 import {
   DEFAULT_MS,
   durationMs,
@@ -19,21 +13,9 @@ import {
 import { diskOptionsOf, isMachineFault, MACHINE_EFFECTS } from './machine-faults.ts'
 import { demote } from './replica-sizes.ts'
 import { formatMs } from '../format-ms.ts'
-import { findReleaseObstacle } from '../scenario-release.ts'
 import type { RunClock } from '../run-clock.ts'
-import type {
-  CustomFault,
-  FaultTiming,
-  MachineFault,
-  NetworkFault,
-  ProcessFault,
-  RequestFault,
-  ScheduledFault,
-} from '../scenario.ts'
-import { isLogFault, type LogFault } from '../scenario-fields.ts'
-import { ServiceFaults } from './service-faults.ts'
+import type { FaultTiming, MachineFault, NetworkFault, ProcessFault } from '../scenario.ts'
 import { leaveUnreplicated } from './unreplicated-records.ts'
-import { WorkerFaults } from './worker-faults.ts'
 import type { HeldRequest } from '../watch/traffic.ts'
 
 /** Limits the wait for other brokers to take over, which they cannot if there are none. */
@@ -43,12 +25,7 @@ const CUT_MS = 2000
 /** How long a disk fault waits for an operation to affect. */
 const DISK_HIT_MS = 10_000
 
-/** Applies faults to the cluster and the application, and undoes them. */
-export class FaultInjector {
-  readonly #app: AppFaults
-  readonly #batches: BatchFaults
-  readonly #workers: WorkerFaults
-  readonly #services: ServiceFaults
+export class BrokerFaults {
   readonly #options: InjectorOptions
   readonly #clock: RunClock
   readonly #cluster: Cluster
@@ -56,135 +33,12 @@ export class FaultInjector {
   readonly #busy = new Set<Broker>()
 
   constructor(options: InjectorOptions) {
-    this.#app = new AppFaults(options)
-    this.#batches = new BatchFaults(options, this.#app)
-    this.#workers = new WorkerFaults(options)
-    this.#services = new ServiceFaults(options)
     this.#options = options
     this.#clock = options.clock
     this.#cluster = options.environment.cluster
   }
 
-  /** Resolves when the fault has ended, with null or with the reason why it did not apply. */
-  async inject(fault: ScheduledFault, firing: Firing): Promise<string | null> {
-    const obstacle = findReleaseObstacle(this.#options.scenario, fault)
-    if (obstacle !== null) return obstacle
-
-    if (isMachineFault(fault)) return this.#onBroker(fault, firing)
-    if (isLogFault(fault)) return this.#onLog(fault, firing)
-    switch (fault.fault) {
-      case 'kill':
-      case 'stop':
-      case 'pause':
-        if (fault.target === 'worker') return this.#workers.signal(fault, firing)
-        return fault.target === 'app'
-          ? this.#app.signal(fault, firing)
-          : this.#onBroker(fault, firing)
-      case 'cut':
-        return this.#onBroker(fault, firing)
-      case 'lost-request':
-      case 'lost-response':
-      case 'delay':
-        return this.#onRequest(fault, firing)
-      case 'rebalance':
-        return fault.target === 'workers'
-          ? this.#workers.rebalance(firing)
-          : this.#app.rebalance(fault, firing)
-      case 'restart-task':
-        return this.#workers.restartTasks(firing)
-      case 'aborted-input':
-      case 'duplicate-input':
-        return this.#onInput(fault.fault === 'aborted-input', firing)
-      case 'idle-reset':
-        return resetIdle(this.#options, firing)
-      case 'idle-drop':
-        return dropIdle(this.#options, fault, firing)
-      case 'reauthentication':
-        return awaitReauthentication(this.#options, firing)
-      case 'interrupted-recovery':
-        return new InterruptedRecovery(this.#options, firing).run(fault, this.#app)
-      case 'rejected-write':
-        return this.#services.rejectWrites(firing)
-      case 'error':
-        return this.#services.error(fault, firing)
-      case 'slow-brokers':
-        return this.#services.slowBrokers(fault, firing)
-      case 'registry-outage': {
-        // The restart alone is not the outage, so it must not mark the fault as fired.
-        const quiet = { ...firing, held: null, log: () => undefined, witness: () => undefined }
-        const restart = (): Promise<unknown> =>
-          this.#app.signal({ fault: 'stop', target: 'app' }, quiet)
-        return this.#services.registryOutage(fault, firing, restart)
-      }
-      case 'dependency':
-        return this.#services.dependency(fault, firing)
-      case 'min-isr':
-        return this.#shrinkIsr(fault, firing)
-      case 'rolling-restart':
-        return fault.target === 'app'
-          ? this.#app.rollingRestart({ ...fault, fault: 'stop' }, firing)
-          : this.#restartBrokers(firing)
-      case 'scale-out':
-        return this.#app.scaleOut(firing)
-      case 'scale-in':
-        return this.#app.scaleIn(firing)
-      case 'kill-if-ahead':
-        throw new Error('kill-if-ahead has no trigger, so the schedule runs it')
-      default:
-        return this.#custom(fault, firing)
-    }
-  }
-
-  #onLog(fault: LogFault, firing: Firing): Promise<string | null> {
-    switch (fault.fault) {
-      case 'backlog':
-        return this.#batches.backlog(fault, firing)
-      case 'transactional-input':
-        return this.#batches.transactions(fault, firing)
-      case 'compressed-input':
-        return this.#batches.compress(fault, firing)
-      case 'compaction':
-        return compactInput(this.#options, fault, firing)
-      case 'retention':
-        return applyRetention(this.#options, fault, firing)
-      case 'new-partition':
-        return addPartition(this.#options, firing)
-    }
-  }
-
-  async #onRequest(fault: RequestFault, { held, log }: Firing): Promise<null> {
-    if (held === null) return null
-    const what = `${held.api} ${fault.after === undefined ? 'request' : 'response'}`
-    if (fault.fault === 'delay') {
-      log(
-        'injected',
-        `The ${what} is delayed by ${formatMs(durationMs(fault, DEFAULT_MS))}`,
-        held.broker,
-      )
-      await this.#clock.within(durationMs(fault, DEFAULT_MS), held.ended)
-    } else {
-      log(
-        'injected',
-        `The connection to broker ${held.broker} breaks, and the ${what} is lost`,
-        held.broker,
-      )
-      held.drop()
-    }
-    return null
-  }
-
-  async #onInput(isAborted: boolean, { number, log, witness }: Firing): Promise<string | null> {
-    const { feed } = this.#options
-    const first = (await (isAborted ? feed?.abort(number) : feed?.duplicate(number))) ?? null
-    if (first === null) return 'no input record was left'
-
-    witness(feed?.extras.filter(({ fault }) => fault === number).length ?? 0)
-    const action = isAborted ? 'A transaction is aborted after it wrote' : 'Input is written again'
-    log('injected', `${action} to ${describePosition(first)}`)
-    return null
-  }
-
-  async #restartBrokers(firing: Firing): Promise<string | null> {
+  async restartInTurn(firing: Firing): Promise<string | null> {
     firing.held?.release()
     let missed: string | null = null
     for (const { id } of this.#cluster.brokers) missed = await this.#stopGently(id, 0, firing)
@@ -195,11 +49,11 @@ export class FaultInjector {
   async #stopGently(id: number, downMs: number, firing: Firing): Promise<string | null> {
     await demote(this.#cluster, id).catch(() => undefined)
     await this.#clock.sleep(HANDOVER_MS)
-    return this.#onBroker({ fault: 'stop', target: id, for: downMs }, { ...firing, held: null })
+    return this.inject({ fault: 'stop', target: id, for: downMs }, { ...firing, held: null })
   }
 
   /** Stopping two of three brokers would also stop the controllers and the commits. */
-  async #shrinkIsr(fault: FaultTiming, firing: Firing): Promise<string | null> {
+  async shrinkIsr(fault: FaultTiming, firing: Firing): Promise<string | null> {
     const { admin } = this.#cluster
     const topics = await admin.topics.describeByMetadata([...this.#options.traffic.written])
     const replicas = topics[0]?.partitions[0]?.replicas ?? []
@@ -229,7 +83,7 @@ export class FaultInjector {
     return missed
   }
 
-  async #onBroker(
+  async inject(
     fault: ProcessFault | NetworkFault | MachineFault,
     firing: Firing,
   ): Promise<string | null> {
@@ -320,22 +174,5 @@ export class FaultInjector {
     else await this.#clock.until(TAKEOVER_LIMIT_MS, () => this.#options.environment.isStable())
     log('undone', fault.fault === 'pause' ? 'resumes' : 'restarts')
     await (fault.fault === 'pause' ? broker.resume() : broker.start())
-  }
-
-  async #custom(fault: CustomFault, { held, log }: Firing): Promise<null> {
-    const { run, timeoutMs } = this.#options
-    const wait = <T>(result: T): Promise<Awaited<T>> =>
-      this.#clock.noteIfLate(timeoutMs, `fault "${fault.name}"`, result, run.log)
-    try {
-      log('injected', fault.name)
-      const undo = await wait(fault.fault(this.#cluster, run))
-      held?.release()
-      await this.#clock.sleep(durationMs(fault, typeof undo === 'function' ? DEFAULT_MS : 0))
-      if (typeof undo === 'function') await wait(undo())
-      return null
-    } catch (error) {
-      const text = `the fault "${fault.name}" threw: ${messageOf(error)}`
-      throw new KafketteError('FAULT_HOOK', text, { cause: error })
-    }
   }
 }

@@ -1,0 +1,73 @@
+// The form in which a fault of scenario files is defined. Validation, reports and injection read it.
+import type * as v from 'valibot'
+import type { ReleaseName } from '../../../../fixture/internal.ts'
+import type { Witness } from '../../report.ts'
+import type { Scenario, ScheduledFault } from '../../scenario.ts'
+import type { AppFaults } from '../app-faults.ts'
+import type { BatchFaults } from '../batch-faults.ts'
+import type { BrokerFaults } from '../broker-faults.ts'
+import type { FaultKind } from '../fault-kinds.ts'
+import type { Firing, InjectorOptions } from '../firing.ts'
+import type { killIfAhead } from '../kill-if-ahead.ts'
+import type { ServiceFaults } from '../service-faults.ts'
+import type { WorkerFaults } from '../worker-faults.ts'
+import type { Capability } from './capabilities.ts'
+
+/** The parts of a run that keep state between faults. */
+export interface Injectors {
+  readonly options: InjectorOptions
+  readonly app: AppFaults
+  readonly batches: BatchFaults
+  readonly brokers: BrokerFaults
+  readonly services: ServiceFaults
+  readonly workers: WorkerFaults
+}
+
+export interface FaultDefinition<Fault extends ScheduledFault = ScheduledFault> {
+  /** The value of `fault` in a scenario file. */
+  readonly name: string
+  /** The fields that select this definition among those with the same name. */
+  readonly when?: Readonly<Record<string, string | boolean>>
+  /** Replaces its name in `--faults`. */
+  readonly alias?: string
+  /** The sentence for the reference. */
+  readonly effect: string
+  /** The kinds of `kafkette chaos --faults` that inject it. Its name is an alias for them. */
+  readonly kinds?: readonly FaultKind[]
+  readonly needs: readonly Capability[]
+  /** Its fields, apart from those of the trigger. */
+  readonly params?: v.ObjectEntries
+  /** Whether it accepts `for`. */
+  readonly lasts?: true
+  /** The records that prove its effect. Default `in-flight`. */
+  readonly witness?: Witness['kind']
+  /** The end of a process affects only the records that it has then, and not later input. */
+  readonly endsProcess?: true
+
+  /** The further capabilities that some values of its parameters need. */
+  alsoNeeds?(fault: Fault): readonly Capability[]
+  /** Checks the rules that `params` and `needs` cannot express. */
+  findProblem?(fault: Fault, scenario: Scenario): string | null
+  findWindowsObstacle?(fault: Fault, scenario: Scenario): string | null
+  /** The feature of Kafka that it uses, if an older release lacks it. */
+  findFeature?(fault: Fault): { readonly feature: string; readonly since: ReleaseName } | null
+  /** The sentence for reports, without the trigger. */
+  describe(fault: Fault): string
+  /** Applies and undoes the fault. Resolves with null, or with the reason why it did not apply. */
+  inject?(fault: Fault, firing: Firing, injectors: Injectors): Promise<string | null>
+  /** Replaces `inject` for a fault that has no trigger, and stays armed beside the others. */
+  readonly watch?: typeof killIfAhead
+}
+
+type FaultNamed<Name, Fault = ScheduledFault> = Fault extends { readonly fault: infer Names }
+  ? Name extends Names
+    ? Fault
+    : never
+  : never
+
+/** Gives the methods of a definition the public type of the fault with that name. */
+export function defineFault<Name extends Extract<ScheduledFault['fault'], string>>(
+  definition: FaultDefinition<Extract<FaultNamed<Name>, ScheduledFault>> & { readonly name: Name },
+): FaultDefinition {
+  return definition
+}

@@ -1,0 +1,156 @@
+// The faults of the application's processes, its group members and Connect's workers.
+import * as v from 'valibot'
+import { boolean, oneOf } from '../../../../src/base/value-schema.ts'
+import { commandOf, requestsOf } from '../../scenario-fields.ts'
+import type { Scenario } from '../../scenario.ts'
+import { killIfAhead } from '../kill-if-ahead.ts'
+import { hasJavaWorkers, NO_SENDER, NO_SIGSTOP, NO_SIGTERM } from '../platform-limits.ts'
+import { defineFault, type FaultDefinition } from './definition.ts'
+
+const APP = { when: { target: 'app' }, needs: ['application'], lasts: true } as const
+const WORKER = { when: { target: 'worker' }, needs: ['workers'], lasts: true } as const
+const NOT_UNREPLICATED = {
+  unreplicated: v.optional(v.never('"unreplicated" applies only to brokers')),
+}
+export const NO_EVICTION = { evict: v.optional(v.never('"evict" requires target "app"')) }
+
+/** Our own workers are stopped and paused by a message. */
+const forJavaWorkers =
+  (obstacle: string) =>
+  (_: unknown, scenario: Scenario): string | null =>
+    hasJavaWorkers(scenario) ? obstacle : null
+
+export const PROCESS_FAULTS: readonly FaultDefinition[] = [
+  defineFault({
+    name: 'kill',
+    ...APP,
+    alias: 'client-kill',
+    effect: 'Kills an instance of the application, and restarts it.',
+    kinds: ['app-kill'],
+    params: NOT_UNREPLICATED,
+    endsProcess: true,
+    findWindowsObstacle: (fault, scenario) =>
+      requestsOf(fault).length > 0 && (commandOf(scenario)?.instances ?? 1) > 1 ? NO_SENDER : null,
+    describe: () => 'Kill the application',
+    inject: (fault, firing, { app }) => app.signal(fault, firing),
+  }),
+  defineFault({
+    name: 'stop',
+    ...APP,
+    effect: 'Sends SIGTERM to an instance of the application, and restarts it.',
+    kinds: ['app-stop'],
+    endsProcess: true,
+    findWindowsObstacle: () => NO_SIGTERM,
+    describe: () => 'Stop the application',
+    inject: (fault, firing, { app }) => app.signal(fault, firing),
+  }),
+  defineFault({
+    name: 'pause',
+    ...APP,
+    alias: 'client-pause',
+    effect: 'Suspends an instance of the application.',
+    kinds: ['app-pause'],
+    params: { evict: v.optional(boolean) },
+    findWindowsObstacle: () => NO_SIGSTOP,
+    describe: ({ evict }) => `${evict === true ? 'Evict and pause' : 'Pause'} the application`,
+    inject: (fault, firing, { app }) => app.signal(fault, firing),
+  }),
+  defineFault({
+    name: 'rolling-restart',
+    when: { target: 'app' },
+    effect: 'Restarts each instance of the application in turn.',
+    kinds: ['app-restart'],
+    needs: ['application'],
+    endsProcess: true,
+    findWindowsObstacle: () => NO_SIGTERM,
+    describe: () => 'Restart each instance in turn',
+    inject: (fault, firing, { app }) => app.rollingRestart({ ...fault, fault: 'stop' }, firing),
+  }),
+  defineFault({
+    name: 'scale-out',
+    effect: 'Starts another instance.',
+    kinds: ['scale'],
+    needs: ['requests', 'application'],
+    witness: 'reassigned',
+    findWindowsObstacle: () => NO_SENDER,
+    describe: () => 'Add an instance',
+    inject: (_, firing, { app }) => app.scaleOut(firing),
+  }),
+  defineFault({
+    name: 'scale-in',
+    effect: 'Sends SIGTERM to the added instance.',
+    needs: ['application'],
+    witness: 'reassigned',
+    endsProcess: true,
+    findWindowsObstacle: () => NO_SENDER,
+    describe: () => 'Remove the added instance',
+    inject: (_, firing, { app }) => app.scaleIn(firing),
+  }),
+  defineFault({
+    name: 'kill-if-ahead',
+    effect: 'Kills the application if it commits or accepts a record before its output is stored.',
+    needs: ['requests', 'processes'],
+    describe: () =>
+      'Kill the application if it commits or accepts a record before its output is stored',
+    watch: killIfAhead,
+  }),
+  defineFault({
+    name: 'kill',
+    ...WORKER,
+    effect: 'Kills a Connect worker, and restarts it.',
+    kinds: ['worker-kill'],
+    params: NOT_UNREPLICATED,
+    endsProcess: true,
+    describe: () => 'Kill the worker',
+    inject: (fault, firing, { workers }) => workers.signal(fault, firing),
+  }),
+  defineFault({
+    name: 'stop',
+    ...WORKER,
+    effect: 'Shuts down a Connect worker, and restarts it.',
+    kinds: ['worker-stop'],
+    endsProcess: true,
+    findWindowsObstacle: forJavaWorkers(NO_SIGTERM),
+    describe: () => 'Stop the worker',
+    inject: (fault, firing, { workers }) => workers.signal(fault, firing),
+  }),
+  defineFault({
+    name: 'pause',
+    ...WORKER,
+    effect: 'Suspends a Connect worker until its tasks have moved.',
+    kinds: ['worker-pause'],
+    params: NO_EVICTION,
+    findWindowsObstacle: forJavaWorkers(NO_SIGSTOP),
+    describe: () => 'Pause the worker',
+    inject: (fault, firing, { workers }) => workers.signal(fault, firing),
+  }),
+  defineFault({
+    name: 'restart-task',
+    effect: 'Restarts a Connect task through the REST API.',
+    kinds: ['task-restart'],
+    needs: ['workers'],
+    endsProcess: true,
+    describe: () => 'Restart the task',
+    inject: (_, firing, { workers }) => workers.restartTasks(firing),
+  }),
+  defineFault({
+    name: 'rebalance',
+    when: { target: 'workers' },
+    effect: 'Removes the Connect workers from their group.',
+    kinds: ['rebalance'],
+    needs: ['workers'],
+    witness: 'reassigned',
+    describe: () => 'Force a rebalance of the workers',
+    inject: (_, firing, { workers }) => workers.rebalance(firing),
+  }),
+  defineFault({
+    name: 'rebalance',
+    effect: "Removes the application's consumers from their groups.",
+    kinds: ['rebalance'],
+    needs: [],
+    params: { target: v.optional(oneOf(['workers'])) },
+    witness: 'reassigned',
+    describe: () => 'Force a rebalance',
+    inject: (fault, firing, { app }) => app.rebalance(fault, firing),
+  }),
+]

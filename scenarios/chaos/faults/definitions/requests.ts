@@ -1,0 +1,204 @@
+// The faults of the application's requests and connections, and of the services on which it depends.
+import * as v from 'valibot'
+import { checkFilterValues } from '../../../../fixture/internal.ts'
+import { didYouMean } from '../../../../src/base/nearest-name.ts'
+import {
+  array,
+  boolean,
+  expected,
+  integer,
+  nonEmptyString,
+  oneOf,
+  positiveMs,
+  string,
+} from '../../../../src/base/value-schema.ts'
+import { ErrorCode } from '../../../../src/wire/error-codes.ts'
+import {
+  commandOf,
+  dependencyNames,
+  expectationsOf,
+  isHttpSink,
+  requestsOf,
+  SINK_URL,
+} from '../../scenario-fields.ts'
+import { awaitReauthentication, dropIdle, resetIdle } from '../connection-faults.ts'
+import { describeTopic } from '../describe-trigger.ts'
+import { NO_SIGTERM } from '../platform-limits.ts'
+import { InterruptedRecovery, RECOVERY_CAUSES } from '../recovery-faults.ts'
+import { describeDependencyFault } from '../service-faults.ts'
+import { defineFault, type FaultDefinition } from './definition.ts'
+
+const RECOVERY_EFFECTS = {
+  delay: 'Delay requests',
+  move: 'Move the leader or the coordinator',
+  error: 'Reject requests',
+  'lost-response': 'Drop responses',
+}
+
+export const requestNames = v.lazy((input) =>
+  Array.isArray(input) ? v.pipe(array(string), v.minLength(1, expected('a request name'))) : string,
+)
+const dependencyEffect = v.lazy((input) =>
+  typeof input === 'number'
+    ? integer(400, 599)
+    : oneOf(['refuse', 'reset-before', 'reset-after', 'delay']),
+)
+
+export const REQUEST_FAULTS: readonly FaultDefinition[] = [
+  defineFault({
+    name: 'lost-request',
+    effect: 'Closes the connection of one request before the broker processes it.',
+    needs: ['requests'],
+    findProblem: ({ before }) => (before === undefined ? '"lost-request" requires "before"' : null),
+    describe: () => 'Drop the connection',
+    inject: (fault, firing, { services }) => services.dropRequest(fault, firing),
+  }),
+  defineFault({
+    name: 'lost-response',
+    effect: 'Closes the connection of one request after the broker has processed it.',
+    kinds: ['lost-response'],
+    needs: ['requests'],
+    findProblem: ({ after }) => (after === undefined ? '"lost-response" requires "after"' : null),
+    describe: () => 'Drop the response',
+    inject: (fault, firing, { services }) => services.dropRequest(fault, firing),
+  }),
+  defineFault({
+    name: 'delay',
+    effect: 'Holds one request or its response.',
+    needs: ['requests'],
+    lasts: true,
+    findProblem: (fault) =>
+      requestsOf(fault).length > 0 ? null : '"delay" requires "before" or "after"',
+    describe: () => 'Stall the connection',
+    inject: (fault, firing, { services }) => services.delayRequest(fault, firing),
+  }),
+  defineFault({
+    name: 'error',
+    effect: "Rejects the application's requests with an error code.",
+    kinds: ['retriable-error', 'fatal-error', 'outage'],
+    needs: ['requests'],
+    params: { api: requestNames, error: string, topic: v.optional(nonEmptyString) },
+    lasts: true,
+    findProblem: ({ api, error }) => {
+      for (const name of [api].flat()) checkFilterValues({ api: name })
+      if (Object.hasOwn(ErrorCode, error)) return null
+      return `unknown error "${error}"${didYouMean(error, Object.keys(ErrorCode))}`
+    },
+    describe: ({ api, topic, error }) =>
+      `Fail ${[api].flat().join(', ')} requests${describeTopic(topic)} with ${error}`,
+    inject: (fault, firing, { services }) => services.error(fault, firing),
+  }),
+  defineFault({
+    name: 'rejected-write',
+    effect: 'Rejects single Produce requests, which later ones can overtake.',
+    needs: ['requests'],
+    describe: () => 'Reject single Produce requests',
+    inject: (_, firing, { services }) => services.rejectWrites(firing),
+  }),
+  defineFault({
+    name: 'slow-brokers',
+    effect: 'Delays the responses to Produce, Fetch and commits.',
+    kinds: ['slow-brokers'],
+    needs: [],
+    params: { delayMs: v.optional(positiveMs) },
+    lasts: true,
+    describe: () => 'Slow down the brokers',
+    inject: (fault, firing, { services }) => services.slowBrokers(fault, firing),
+  }),
+  defineFault({
+    name: 'min-isr',
+    effect: 'Leaves the output topics with fewer in-sync replicas than they require.',
+    kinds: ['min-isr'],
+    needs: ['requests'],
+    lasts: true,
+    describe: () => 'Leave too few in-sync replicas',
+    inject: (fault, firing, { brokers }) => brokers.shrinkIsr(fault, firing),
+  }),
+  defineFault({
+    name: 'rolling-restart',
+    effect: 'Restarts each broker in turn.',
+    kinds: ['broker-restart'],
+    needs: [],
+    params: { target: oneOf(['brokers', 'app']) },
+    describe: () => 'Restart each broker in turn',
+    inject: (_, firing, { brokers }) => brokers.restartInTurn(firing),
+  }),
+  defineFault({
+    name: 'idle-reset',
+    effect: 'Resets idle connections at their next request.',
+    kinds: ['idle-reset'],
+    needs: ['connections'],
+    describe: () => 'Reset idle connections',
+    inject: (_, firing, { options }) => resetIdle(options, firing),
+  }),
+  defineFault({
+    name: 'idle-drop',
+    effect: "Discards the requests on a producer's idle connection.",
+    kinds: ['idle-drop'],
+    needs: ['connections'],
+    params: { lenient: v.optional(boolean) },
+    describe: () => 'Drop an idle connection silently',
+    inject: (fault, firing, { options }) => dropIdle(options, fault, firing),
+  }),
+  defineFault({
+    name: 'reauthentication',
+    effect: 'Lets SASL sessions expire.',
+    kinds: ['reauthentication'],
+    needs: [],
+    findFeature: () => ({ feature: 're-authentication', since: '2.2' }),
+    describe: () => 'Let SASL sessions expire',
+    inject: (_, firing, { options }) => awaitReauthentication(options, firing),
+  }),
+  defineFault({
+    name: 'interrupted-recovery',
+    effect: 'Aims a second fault at the requests with which a client recovers.',
+    kinds: ['interrupted-recovery'],
+    needs: ['requests'],
+    params: {
+      cause: oneOf(['leader-move', 'coordinator-move', 'restart', 'rebalance', 'retention']),
+      effect: oneOf(['move', 'error', 'lost-response', 'delay']),
+      lenient: v.optional(boolean),
+    },
+    alsoNeeds: ({ cause }) => {
+      if (cause === 'retention') return ['connections', 'input']
+      return cause === 'restart' ? ['application'] : []
+    },
+    describe: ({ effect, cause }) =>
+      `${RECOVERY_EFFECTS[effect]} during the recovery from ${RECOVERY_CAUSES[cause]}`,
+    inject: (fault, firing, { options, app }) =>
+      new InterruptedRecovery(options, firing).run(fault, app),
+  }),
+  defineFault({
+    name: 'registry-outage',
+    effect: 'Restarts the application while the schema registry is unavailable.',
+    kinds: ['registry-outage'],
+    needs: ['registry'],
+    lasts: true,
+    findWindowsObstacle: (_, scenario) => (commandOf(scenario) === null ? null : NO_SIGTERM),
+    describe: () => 'Restart the application while the registry is down',
+    inject: (fault, firing, { services, app }) => {
+      // The restart alone is not the outage, so it must not mark the fault as fired.
+      const quiet = { ...firing, held: null, log: () => undefined, witness: () => undefined }
+      return services.registryOutage(fault, firing, () =>
+        app.signal({ fault: 'stop', target: 'app' }, quiet),
+      )
+    },
+  }),
+  defineFault({
+    name: 'dependency',
+    effect: 'Refuses, resets or delays the connections to a database or an API.',
+    kinds: ['dependency', 'http-error'],
+    needs: ['dependencies'],
+    params: { target: nonEmptyString, effect: dependencyEffect },
+    lasts: true,
+    findProblem: ({ target, effect }, scenario) => {
+      if (!dependencyNames(scenario).includes(target)) return `"${target}" is not in "dependencies"`
+
+      const isSink = target === SINK_URL && expectationsOf(scenario).some(isHttpSink)
+      if (typeof effect !== 'number' || isSink) return null
+      return `only the HTTP sink, ${SINK_URL}, can respond with a status`
+    },
+    describe: describeDependencyFault,
+    inject: (fault, firing, { services }) => services.dependency(fault, firing),
+  }),
+]
