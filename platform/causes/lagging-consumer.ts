@@ -1,5 +1,6 @@
 // Why a consumer is behind in a partition.
 import type { FetchEntry, LastRequestEntry } from '../history/entries.ts'
+import { logOffsetOf } from '../history/generations.ts'
 import { fits, type Condition, type Rule } from './rule.ts'
 
 /** This many equal responses in a row are a loop. */
@@ -81,7 +82,7 @@ const hasUnprocessed: When = (lag) =>
 
 function repeatsFetch(lag: Lag): boolean {
   const { offset, count = 0 } = ongoingFetchOf(lag) ?? {}
-  return count >= LOOP && (offset ?? Infinity) < fetchedOffsetOf(lag)
+  return count >= LOOP && (offset ?? Infinity) < logOffsetOf(fetchedOffsetOf(lag))
 }
 
 /** Whether the last process that crashed began with a record that its predecessor had also fetched. */

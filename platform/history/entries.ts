@@ -66,6 +66,24 @@ export interface LogEntry extends PartitionEntry {
   readonly text: string
 }
 
+/** Maintenance has destroyed records of a topic. See `Generations` for the offsets that follow. */
+export interface DestructionEntry {
+  readonly kind: 'destruction'
+  readonly atMs: number
+  readonly topic: string
+  /** By partition, the end of the log before and after. Empty unless the topic is the input. */
+  readonly truncations: ReadonlyMap<number, { readonly from: number; readonly to: number }>
+}
+
+/** A broker has started at another `host:port`. */
+export interface MoveEntry {
+  readonly kind: 'moved'
+  readonly atMs: number
+  readonly broker: number
+  readonly from: string
+  readonly to: string
+}
+
 /** The first request that uses a topic in this way. */
 export interface TopicEntry {
   readonly kind: 'topic'
@@ -139,6 +157,8 @@ export type JournalEntry =
   | ResetEntry
   | LastRequestEntry
   | LogEntry
+  | DestructionEntry
+  | MoveEntry
 
 type InPartition = Pick<LastRequestEntry, 'topic' | 'partition'>
 

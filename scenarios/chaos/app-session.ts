@@ -222,6 +222,7 @@ export class AppSession {
       input,
       plan,
       countBacklog,
+      generations: history.generations,
     }
     const feed: InputFeed = new InputFeed({
       ...options,

@@ -210,6 +210,11 @@ export interface CheckReport {
   readonly name: string
   readonly passed: boolean
   readonly detail: string
+  /**
+   * Present if maintenance has destroyed records: the number of inputs that lack an output for that
+   * reason. They do not count as missing.
+   */
+  readonly destroyed?: number
 }
 
 export type ViolationKind =

@@ -2,6 +2,7 @@ import { assert } from '../../../src/base/assert.ts'
 import { topicPartitionKey } from '../../../src/base/topic-partition.ts'
 import type { JournalEntry, RequestEntry, TopicEntry } from '../entries.ts'
 import type { InterpretedRequest, NodeFact, RequestFact, ResponseFact } from '../facts.ts'
+import { Generations } from '../generations.ts'
 import { StartPositions } from '../start-positions.ts'
 import { LatestRequests, type Arrival } from './latest-requests.ts'
 import { logEntryOf, writeEntryOf } from './entry-builders.ts'
@@ -20,6 +21,7 @@ const USES: Partial<Record<RequestFact['kind'], TopicEntry['use']>> = {
 export interface JournalOptions {
   /** Its owner adds entries of its own, such as faults, to the same list. */
   readonly entries: { push(entry: JournalEntry): unknown }
+  readonly generations?: Generations
   readonly maxBytes: number
   /** Called for each entry that is left out because of the limit. */
   readonly onIncomplete: () => void
@@ -37,6 +39,7 @@ export interface OpenRequest {
 export class Journal {
   readonly latest: LatestRequests = new LatestRequests((entry) => this.#add(entry))
   readonly #options: JournalOptions
+  readonly #generations: Generations
   readonly #clients = new Set<string>()
   readonly #uses = new Set<string>()
   readonly #starts = new StartPositions()
@@ -44,6 +47,7 @@ export class Journal {
 
   constructor(options: JournalOptions) {
     this.#options = options
+    this.#generations = options.generations ?? new Generations()
   }
 
   addRequest(arrival: Arrival, request: InterpretedRequest): OpenRequest {
@@ -54,7 +58,7 @@ export class Journal {
     this.#noteTopics(request, arrival.atMs)
 
     const writes = request.facts.map((fact) => {
-      const entry = writeEntryOf(fact, arrival)
+      const entry = writeEntryOf(this.#qualify(fact), arrival)
       if (entry !== null) this.#add(entry, fact.kind === 'sent' ? fact.bytes?.length : 0)
       return entry
     })
@@ -78,6 +82,15 @@ export class Journal {
     if (entry !== null) this.#add(entry)
   }
 
+  #qualify(fact: RequestFact): RequestFact {
+    if (fact.kind !== 'committing') return fact
+    if (fact.from === undefined) return { ...fact, offset: this.#generations.qualify(fact) }
+
+    // A share group acknowledges a range, which must not span the gap between two generations.
+    const offset = this.#generations.qualify({ ...fact, offset: fact.offset - 1 }) + 1
+    return { ...fact, offset, from: offset - (fact.offset - fact.from) }
+  }
+
   /** Returns whether it is one of the requests whose versions identify a library. */
   #noteClient({ clientId, version, atMs }: Arrival, { api, facts }: InterpretedRequest): boolean {
     if (api !== 'ApiVersions' && api !== 'Metadata') return false
@@ -96,7 +109,8 @@ export class Journal {
     for (const { topic, partition, offset } of facts.filter((fact) => fact.kind === 'fetching')) {
       const start = this.#starts.take(topicPartitionKey(topic, partition), offset)
       if (start?.isReset === true && start.origin === 'latest') {
-        this.#add({ kind: 'reset', atMs, topic, partition, offset })
+        const qualified = this.#generations.qualify({ topic, partition, offset })
+        this.#add({ kind: 'reset', atMs, topic, partition, offset: qualified })
       }
     }
   }
@@ -123,7 +137,9 @@ export class Journal {
       const key = topicPartitionKey(fact.topic, fact.partition)
       this.#starts.addLookup(key, { ...fact, group: null })
     } else if (fact.kind === 'fetched') {
-      const { topic, partition, from, to, isReadCommitted, isShare } = fact
+      const { topic, partition, isReadCommitted, isShare } = fact
+      const from = this.#generations.qualify({ topic, partition, offset: fact.from })
+      const to = this.#generations.qualify({ topic, partition, offset: fact.to })
       const reader = { clientId, isReadCommitted, isShare }
       this.#add({ kind: 'fetch', atMs, topic, partition, from, to, ...reader })
     }

@@ -1,3 +1,4 @@
+import { Generations } from '../../../platform/history/generations.ts'
 import { assert, present } from '../../../src/base/assert.ts'
 import type { FaultReport } from '../report.ts'
 import type { Evidence } from './evidence.ts'
@@ -18,6 +19,7 @@ export class Recorder implements History {
   readonly faults: readonly (NumberedFault & { outcome: FaultOutcome })[]
   /** The faults as `RunContext` has them. A hook may keep these objects, so they change in place. */
   readonly reports: readonly FaultReport[]
+  readonly generations = new Generations()
   contents: Contents = NO_CONTENTS
   readonly #clock: { nowMs(): number }
   #state: RunState = 'starting'
@@ -29,7 +31,9 @@ export class Recorder implements History {
   }
 
   add(entry: Untimed<Evidence>): void {
-    this.events.push({ ...entry, atMs: this.#clock.nowMs() })
+    const timed = { ...entry, atMs: this.#clock.nowMs() }
+    this.events.push(timed)
+    if (timed.kind === 'destruction') this.generations.add(timed)
   }
 
   enter(state: RunState): void {

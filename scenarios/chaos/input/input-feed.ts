@@ -1,14 +1,11 @@
 import { producerRecords } from '../../../fixture/internal.ts'
 import { describePosition } from '../verdict/delivery.ts'
-import { InputLog } from './input-log.ts'
+import { InputLog, type InputLogOptions } from './input-log.ts'
 import { inPartition, InputRecords, isUndecodable, type InputPlan } from './input-records.ts'
 import { MAX_RECORDS } from '../limits.ts'
 import type { Item } from '../record-id.ts'
-import type { RunClock } from '../run-clock.ts'
-import type { Input } from '../scenario.ts'
 import type { ExtraRecord } from '../history/history.ts'
 import type { Source } from './source.ts'
-import type { InputCluster } from './input-cluster.ts'
 
 export const DEFAULT_RATE = 50
 /** Records arrive in small batches, which gives concurrent workers something to reorder. */
@@ -25,10 +22,7 @@ const RESERVED_RECORDS = 24
 const ABORTED_RECORDS = 120
 const DUPLICATED_RECORDS = 3
 
-export interface FeedOptions {
-  readonly cluster: InputCluster
-  readonly clock: RunClock
-  readonly input: Input
+export interface FeedOptions extends InputLogOptions {
   readonly plan: InputPlan
   readonly partitions: number
   /** The number of calls to `advance` that will follow. */
@@ -158,18 +152,16 @@ export class InputFeed implements Source {
 
   /** The topic may also have records that the scenario's own code wrote. */
   read(timeoutMs: number): Promise<readonly Item[]> {
-    const { cluster, input } = this.#options
     return this.#enqueue(async () => {
       const extras = new Set(this.extras.map(({ item }) => describePosition(item)))
-      const records = await cluster.read(input.topic, timeoutMs)
+      const records = await this.#log.read(timeoutMs)
       return records.filter((each) => !extras.has(describePosition(each)))
     })
   }
 
   /** The records of the transactions that other producers have not committed. */
   async readUncommitted(timeoutMs: number): Promise<readonly Item[]> {
-    const { cluster, input } = this.#options
-    const all = await cluster.read(input.topic, timeoutMs, 'read_uncommitted')
+    const all = await this.#log.read(timeoutMs, 'read_uncommitted')
     const committed = await this.read(timeoutMs)
 
     // A record after the last committed one may be in a transaction that is still open.

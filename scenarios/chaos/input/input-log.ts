@@ -6,7 +6,9 @@ import type { Properties } from '../../../src/client/index.ts'
 import type { ExtraRecord } from '../history/history.ts'
 import { MAX_RECORDS } from '../limits.ts'
 import type { Item } from '../record-id.ts'
+import type { Generations } from '../../../platform/history/generations.ts'
 import { headerTexts } from '../../../platform/history/records/record-text.ts'
+import type { RecordPosition } from '../report.ts'
 import type { RunClock } from '../run-clock.ts'
 import type { Input } from '../scenario.ts'
 import { InputProducer } from './input-producer.ts'
@@ -17,6 +19,8 @@ export interface InputLogOptions {
   readonly cluster: InputCluster
   readonly clock: RunClock
   readonly input: Input
+  /** Needed if a fault can make the topic reuse its offsets. */
+  readonly generations?: Generations
 }
 
 export class InputLog {
@@ -72,10 +76,15 @@ export class InputLog {
       this.#options.cluster.produce(this.topic, encoded))
 
     return producerRecords(this.topic, records).map((record, at) => {
-      const { topic, partition, offset } = present(positions[at], 'the position')
+      const { topic, partition, offset } = this.#qualify(present(positions[at], 'the position'))
       const content = { keyBytes: bytesOf(record.key), bytes: bytesOf(record.value) }
       return { topic, partition, offset, ...content, headers: headerTexts(record.headers ?? []) }
     })
+  }
+
+  async read(timeoutMs: number, isolation?: 'read_uncommitted'): Promise<readonly Item[]> {
+    const items = await this.#options.cluster.read(this.topic, timeoutMs, isolation)
+    return items.map((item) => this.#qualify(item))
   }
 
   /** The producer lasts as long as the caller's access. */
@@ -95,6 +104,11 @@ export class InputLog {
 
   async closeProducers(): Promise<void> {
     await Promise.all(this.#producers.splice(0).map((producer) => producer.close()))
+  }
+
+  #qualify<Position extends RecordPosition>(position: Position): Position {
+    const offset = this.#options.generations?.qualify(position) ?? position.offset
+    return offset === position.offset ? position : { ...position, offset }
   }
 
   /** A record that is undecodable on purpose bypasses the value schema. */

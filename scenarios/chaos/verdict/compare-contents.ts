@@ -4,6 +4,7 @@ import type { Contents, History } from '../history/history.ts'
 import type { Reading } from '../history/reading.ts'
 import { findTopicRoles } from '../history/topic-use.ts'
 import { compareDelivery, type Delivery, type Route } from './delivery.ts'
+import { excuseDestroyed } from './destroyed-records.ts'
 import type { Rules } from './rules.ts'
 
 /** The runner and the judge ask for the same comparison several times. */
@@ -22,7 +23,6 @@ export function compareContents(history: History, rules: Rules): readonly Delive
     .map(({ item }) => item)
     .concat(contents.aborted)
   const { readBack } = findTopicRoles(history)
-  const deleted = new Set(contents.deleted)
 
   const deliveries = rules.targets.map((target, index) => {
     const strays = contents.others.filter(
@@ -30,7 +30,7 @@ export function compareContents(history: History, rules: Rules): readonly Delive
     )
     const outputs = contents.outputs[index] ?? []
     const delivery = compareDelivery(target, contents.inputs, outputs, aborted, strays)
-    return { ...delivery, lost: delivery.lost.filter(({ input }) => !deleted.has(input)) }
+    return excuseDestroyed(delivery, history)
   })
 
   cache.set(contents, { rules, deliveries })

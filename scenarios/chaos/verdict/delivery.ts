@@ -4,6 +4,7 @@ import { isLeftover } from '../history/history.ts'
 import { finalsOf, isSameOutput, select } from './baseline-model.ts'
 import { fieldsOf, findDifference, KEY, type Fields } from './record-fields.ts'
 import { describeMatch, quote, type Item } from '../record-id.ts'
+import { generationOf, logOffsetOf } from '../../../platform/history/generations.ts'
 import { textOf } from '../../../platform/history/records/record-text.ts'
 import type { RecordPosition } from '../report.ts'
 import type { Output, Target } from './target.ts'
@@ -41,6 +42,8 @@ export interface Delivery {
   /** The inputs that have at least one output. */
   readonly delivered: readonly Delivered[]
   readonly lost: readonly Missing[]
+  /** After a destruction, the inputs that lack outputs because of it. */
+  readonly destroyed?: readonly Missing[]
   readonly duplicated: readonly Delivered[]
   /**
    * Each record is in the output after `overtakenBy`, which follows it in the input. If `isSplit`, the
@@ -190,9 +193,11 @@ export function definiteViolation({ target, ...found }: Delivery): DefiniteViola
 }
 
 export function describePosition({ topic, partition, offset }: RecordPosition): string {
-  return partition < 0
-    ? `entry ${offset + 1} of ${topic}`
-    : `${topic}-${partition} at offset ${offset}`
+  if (partition < 0) return `entry ${offset + 1} of ${topic}`
+
+  const text = `${topic}-${partition} at offset ${logOffsetOf(offset)}`
+  const generation = generationOf(offset)
+  return generation === 0 ? text : `${text} in generation ${generation + 1} of the log`
 }
 
 /** The aborted records that have an ID of their own, and an output with that ID. */

@@ -12,6 +12,7 @@ import { diagnose, type Diagnosis } from '../../../platform/causes/record-rule.t
 import { REORDERED_RECORD } from '../../../platform/causes/reordered-record.ts'
 import { WRONG_OUTPUT } from '../../../platform/causes/wrong-value.ts'
 import { fetchesOf } from '../../../platform/history/entries.ts'
+import { logOffsetOf } from '../../../platform/history/generations.ts'
 import { isLeftover, type ExtraRecord } from '../history/history.ts'
 import { hasFired, reportOf } from '../history/fault-record.ts'
 import { blameLibrary } from '../history/clients.ts'
@@ -314,5 +315,5 @@ function actionsOf({ events, faults }: Run): Pick<Violation, 'timeline' | 'suspe
 }
 
 function positionOf({ topic, partition, offset }: RecordPosition): RecordPosition {
-  return { topic, partition, offset }
+  return { topic, partition, offset: logOffsetOf(offset) }
 }

@@ -6,6 +6,7 @@ import {
   type FetchEntry,
   type LastRequestEntry,
 } from '../../../platform/history/entries.ts'
+import { logOffsetOf } from '../../../platform/history/generations.ts'
 import { eventsOf } from '../history/history.ts'
 import { groupsOf, hasCommitted, type GroupReading } from '../history/reading.ts'
 import type { LaggingPartition, RecordPosition } from '../report.ts'
@@ -45,10 +46,12 @@ export function findLaggingPartitions(stall: StallEvidence): readonly LaggingPar
 /** Whether its committed offset has risen recently, and all the records before it have their outputs. */
 function isAdvancing(stall: StallEvidence, lag: LaggingPartition): boolean {
   const committed = lag.committedOffset ?? 0
-  const isSkipped = stall.missing.some((it) => isSamePartition(it, lag) && it.offset < committed)
+  const isSkipped = stall.missing.some(
+    (it) => isSamePartition(it, lag) && logOffsetOf(it.offset) < committed,
+  )
   const first = eventsOf(stall, 'commit')
     .filter((each) => isSamePartition(each, lag) && each.group === lag.group)
-    .find(({ offset }) => offset === committed)
+    .find(({ offset }) => logOffsetOf(offset) === committed)
   return stall.crashes.length === 0 && !isSkipped && (first?.atMs ?? -Infinity) > stall.recentMs
 }
 
@@ -131,9 +134,9 @@ function examine(
     partition: end.partition,
     group: group?.groupId ?? null,
     owner: owner === undefined ? null : { memberId: owner.memberId, clientId: owner.clientId },
-    committedOffset,
-    fetchedOffset: lastFetch === undefined ? null : lastFetch.to + 1,
-    endOffset: end.offset,
+    committedOffset: committedOffset === null ? null : logOffsetOf(committedOffset),
+    fetchedOffset: lastFetch === undefined ? null : logOffsetOf(lastFetch.to) + 1,
+    endOffset: logOffsetOf(end.offset),
     lastRequest: lastRequest === undefined ? null : reportRequest(lastRequest),
     pattern,
   }

@@ -10,10 +10,12 @@ export function refineDeliveries(
   deliveries: readonly Delivery[],
   isDue: (input: Item) => boolean,
 ): readonly Delivery[] {
-  const inTopic = deliveries.find(({ target }) => !target.isSink)?.delivered
+  const { delivered: inTopic, destroyed = [] } =
+    deliveries.find(({ target }) => !target.isSink) ?? {}
   const copies = new Map(inTopic?.map(({ id, outputs }) => [id, outputs[0] as Item]))
   // A source may start at the current position, so only what follows its first record counts.
-  const firstOffset = inTopic?.[0]?.input.offset ?? 0
+  const firsts = [inTopic?.[0], destroyed[0]].flatMap((record) => record?.input.offset ?? [])
+  const firstOffset = firsts.length === 0 ? 0 : Math.min(...firsts)
   const isRequired = (input: Item): boolean =>
     isDue(input) && (input.partition >= 0 || input.offset >= firstOffset)
   return deliveries.map((delivery) => {

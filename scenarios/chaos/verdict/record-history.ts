@@ -8,6 +8,7 @@ import {
   type RequestEntry,
   type ResetEntry,
 } from '../../../platform/history/entries.ts'
+import { logOffsetOf } from '../../../platform/history/generations.ts'
 import type { History } from '../history/history.ts'
 import { quote, type Item } from '../record-id.ts'
 import type { RecordPosition } from '../report.ts'
@@ -184,7 +185,7 @@ export class EvidenceIndex {
         }
         const api = entry.isTransactional ? 'TxnOffsetCommit' : 'OffsetCommit'
         const outcome = describeOutcome(entry, entry.isTransactional ? 'accepted' : 'committed')
-        return `${api} of offset ${entry.offset} for ${entry.topic}-${entry.partition}: ${outcome}`
+        return `${api} of offset ${logOffsetOf(entry.offset)} for ${entry.topic}-${entry.partition}: ${outcome}`
       }
       case 'end-txn':
         return `EndTxn: ${describeOutcome(entry, entry.isCommit ? 'committed' : 'aborted')}`
@@ -212,5 +213,5 @@ function producerSettings({ acks, producerId, isTransactional }: ProduceEntry): 
 }
 
 export function describeReset({ topic, partition, offset }: ResetEntry): string {
-  return `The consumer has no valid offset for ${topic}-${partition}, and starts at the latest offset, ${offset}`
+  return `The consumer has no valid offset for ${topic}-${partition}, and starts at the latest offset, ${logOffsetOf(offset)}`
 }

@@ -3,6 +3,8 @@ import type { CheckReport } from '../report.ts'
 import type { DeliveryExpectation } from '../scenario.ts'
 import type { Delivery } from './delivery.ts'
 
+const DESTROYED = 'destroyed by maintenance'
+
 export interface Tally {
   readonly name: string
   readonly passed: boolean
@@ -13,7 +15,7 @@ export interface Tally {
 /** After a stall, a record without an output is not known to be lost. */
 export function tallyOf(delivery: Delivery, result: 'passed' | 'violated' | 'stalled'): Tally {
   const passed = result === 'passed'
-  const { target, inputs, wrong, deadLettered, unexpected } = delivery
+  const { target, inputs, wrong, deadLettered, unexpected, destroyed } = delivery
   const { guarantee, cluster, values } = target.comparison as DeliveryExpectation
   const place = `${target.name}${cluster === undefined ? '' : ` on ${cluster}`}`
 
@@ -30,6 +32,7 @@ export function tallyOf(delivery: Delivery, result: 'passed' | 'violated' | 'sta
     'input records': inputs,
     'output records': delivery.outputs,
     [result === 'stalled' ? 'outstanding' : 'missing']: delivery.lost.length,
+    ...(destroyed !== undefined && { [DESTROYED]: destroyed.length }),
     duplicated: delivery.duplicated.length,
     ...(guarantee === 'ordered' && { 'out of order': delivery.reordered.length }),
     ...(values !== undefined && { 'with a wrong value': wrong.length }),
@@ -58,5 +61,6 @@ export function addTallies([
 
 export function checkOf({ name, passed, counts }: Tally): CheckReport {
   const parts = Object.entries(counts).map(([label, count]) => `${count} ${label}`)
-  return { name, passed, detail: parts.join(', ') }
+  const destroyed = counts[DESTROYED]
+  return { name, passed, detail: parts.join(', '), ...(destroyed !== undefined && { destroyed }) }
 }

@@ -7,6 +7,7 @@ import type {
   Outcome,
   ProduceEntry,
 } from '../../../platform/history/entries.ts'
+import { countOffsets, Generations } from '../../../platform/history/generations.ts'
 import { getOrInsert } from '../../../src/base/get-or-insert.ts'
 import type { Outputs } from './outputs.ts'
 import type { Item } from '../record-id.ts'
@@ -41,6 +42,7 @@ export class Progress {
   /** The last record that was fetched from each partition. */
   readonly #fetched = new Map<string, RecordPosition>()
   readonly #commits = new GroupCommits()
+  readonly #generations = new Generations()
   /** What had been fetched when an aggregate last changed. */
   #aggregated = new Map<string, RecordPosition>()
   readonly #lastRows = new Map<Target, string>()
@@ -65,6 +67,7 @@ export class Progress {
       if (entry.kind === 'fetch') this.#noteFetch({ ...entry, offset: entry.to })
       else if (entry.kind === 'subscription') this.#commits.subscribe(entry.group, entry.topic)
       else if (entry.kind === 'process' && entry.change === 'started') this.#commits.onStart()
+      else if (entry.kind === 'destruction') this.#generations.add(entry)
       else if ('error' in entry) this.#unanswered.push(entry)
     }
     this.#next = this.#traffic.evidence.length
@@ -119,7 +122,7 @@ export class Progress {
 
     const uncommitted = [...this.#fetched.values()]
       .filter(isOwn)
-      .map((last) => Math.max(0, last.offset + 1 - this.#commits.confirmedOffset(last)))
+      .map((last) => countOffsets(this.#commits.confirmedOffset(last), last.offset + 1))
       .reduce((sum, count) => sum + count, 0)
     // A sink is not read here, so only a topic can show that an output is outstanding.
     const unwritten = items
@@ -184,6 +187,8 @@ export class Progress {
   }
 
   #hasOutputs(item: Item, includesSinks: boolean): boolean | null {
+    if (this.#generations.isDestroyed(item)) return null
+
     let result: boolean | null = null
 
     for (const { target, id, counts, copies, isSink } of this.#needsOf(item)) {

@@ -1,5 +1,6 @@
 // Takes the readings of a run.
 import { getOrInsert } from '../../../src/base/get-or-insert.ts'
+import { topicPartitionKey } from '../../../src/base/topic-partition.ts'
 import type { RecordContent } from '../../../platform/history/entries.ts'
 import type { RunEnvironment } from '../environment.ts'
 import { eventsOf, type Contents } from '../history/history.ts'
@@ -52,7 +53,7 @@ export class Reader {
   async read(): Promise<void> {
     const { environment, history, rules, source, feed, timeoutMs } = this.#options
     const { isExhausted, acceptedMs = new Map<string, number>(), failures = [] } = source
-    const groups = await environment.readGroups()
+    const groups = (await environment.readGroups()).map((group) => this.#qualify(group))
     const tails = this.#findTails(groups)
     const written = await this.#readOutputs()
     const { inputs, deleted } = await this.#readInputs()
@@ -87,6 +88,21 @@ export class Reader {
 
     history.contents = contents
     history.add({ kind: 'reading', groups, tails, ...summarizeContents(history, rules) })
+  }
+
+  #qualify(group: GroupReading): GroupReading {
+    const { history, feed } = this.#options
+    const offsets = new Map(group.offsets)
+
+    for (let partition = 0; feed !== null && partition < feed.partitions; partition += 1) {
+      const { topic } = feed
+      const key = topicPartitionKey(topic, partition)
+      const offset = offsets.get(key)
+      if (offset !== undefined)
+        offsets.set(key, history.generations.qualify({ topic, partition, offset }))
+    }
+
+    return { ...group, offsets }
   }
 
   /** Each connector of a pipeline is compared on its own, so it has no intermediate topics. */
@@ -176,12 +192,19 @@ export class Reader {
     const previous = eventsOf(history, 'reading').at(-1)
     const gone = inputs.filter((item) => !inLog.has(item))
     for (const item of gone.filter((each) => !this.#wasCommitted.has(each))) {
-      const isDue =
-        previous !== undefined && precedes(item, previous) && isCommitted(item, previous, rules)
-      this.#wasCommitted.set(item, isDue)
+      this.#wasCommitted.set(item, previous !== undefined && this.#isDue(item, previous))
     }
 
     return { inputs, deleted: gone.filter((item) => this.#wasCommitted.get(item) === false) }
+  }
+
+  /** Unlike retention, maintenance does not wait for an application that never commits. */
+  #isDue(item: Item, reading: Reading): boolean {
+    const { history, rules } = this.#options
+    const hasCommits = groupsOf(reading.groups, item.topic).some(({ offsets }) => offsets.size > 0)
+    if (!hasCommits && history.generations.isDestroyed(item)) return false
+
+    return precedes(item, reading) && isCommitted(item, reading, rules)
   }
 }
 

@@ -11,6 +11,7 @@ import { KafketteError } from '../../../src/base/errors.ts'
 import { topicPartitionKey } from '../../../src/base/topic-partition.ts'
 import { describeUnsupported, listClients } from '../history/clients.ts'
 import type { InterpretedRequest, NodeFact, ResponseFact } from '../../../platform/history/facts.ts'
+import type { Generations } from '../../../platform/history/generations.ts'
 import { interpretEvent } from '../../../platform/history/interpreter/nodes.ts'
 import { interpretResponse } from '../../../platform/history/interpreter/responses.ts'
 import { Journal, type OpenRequest } from '../../../platform/history/journal/journal.ts'
@@ -87,12 +88,13 @@ export class Traffic {
   /** How many events `#freezeIfGivenUp` has seen. */
   #scanned = 0
 
-  constructor(clock: RunClock, evidence: Evidence[]) {
+  constructor(clock: RunClock, evidence: Evidence[], generations?: Generations) {
     this.evidence = evidence
     this.#clock = clock
     this.#throttle = new LoopThrottle(clock)
     this.#journal = new Journal({
       entries: evidence,
+      generations,
       maxBytes: budget.limitBytes,
       onIncomplete: () =>
         clock.abort(new KafketteError('APPLICATION', tooLarge(JOURNAL_PURPOSE).message)),

@@ -52,7 +52,7 @@ export class ChangeLog {
   readonly #rows = new Map<Flow, Map<string, Row>>()
   /** A tombstone has only the key, in a form that depends on the transforms and the converter. */
   readonly #byRecordKey = new Map<string, Set<Row>>()
-  readonly #idsByPosition = new Map<string, readonly string[]>()
+  readonly #byPosition = new Map<string, { record: RecordContent; ids: readonly string[] }>()
 
   rowsOf(flow: Flow): readonly Row[] {
     return [...(this.#rows.get(flow)?.values() ?? [])]
@@ -85,8 +85,10 @@ export class ChangeLog {
     if (!('partition' in record) || record.partition < 0) return this.#findIds(record)
 
     const position = describePosition(record)
-    const ids = this.#idsByPosition.get(position) ?? this.#findIds(record)
-    this.#idsByPosition.set(position, ids)
+    // A re-created topic has other records at the same positions.
+    const known = this.#byPosition.get(position)
+    const ids = known && isSameRecord(known.record, record) ? known.ids : this.#findIds(record)
+    this.#byPosition.set(position, { record, ids })
     for (const id of ids) this.changes.get(id)?.arrivals.add('topic')
     return ids
   }
@@ -219,6 +221,11 @@ interface Match {
   /** An index into the row's changes, or -1 for its initial values. */
   readonly version: number
   readonly differences: readonly { readonly field: Field; readonly text: string }[]
+}
+
+function isSameRecord(a: RecordContent, b: RecordContent): boolean {
+  const isSame = (x: Buffer | null, y: Buffer | null): boolean => (x && y ? x.equals(y) : x === y)
+  return isSame(a.keyBytes, b.keyBytes) && isSame(a.bytes, b.bytes)
 }
 
 export function isDeleted({ changes }: Row): boolean {
