@@ -1,5 +1,6 @@
 // The public types that describe a fault. `validate-faults.ts` checks them at run time.
 import type { Duration, EventKind, FaultOptions } from '../../fixture/index.ts'
+import type { ClusterFaultParams } from './cluster-fault-params.ts'
 import type { Cleanup, Hook } from './scenario-hooks.ts'
 
 export type RequestName = FaultOptions['api']
@@ -78,26 +79,27 @@ export interface NetworkFault extends FaultTiming {
   readonly target?: string | number
   /** Default `all`. */
   readonly peers?: 'all' | 'clients' | 'brokers'
+  /** The shared parameters, such as `direction`. */
+  readonly params?: ClusterFaultParams['cut']
 }
 
 /**
- * Breaks a broker's disk or clock, under the names and with the `params` that plans use. A disk fault
- * fires when it first affects an operation. The default duration is 1 s. Afterwards, a broker whose
- * disk has failed is restarted.
+ * Any other fault of the cluster, with the name and the `params` that the fault reference lists. A disk
+ * fault fires when it first affects an operation. If a fault can be undone, that happens after 1 s by
+ * default, or for a broker that is down when its leaderships have moved.
  */
-export type MachineFault = FaultTiming & {
-  /** A broker ID or a selector. Default: the broker that received the triggering request. */
-  readonly target?: string | number
-} & (
-    | { readonly fault: 'disk-full' | 'failing-read' | 'failing-write' | 'failing-sync' }
-    | { readonly fault: 'disk-delay'; readonly params?: { readonly stallMs?: number } }
-    | { readonly fault: 'log-dir-failure'; readonly params?: { readonly index?: number } }
-    | {
-        readonly fault: 'corrupt'
-        readonly params: { readonly topic: string; readonly partition?: number }
-      }
-    | { readonly fault: 'clock-skew'; readonly params: { readonly ms: number } }
-  )
+export type MachineFault = {
+  [Name in Exclude<keyof ClusterFaultParams, ProcessFault['fault'] | 'cut'>]: FaultTiming & {
+    readonly fault: Name
+    /**
+     * A broker ID or a selector, by default the broker that received the triggering request. For a
+     * fault of a topic it is the name, by default that of the input.
+     */
+    readonly target?: string | number
+  } & (Record<never, never> extends ClusterFaultParams[Name]
+      ? { readonly params?: ClusterFaultParams[Name] }
+      : { readonly params: ClusterFaultParams[Name] })
+}[Exclude<keyof ClusterFaultParams, ProcessFault['fault'] | 'cut'>]
 
 /**
  * Affects the triggering request. `lost-request` (with `before`) and `lost-response` (with `after`)

@@ -13,9 +13,9 @@ import {
   plainObject,
   string,
 } from '../../src/base/value-schema.ts'
-import { kindOfName } from '../../platform/faults/table.ts'
 import { ConfigError, messageOf } from '../../src/base/errors.ts'
 import { isObject } from '../../src/base/is-object.ts'
+import { explainMissingFault } from './faults/cluster-faults.ts'
 import { CAPABILITIES } from './faults/definitions/capabilities.ts'
 import type { FaultDefinition } from './faults/definitions/definition.ts'
 import { requestNames } from './faults/definitions/requests.ts'
@@ -59,11 +59,8 @@ const fault = v.lazy((input) => {
   const definition = isObject(input) ? findDefinition(input) : undefined
   if (definition !== undefined) return schemaOf(definition)
 
-  const name = isObject(input) ? input['fault'] : undefined
-  if (kindOfName(name) !== undefined) {
-    const instead = name === 'power-cut' ? '`kill` with `unreplicated: true`' : 'a function'
-    return v.never(`only built-in scenarios have the fault "${String(name)}"; use ${instead}`)
-  }
+  const lack = explainMissingFault(isObject(input) && input['fault'])
+  if (lack !== null) return v.never(lack)
 
   const fields = { fault: oneOf([...new Set(SCENARIO_FAULTS.map(({ name }) => name))]) }
   return v.pipe(plainObject, v.looseObject(fields, 'missing field "fault"'))

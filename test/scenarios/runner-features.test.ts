@@ -254,6 +254,44 @@ describe('linked clusters', () => {
   })
 })
 
+describe("the cluster's own faults", () => {
+  const cluster = { timing: 'fast' } as const
+
+  it('wipe-disk restarts a leader, which replicates its records again', async ({ expect }) => {
+    const { faults, ...result } = await run({
+      cluster,
+      faults: [{ fault: 'wipe-disk', target: leaderOf('orders', 0) }],
+      figures: (k) => ({ running: k.brokers.filter(({ isRunning }) => isRunning).length }),
+    })
+
+    expect(result).toMatchObject({ verdict: 'pass', error: null, figures: { running: 3 } })
+    expect(faults[0]!.description).toMatch(/^Kill the leader of orders-0 and erase its disk/)
+    expect(faults[0]!.undoneMs).toBeGreaterThan(faults[0]!.firedMs!)
+  })
+
+  it('reassign-topic moves the topic that is its target', async ({ expect }) => {
+    const result = await run({
+      cluster,
+      faults: [{ fault: 'reassign-topic', target: 'orders', params: { replicas: '3 2 1' } }],
+      figures: async (k) => {
+        const [topic] = await k.admin.topics.describeByMetadata(['orders'])
+        return { replicas: topic!.partitions[0]!.replicas.join(' ') }
+      },
+    })
+
+    expect(result).toMatchObject({ verdict: 'pass', error: null, figures: { replicas: '3 2 1' } })
+    expect(result.faults[0]!.description).toBe('Move topic "orders" to brokers 3, 2, 1')
+  })
+
+  it('report why they did not apply', async ({ expect }) => {
+    const { faults } = await run({
+      faults: [{ fault: 'replace-broker', target: 1, optional: true }],
+    })
+
+    expect(faults[0]!.missed).toContain('broker 1 has the only replica of')
+  })
+})
+
 describe('disk and clock faults', () => {
   const target = leaderOf('orders', 0)
 

@@ -1,89 +1,154 @@
-// The faults of the cluster that scenario files have.
+// Offers every fault of `platform/faults` that the fixture can apply to scenario files.
 import * as v from 'valibot'
+import { FIXTURE_CAPABILITIES } from '../../../fixture/internal.ts'
+import type { Effect } from '../../../platform/faults/cluster.ts'
+import type { FaultObserver } from '../../../platform/faults/definition.ts'
+import {
+  applyFault,
+  faultTopic,
+  instructFault,
+  isApplied,
+  resolveFault,
+  type FaultRequest,
+} from '../../../platform/faults/inject.ts'
+import { resultOf, toPromise } from '../../../platform/faults/steps.ts'
+import {
+  describeLack,
+  FAULT_KINDS,
+  faultName,
+  FAULTS,
+  findMissingCapability,
+  kindOfName,
+  type FaultKind,
+} from '../../../platform/faults/table.ts'
 import { describeSelector, parseTarget } from '../../../platform/faults/target.ts'
+import { present } from '../../../src/base/assert.ts'
 import {
   boolean,
   expected,
-  integer,
   nonEmptyString,
-  number,
   object,
   oneOf,
-  positiveMs,
+  plainObject,
 } from '../../../src/base/value-schema.ts'
-import { isInline, requestsOf } from '../scenario-fields.ts'
-import type { MachineFault, NetworkFault, ProcessFault } from '../scenario.ts'
-import type { FaultDefinition } from './definitions/definition.ts'
+import { formatMs } from '../format-ms.ts'
+import { quote } from '../record-id.ts'
+import { inputOf, isInline, requestsOf } from '../scenario-fields.ts'
+import type { FaultTiming, NetworkFault, ProcessFault, Scenario } from '../scenario.ts'
+import type { FaultDefinition, Injectors } from './definitions/definition.ts'
 import { NO_EVICTION } from './definitions/processes.ts'
-import { MACHINE_EFFECTS } from './machine-faults.ts'
+import { DEFAULT_MS, durationMs, type BrokerLog, type Firing } from './firing.ts'
 import { NO_SIGSTOP } from './platform-limits.ts'
+import { leaveUnreplicated } from './unreplicated-records.ts'
 
-type BrokerFault = ProcessFault | NetworkFault | MachineFault
+/** Limits the wait for other brokers to take over, which they cannot if there are none. */
+const TAKEOVER_LIMIT_MS = 5000
+const CUT_MS = 2000
+/** How long a disk fault waits for an operation to affect. */
+const DISK_HIT_MS = 10_000
 
-const { optional } = v
 const PEERS = { all: 'the network', clients: 'the clients', brokers: 'the other brokers' }
-const MACHINE_PARAMS: Readonly<Record<string, v.GenericSchema>> = {
-  'disk-delay': optional(object({ stallMs: optional(positiveMs) })),
-  'log-dir-failure': optional(object({ index: optional(integer(1)) })),
-  corrupt: object({ topic: nonEmptyString, partition: optional(integer(0)) }),
-  'clock-skew': object({ ms: number }),
+const CUT_OFF = { ...PEERS, all: 'the clients and the other brokers' }
+/** These are logged before they apply, so that the witness counts what the broker has in flight. */
+const PROCESS_TEXTS: Readonly<Partial<Record<FaultKind, readonly [string, string]>>> = {
+  crash: ['is killed', 'restarts'],
+  shutdown: ['shuts down', 'restarts'],
+  pause: ['is paused', 'resumes'],
 }
-const targetSchema = optional(
-  v.custom(
-    isTarget,
-    expected("'app', 'worker', a broker ID or a selector such as leaderOf('orders', 0)"),
-  ),
-)
+const SUBSTITUTES: Readonly<Partial<Record<FaultKind, string>>> = {
+  'power-cut': '`kill` with `unreplicated: true`',
+  'client-crash': "`kill` with `target: 'app'`",
+  'client-pause': "`pause` with `target: 'app'`",
+}
 
-export const CLUSTER_FAULTS: readonly FaultDefinition[] = [
-  onBroker('kill', (broker) => `Kill ${broker} with unreplicated records`, {
-    when: { unreplicated: true },
-    witness: 'unreplicated',
-  }),
-  onBroker('kill', (broker) => `Kill ${broker}`, {
+/** What scenario files and `--faults` add to a shared definition. */
+const ADDITIONS: Readonly<Partial<Record<FaultKind, Partial<FaultDefinition>>>> = {
+  crash: {
     kinds: ['leader-loss', 'coordinator-loss'],
-    params: { unreplicated: optional(boolean) },
-  }),
-  onBroker('stop', (broker) => `Stop ${broker}`),
-  onBroker('pause', (broker) => `Pause ${broker}`, {
+    params: { unreplicated: v.optional(boolean) },
+  },
+  pause: {
     params: NO_EVICTION,
     findWindowsObstacle: (_, scenario) => (isInline(scenario) ? null : NO_SIGSTOP),
-  }),
-  onBroker(
-    'cut',
-    (broker, fault) => `Cut ${broker} off from ${PEERS[(fault as NetworkFault).peers ?? 'all']}`,
-    {
-      kinds: ['network-partition'],
-      params: { peers: optional(oneOf(['all', 'clients', 'brokers'])) },
-    },
-  ),
-  ...Object.entries(MACHINE_EFFECTS).map(([name, effect]) =>
-    onBroker(name, (broker) => `Give ${broker} ${effect}`, {
-      params: MACHINE_PARAMS[name] === undefined ? {} : { params: MACHINE_PARAMS[name] },
-    }),
+  },
+  cut: { kinds: ['network-partition'], params: { peers: v.optional(oneOf(Object.keys(PEERS))) } },
+  'bit-flip': {
+    params: { params: object({ ...FAULTS['bit-flip'].params, topic: nonEmptyString }) },
+  },
+}
+
+/** Any fault of the cluster, in the form that scenario files have. */
+interface SharedFault
+  extends FaultTiming, Pick<ProcessFault, 'target' | 'unreplicated'>, Pick<NetworkFault, 'peers'> {
+  readonly fault: string
+  readonly params?: Readonly<Record<string, unknown>>
+}
+
+export const CLUSTER_FAULTS: readonly FaultDefinition[] = [
+  { ...defineShared('crash'), when: { unreplicated: true }, kinds: [], witness: 'unreplicated' },
+  ...FAULT_KINDS.filter((kind) => !findMissingCapability(kind, FIXTURE_CAPABILITIES)).map(
+    defineShared,
   ),
 ]
 
-function onBroker(
-  name: string,
-  describe: (broker: string, fault: BrokerFault) => string,
-  own: Partial<FaultDefinition> = {},
-): FaultDefinition<BrokerFault> {
+/** Says why scenario files lack the cluster's fault with this name; null if there is no such fault. */
+export function explainMissingFault(name: unknown): string | null {
+  const kind = kindOfName(name)
+  const missing = kind && findMissingCapability(kind, FIXTURE_CAPABILITIES)
+  if (kind === undefined || missing === undefined) return null
+
+  const instead = SUBSTITUTES[kind] ?? 'a function for a custom fault'
+  return `scenario files lack the fault "${faultName(kind)}", because ${describeLack(missing)}; use ${instead}`
+}
+
+function defineShared(kind: FaultKind): FaultDefinition {
+  const { effect, targets, isJoint, lasts, witness, isMaintenance, params = {} } = FAULTS[kind]
+  const isTarget = (value: unknown): boolean =>
+    isBrokerTarget(value) || (isJoint === true && value === 'all')
+  const broker = v.custom(
+    isTarget,
+    expected("'app', 'worker', a broker ID or a selector such as leaderOf('orders', 0)"),
+  )
+
   return {
-    name,
-    effect: `${describe('a broker', { fault: 'cut' })}.`,
+    name: faultName(kind),
+    effect,
+    kinds: isMaintenance ? [faultName(kind)] : [],
     needs: [],
-    lasts: true,
-    ...own,
-    params: { target: targetSchema, ...own.params },
-    findProblem: findTargetProblem,
-    describe: (fault) => describe(describeTarget(fault.target), fault),
-    inject: (fault, firing, { brokers }) => brokers.inject(fault, firing),
+    // The fixture's disk fails until the fault is undone.
+    ...((lasts ?? witness === 'disk-operation') && { lasts: true }),
+    ...ADDITIONS[kind],
+    params: {
+      ...(targets !== 'cluster' && {
+        target: v.optional(targets === 'topic' ? nonEmptyString : broker),
+      }),
+      params: v.optional(v.pipe(plainObject, object(params)), {}),
+      ...ADDITIONS[kind]?.params,
+    },
+    findProblem: (fault, scenario) => findTargetProblem(fault as SharedFault, scenario),
+    describe: (fault) => describeShared(fault as SharedFault),
+    inject: (fault, firing, injectors) => injectShared(fault as SharedFault, firing, injectors),
   }
 }
 
-function findTargetProblem(fault: BrokerFault): string | null {
+function isBrokerTarget(value: unknown): boolean {
+  if (typeof value !== 'string') return Number.isInteger(value)
+  return (
+    ['app', 'worker'].includes(value) ||
+    !['name', 'all', undefined].includes(parseTarget(value)?.kind)
+  )
+}
+
+function findTargetProblem(fault: SharedFault, scenario: Scenario): string | null {
   const { fault: name, target } = fault
+  const request = requestOf(fault, inputOf(scenario)?.topic)
+  if (!isForBrokers(request)) {
+    const lacksTopic = FAULTS[request.kind].targets === 'topic' && faultTopic(request) === ''
+    return lacksTopic && fault.optional !== true
+      ? `"${name}" requires a topic as its "target", or an "input"`
+      : null
+  }
+
   if (target === undefined && requestsOf(fault).length === 0) {
     return `"${name}" requires a "target", unless a request triggers it`
   }
@@ -92,16 +157,142 @@ function findTargetProblem(fault: BrokerFault): string | null {
   return target === 'app' || target === 'worker' ? `"${name}" applies only to brokers` : null
 }
 
-function describeTarget(target: string | number | undefined): string {
-  if (typeof target === 'number') return `broker ${target}`
-  return target === undefined ? 'the receiving broker' : (describeSelector(target) ?? target)
+function describeShared(fault: SharedFault): string {
+  const request = requestOf(fault)
+  if (!isForBrokers(request)) {
+    const topic = faultTopic(request)
+    return instructFault(request, topic === '' ? 'the input topic' : `topic ${quote(topic)}`)
+  }
+
+  const { target, peers = 'all' } = fault
+  const named =
+    typeof target === 'string' ? (describeSelector(target) ?? target) : `broker ${target}`
+  const broker = target === undefined ? 'the receiving broker' : named
+  if (request.kind === 'cut' && fault.params === undefined)
+    return `Cut ${broker} off from ${PEERS[peers]}`
+  return instructFault(request, broker) + (fault.unreplicated ? ' with unreplicated records' : '')
 }
 
-function isTarget(value: unknown): boolean {
-  if (typeof value !== 'string') return Number.isInteger(value)
+function requestOf(fault: SharedFault, defaultTarget: string | number = ''): FaultRequest {
+  const { target = defaultTarget, peers, params } = fault
+  const kind = present(kindOfName(fault.fault), 'the kind of the fault')
+  return { kind, target: String(target), params: { ...(peers && { peers }), ...params } }
+}
+
+function isForBrokers({ kind }: FaultRequest): boolean {
+  return !['topic', 'cluster'].includes(FAULTS[kind].targets)
+}
+
+/** Resolves when the fault has ended, with null or with the reason why it did not apply. */
+export async function injectShared(
+  fault: SharedFault,
+  firing: Firing,
+  injectors: Injectors,
+): Promise<string | null> {
+  const { options, cluster, busyBrokers } = injectors
+  const { environment, clock, timeoutMs, feed } = options
+  const isForTopic = FAULTS[requestOf(fault).kind].targets === 'topic'
+  const request = requestOf(fault, isForTopic ? feed?.topic : firing.held?.broker)
+
+  const [targets] = await toPromise(resolveFault(cluster, request))
+  if (targets === undefined) return `no broker matched ${JSON.stringify(fault.target ?? -1)}`
+
+  const ids = isForTopic ? [] : targets.map(Number)
+  const taken = ids.find(
+    (id) => busyBrokers.has(id) || !environment.cluster.broker(id).isResponsive,
+  )
+  if (taken !== undefined) return `another fault was affecting broker ${taken}`
+
+  for (const id of ids) busyBrokers.add(id)
+  const missed = await applyAndUndo(fault, request, targets, firing, injectors)
+  for (const id of ids) busyBrokers.delete(id)
+
+  // The next fault must not hit a cluster that is still short of a replica.
+  if (busyBrokers.size === 0) await clock.until(timeoutMs, () => environment.isStable())
+  return missed
+}
+
+async function applyAndUndo(
+  fault: SharedFault,
+  request: FaultRequest,
+  targets: readonly string[],
+  { held, log: logText }: Firing,
+  { options, cluster, busyBrokers }: Injectors,
+): Promise<string | null> {
+  const { environment, clock } = options
+  const id = isForBrokers(request) && targets.length === 1 ? Number(targets[0]) : undefined
+  const log: BrokerLog = (step, text) =>
+    logText(step, `${id === undefined ? 'The cluster' : `Broker ${id}`} ${text}`, id)
+
+  const blocks =
+    fault.unreplicated === true && id !== undefined
+      ? await leaveUnreplicated(options, id, { held, isOnlyFault: busyBrokers.size === 1, log })
+      : null
+
+  let isLogged = request.kind in PROCESS_TEXTS
+  const observer: FaultObserver = {
+    report: (text) => {
+      isLogged = true
+      return resultOf(logText('injected', text, id))
+    },
+    settle: () => resultOf(undefined),
+  }
+  if (isLogged) log('injected', describeSteps(fault, request)[0])
+  if (FAULTS[request.kind].isMaintenance) held?.release()
+
+  const effect = await toPromise(applyFault(cluster, request, targets, observer))
+  for (const block of blocks ?? []) block.remove()
+  if (!isApplied(effect)) return effect.missed
+
+  // A paused broker keeps its connections.
+  const hasEnded = id !== undefined && !environment.cluster.broker(id).isRunning
+  if (hasEnded && blocks === null) held?.drop()
+  else held?.release()
+
+  const { countHits } = effect
+  if (countHits !== undefined && !(await clock.until(DISK_HIT_MS, () => countHits() > 0))) {
+    await toPromise(effect.undo?.())
+    return `it affected no disk operation of broker ${id} within ${formatMs(DISK_HIT_MS)}`
+  }
+  if (!isLogged) log('injected', describeSteps(fault, request)[0])
+  if (effect.undo === undefined) return null
+
+  const isDown = FAULTS[request.kind].needs.some(
+    (each) => each === 'processes' || each === 'signals',
+  )
+  if (isDown && fault.for === undefined)
+    await clock.until(TAKEOVER_LIMIT_MS, () => environment.isStable())
+  else await clock.sleep(durationMs(fault, request.kind === 'cut' ? CUT_MS : DEFAULT_MS))
+
+  log('undone', describeSteps(fault, request, effect)[1])
+  await toPromise(effect.undo())
+  return null
+}
+
+/** The texts for the start and the end of the fault. Each continues "Broker 2" or "The cluster". */
+function describeSteps(
+  fault: SharedFault,
+  request: FaultRequest,
+  effect?: Effect,
+): readonly [string, string] {
+  const { kind, params = {} } = request
+  const definition = FAULTS[kind]
+  const { condition } = definition
+  if (condition !== undefined) {
+    return [
+      `has ${condition}`,
+      `no longer has ${condition}${effect?.restarts?.() ? ', and restarts' : ''}`,
+    ]
+  }
+  if (kind === 'cut' && fault.params === undefined) {
+    return [`is cut off from ${CUT_OFF[fault.peers ?? 'all']}`, 'is reconnected']
+  }
+
+  const explained = definition.explain?.(params, faultTopic(request), (name) => `broker ${name}`)
   return (
-    value === 'app' ||
-    value === 'worker' ||
-    !['name', 'all', undefined].includes(parseTarget(value)?.kind)
+    PROCESS_TEXTS[kind] ?? [
+      explained ?? definition.verb,
+      `returns to its state before "${fault.fault}"`,
+    ]
   )
 }

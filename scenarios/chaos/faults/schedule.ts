@@ -1,8 +1,8 @@
+import { fixtureFaultCluster } from '../../../fixture/internal.ts'
 import { present } from '../../../src/base/assert.ts'
 import { parseDurationMs } from '../../../src/base/duration.ts'
 import { AppFaults } from './app-faults.ts'
 import { BatchFaults } from './batch-faults.ts'
-import { BrokerFaults } from './broker-faults.ts'
 import type { Injectors } from './definitions/definition.ts'
 import { describeTrigger } from './describe-trigger.ts'
 import { actsOnApp, definitionOf, findPlatformObstacle, needsOf } from './fault-table.ts'
@@ -57,7 +57,8 @@ export class Schedule {
       options,
       app,
       batches: new BatchFaults(options, app),
-      brokers: new BrokerFaults(options),
+      cluster: fixtureFaultCluster(options.environment.cluster),
+      busyBrokers: new Set(),
       services: new ServiceFaults(options),
       workers: new WorkerFaults(options),
     }

@@ -1,12 +1,10 @@
 // The form in which a fault of scenario files is defined. Validation, reports and injection read it.
 import type * as v from 'valibot'
-import type { ReleaseName } from '../../../../fixture/internal.ts'
+import type { FixtureFaultCluster, ReleaseName } from '../../../../fixture/internal.ts'
 import type { Witness } from '../../report.ts'
 import type { Scenario, ScheduledFault } from '../../scenario.ts'
 import type { AppFaults } from '../app-faults.ts'
 import type { BatchFaults } from '../batch-faults.ts'
-import type { BrokerFaults } from '../broker-faults.ts'
-import type { FaultKind } from '../fault-kinds.ts'
 import type { Firing, InjectorOptions } from '../firing.ts'
 import type { killIfAhead } from '../kill-if-ahead.ts'
 import type { ServiceFaults } from '../service-faults.ts'
@@ -18,7 +16,9 @@ export interface Injectors {
   readonly options: InjectorOptions
   readonly app: AppFaults
   readonly batches: BatchFaults
-  readonly brokers: BrokerFaults
+  readonly cluster: FixtureFaultCluster
+  /** The IDs of the brokers that a fault is affecting. */
+  readonly busyBrokers: Set<number>
   readonly services: ServiceFaults
   readonly workers: WorkerFaults
 }
@@ -33,7 +33,7 @@ export interface FaultDefinition<Fault extends ScheduledFault = ScheduledFault> 
   /** The sentence for the reference. */
   readonly effect: string
   /** The kinds of `kafkette chaos --faults` that inject it. Its name is an alias for them. */
-  readonly kinds?: readonly FaultKind[]
+  readonly kinds?: readonly string[]
   readonly needs: readonly Capability[]
   /** Its fields, apart from those of the trigger. */
   readonly params?: v.ObjectEntries

@@ -21,6 +21,7 @@ import {
   requestsOf,
   SINK_URL,
 } from '../../scenario-fields.ts'
+import { restartBrokers, shrinkIsr } from '../broker-faults.ts'
 import { awaitReauthentication, dropIdle, resetIdle } from '../connection-faults.ts'
 import { describeTopic } from '../describe-trigger.ts'
 import { NO_SIGTERM } from '../platform-limits.ts'
@@ -112,7 +113,7 @@ export const REQUEST_FAULTS: readonly FaultDefinition[] = [
     needs: ['requests'],
     lasts: true,
     describe: () => 'Leave too few in-sync replicas',
-    inject: (fault, firing, { brokers }) => brokers.shrinkIsr(fault, firing),
+    inject: shrinkIsr,
   }),
   defineFault({
     name: 'rolling-restart',
@@ -121,7 +122,7 @@ export const REQUEST_FAULTS: readonly FaultDefinition[] = [
     needs: [],
     params: { target: oneOf(['brokers', 'app']) },
     describe: () => 'Restart each broker in turn',
-    inject: (_, firing, { brokers }) => brokers.restartInTurn(firing),
+    inject: (_, firing, injectors) => restartBrokers(firing, injectors),
   }),
   defineFault({
     name: 'idle-reset',

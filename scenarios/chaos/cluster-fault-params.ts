@@ -1,0 +1,19 @@
+// The parameters of the cluster's faults that the fixture can apply, by name. Only types import this file.
+import type { FIXTURE_CAPABILITIES } from '../../fixture/internal.ts'
+import type { FaultKind, FaultName, FaultNeeds, FaultParams } from '../../platform/faults/table.ts'
+
+type Capability = (typeof FIXTURE_CAPABILITIES)[number]
+
+/**
+ * The compiler spells out an inferred type in the package's declarations. Those must not refer to
+ * valibot, which is bundled, and a named type would.
+ */
+declare function inferParams(): {
+  readonly [K in FaultKind as FaultNeeds<K> extends Capability ? FaultName<K> : never]: {
+    readonly [P in keyof FaultParams<K>]: FaultParams<K>[P]
+  }
+}
+
+const params = inferParams()
+
+export type ClusterFaultParams = typeof params
