@@ -12,7 +12,7 @@ import {
   type ApiVersionsResponse,
 } from '../../src/wire/messages/18-api-versions.ts'
 import { produceApi } from '../../src/wire/messages/00-produce.ts'
-import { featureLevel, supportedFeatures } from '../release/release-features.ts'
+import { finalizedLevels, supportedFeatures } from '../release/release-features.ts'
 import { UNRESTRICTED } from './authorization/rules.ts'
 import type { HandlerOf, RequestContext, Respond } from './request-context.ts'
 
@@ -60,10 +60,11 @@ function hasSoftwareNames(request: ApiVersionsRequest): boolean {
 function respondWithVersions(context: RequestContext, respond: Respond<ApiVersionsResponse>): void {
   const { services, listener, apiVersion } = context
   const image = services.image()
-  const finalized = [...image.features.keys()].flatMap((name) => {
-    const level = featureLevel(services.config, image, name)
-    return level === 0 ? [] : { name, minVersionLevel: level, maxVersionLevel: level }
-  })
+  const finalized = finalizedLevels(services.config, image).map(({ name, level }) => ({
+    name,
+    minVersionLevel: level,
+    maxVersionLevel: level,
+  }))
   const supported = supportedFeatures(services.release)
     .map(({ name, minSupportedVersion, maxSupportedVersion }) => ({
       name,

@@ -42,7 +42,7 @@ export interface ActiveControllerOptions {
   readonly events: EventSink
   readonly counters: ElectionCounters
   readonly append: AppendRecords
-  /** The initial feature levels of a new cluster, other than metadata.version. */
+  /** The initial feature levels of a new cluster. metadata.version has a default. */
   readonly features: ReadonlyMap<string, number>
   /** The initial SCRAM credentials of a new cluster. */
   readonly credentials: readonly UserScramCredentialRecord[]

@@ -13,6 +13,7 @@ import type {
 import type { MetadataRecord } from '../../src/wire/records/metadata.ts'
 import type { BrokerRegistration } from '../metadata/cluster-image.ts'
 import { METADATA_VERSION, OLDEST_METADATA_VERSION_LEVEL } from '../metadata/features.ts'
+import { finalizedLevels } from '../release/release-features.ts'
 import type { BrokerSessions } from './broker-sessions.ts'
 import type { ControlContext } from './control-context.ts'
 import { apiError, type ApiError, type ControllerResult } from './controller-result.ts'
@@ -163,7 +164,7 @@ function validateFeatures(
   request: BrokerRegistrationRequest,
 ): ApiError | null {
   const supported = new Map(request.features.map((feature) => [feature.name, feature]))
-  for (const [name, level] of context.image.features) {
+  for (const { name, level } of finalizedLevels(context.config, context.image)) {
     const oldest = name === METADATA_VERSION ? OLDEST_METADATA_VERSION_LEVEL : 0
     const min = supported.get(name)?.minSupportedVersion ?? oldest
     const max = supported.get(name)?.maxSupportedVersion ?? oldest

@@ -43,7 +43,7 @@ export interface ControllerOptions extends Omit<ControlContext, 'image'> {
   readonly events: EventSink
   /** `Raft.append`. */
   readonly append: AppendRecords
-  /** The initial feature levels of a new cluster, other than metadata.version. */
+  /** The initial feature levels of a new cluster. metadata.version has a default. */
   readonly features?: ReadonlyMap<string, number>
   /** The initial SCRAM credentials of a new cluster. */
   readonly credentials?: readonly UserScramCredentialRecord[]

@@ -1,3 +1,10 @@
+import {
+  findUnmetDependency,
+  isLossyDowngrade,
+  KRAFT_VERSION,
+} from '../../src/base/feature-levels.ts'
+import { namesInHashOrder } from '../../src/base/java-hash-map.ts'
+import { present } from '../../src/base/assert.ts'
 import { ErrorCode } from '../../src/wire/error-codes.ts'
 import { metadataRecord } from '../../src/wire/metadata-record.ts'
 import type {
@@ -7,7 +14,13 @@ import type {
 import type { MetadataRecord } from '../../src/wire/records/metadata.ts'
 import type { SupportedFeature } from '../metadata/cluster-image.ts'
 import { ELIGIBLE_LEADER_REPLICAS_VERSION, METADATA_VERSION } from '../metadata/features.ts'
-import { clusterReleaseOf, featureLevel, supportedFeatures } from '../release/release-features.ts'
+import {
+  clusterReleaseOf,
+  featureLevel,
+  highestLevelOf,
+  supportedFeatures,
+} from '../release/release-features.ts'
+import { releaseOf } from '../release/release.ts'
 import type { ControlContext } from './control-context.ts'
 import { elrSafetyRecords } from './eligible-replicas.ts'
 import { apiError, type ApiError, type ControllerResult } from './controller-result.ts'
@@ -25,7 +38,7 @@ export function updateFeatures(
   request: UpdateFeaturesRequest,
 ): ControllerResult<UpdateFeaturesResponse> {
   const updates = new Map(request.featureUpdates.map((update) => [update.feature, update]))
-  const { updatesFeaturesAtomically, usesKRaft } = clusterReleaseOf(context.config).rules
+  const { updatesFeaturesAtomically, usesKRaft } = releaseOf(context.config).rules
   const hasResults = version <= LAST_VERSION_WITH_RESULTS
   const success = {
     errorCode: ErrorCode.NONE,
@@ -33,10 +46,16 @@ export function updateFeatures(
   }
   const errorCode = usesKRaft ? ErrorCode.INVALID_UPDATE_VERSION : ErrorCode.INVALID_REQUEST
 
-  const records: MetadataRecord[] = []
+  const metadataLevel =
+    updates.get(METADATA_VERSION)?.maxVersionLevel ??
+    featureLevel(context.config, context.image, METADATA_VERSION)
+
+  const changes = new Map<string, number>()
   const failures = new Map<string, ApiError>()
-  for (const update of updates.values()) {
-    const problem = validateUpdate(context, update)
+  // The order determines which error is reported.
+  for (const name of namesInHashOrder([...updates.keys()])) {
+    const update = present(updates.get(name), 'the update of a feature')
+    const problem = validateUpdate(context, update, metadataLevel)
     if (problem !== null && hasResults && !updatesFeaturesAtomically) {
       failures.set(update.feature, apiError(errorCode, problem))
       continue
@@ -46,11 +65,9 @@ export function updateFeatures(
         'The update failed for all features since the following feature had an error: ' + problem
       return { records: [], response: apiError(ErrorCode.INVALID_UPDATE_VERSION, message) }
     }
-    const { feature: name, maxVersionLevel: level } = update
-    if (level === featureLevel(context.config, context.image, name)) continue
-    const isElr = name === ELIGIBLE_LEADER_REPLICAS_VERSION
-    if (isElr && level > 0) records.push(...elrSafetyRecords(context))
-    records.push(metadataRecord('FeatureLevelRecord', { name, featureLevel: level }))
+
+    const isChange = update.maxVersionLevel !== featureLevel(context.config, context.image, name)
+    if (isChange && name !== KRAFT_VERSION) changes.set(name, update.maxVersionLevel)
   }
 
   const results = [...updates.keys()].map((feature) => ({
@@ -58,7 +75,7 @@ export function updateFeatures(
     ...(failures.get(feature) ?? success),
   }))
   return {
-    records: request.validateOnly ? [] : records,
+    records: request.validateOnly ? [] : levelRecords(context, changes),
     response: {
       errorCode: ErrorCode.NONE,
       errorMessage: null,
@@ -67,8 +84,42 @@ export function updateFeatures(
   }
 }
 
+function levelRecords(
+  context: ControlContext,
+  changes: ReadonlyMap<string, number>,
+): readonly MetadataRecord[] {
+  const levels = new Map([...levelsToPin(context, changes), ...changes])
+  const records = [...levels].map(([name, level]) =>
+    metadataRecord('FeatureLevelRecord', { name, featureLevel: level }),
+  )
+
+  const enablesElr = (changes.get(ELIGIBLE_LEADER_REPLICAS_VERSION) ?? 0) > 0
+  return enablesElr ? [...elrSafetyRecords(context), ...records] : records
+}
+
+/**
+ * A change of metadata.version, or one beyond the cluster's release, ends that release's limit on
+ * the stored levels. The levels in effect are then stored, so that no other feature changes.
+ */
+function levelsToPin(
+  { config, image }: ControlContext,
+  changes: ReadonlyMap<string, number>,
+): readonly (readonly [name: string, level: number])[] {
+  const release = clusterReleaseOf(config)
+  const endsLimit = [...changes].some(
+    ([name, level]) => name === METADATA_VERSION || level > highestLevelOf(release, name),
+  )
+  if (image.hasExactFeatures || !endsLimit) return []
+
+  return [...image.features.keys()].map((name) => [name, featureLevel(config, image, name)])
+}
+
 /** Returns Kafka's error message for an invalid update, checking in Kafka's order. */
-function validateUpdate(context: ControlContext, update: FeatureUpdate): string | null {
+function validateUpdate(
+  context: ControlContext,
+  update: FeatureUpdate,
+  metadataLevel: number,
+): string | null {
   const { feature, maxVersionLevel: requested, upgradeType } = update
   const invalid = (reason: string): string =>
     `Invalid update version ${requested} for feature ${feature}. ${reason}`
@@ -77,6 +128,8 @@ function validateUpdate(context: ControlContext, update: FeatureUpdate): string 
     return invalid('The controller does not support the given upgrade type.')
   }
   if (requested < 0) return invalid('A feature version cannot be less than 0.')
+  if (isKRaftUpgrade(context, update)) return null
+
   const unsupported = reasonNotSupported(context, feature, requested)
   if (unsupported !== null) return invalid(unsupported)
   const current = featureLevel(context.config, context.image, feature)
@@ -89,12 +142,28 @@ function validateUpdate(context: ControlContext, update: FeatureUpdate): string 
   if (requested > current && upgradeType !== UpgradeType.UPGRADE) {
     return invalid("Can't downgrade to a newer version.")
   }
-  if (feature !== METADATA_VERSION || requested >= current) return null
+  if (feature !== METADATA_VERSION) {
+    const unmet = findUnmetDependency({ name: feature, level: requested }, metadataLevel)
+    return unmet === null ? null : invalid(unmet)
+  }
+
+  if (!isLossyDowngrade(current, requested)) return null
   const reason =
     upgradeType === UpgradeType.SAFE_DOWNGRADE
       ? 'Refusing to perform the requested downgrade because it might delete metadata information.'
       : 'Unsafe metadata downgrade is not supported in this version.'
   return `Unsupported metadata.version downgrade from ${current} to ${requested}. ${reason}`
+}
+
+/**
+ * Kafka's tool includes kraft.version 1 in the levels of every release since 3.9. Rejecting it would
+ * fail the whole request, so it is accepted without effect.
+ */
+function isKRaftUpgrade({ config }: ControlContext, update: FeatureUpdate): boolean {
+  if (update.feature !== KRAFT_VERSION || update.maxVersionLevel !== 1) return false
+
+  const { table } = releaseOf(config)
+  return table === null || table.features[KRAFT_VERSION]?.max === 1
 }
 
 /** Every node must support the level. A node supports an unlisted feature only at level 0. */
@@ -103,7 +172,7 @@ function reasonNotSupported(
   feature: string,
   level: number,
 ): string | null {
-  const supported = supportedFeatures(clusterReleaseOf(context.config))
+  const supported = supportedFeatures(releaseOf(context.config))
   const isKnown = supported.some(({ name }) => name === feature)
   if (!isKnown && level === 0) return `Feature ${feature} not found.`
   const self = `Local controller ${context.nodeId}`

@@ -1,9 +1,8 @@
-/** The feature that determines which metadata records and versions may be written. */
-export const METADATA_VERSION = 'metadata.version'
+import { METADATA_VERSION } from '../../src/base/feature-levels.ts'
+
+export { METADATA_VERSION }
 /** The initial level for a new cluster. */
 export const METADATA_VERSION_LEVEL = 30
-/** The level's name in Kafka. */
-export const METADATA_VERSION_NAME = '4.3-IV0'
 /** The level assumed for a broker that does not list metadata.version (3.0-IV1). */
 export const OLDEST_METADATA_VERSION_LEVEL = 1
 /** Level 1 enables flexible records, and level 2 the second transaction protocol (KIP-890). */
@@ -32,14 +31,14 @@ export function initialFeatures(
   formatted: ReadonlyMap<string, number>,
 ): ReadonlyMap<string, number> {
   return new Map(
-    [...NEW_CLUSTER_FEATURES.keys()].flatMap((name) => {
+    [METADATA_VERSION, ...NEW_CLUSTER_FEATURES.keys()].flatMap((name) => {
       const level = formatted.get(name) ?? 0
       return level === 0 ? [] : [[name, level] as const]
     }),
   )
 }
 
-/** The feature ranges that brokers register and controllers advertise. */
+/** The feature ranges of the default release. */
 export const SUPPORTED_FEATURES = [
   { name: METADATA_VERSION, minSupportedVersion: 7, maxSupportedVersion: METADATA_VERSION_LEVEL },
   { name: ELIGIBLE_LEADER_REPLICAS_VERSION, minSupportedVersion: 0, maxSupportedVersion: 1 },

@@ -1,6 +1,7 @@
 import { metadataRecord } from '../../src/wire/metadata-record.ts'
 import type { MetadataRecord } from '../../src/wire/records/metadata.ts'
 import type { BrokerRegistration } from './cluster-image.ts'
+import { METADATA_VERSION, METADATA_VERSION_LEVEL } from './features.ts'
 import type { MetadataImage } from './image.ts'
 import { recordOfPartition } from './partition-state.ts'
 
@@ -17,6 +18,12 @@ export function recordsOfImage(image: MetadataImage): readonly MetadataRecord[] 
   const records: MetadataRecord[] = []
   for (const [name, featureLevel] of image.features) {
     records.push(metadataRecord('FeatureLevelRecord', { name, featureLevel }))
+
+    // A single record with the default level would not restore `hasExactFeatures`.
+    const isDefault = name === METADATA_VERSION && featureLevel === METADATA_VERSION_LEVEL
+    if (isDefault && image.hasExactFeatures) {
+      records.push(metadataRecord('FeatureLevelRecord', { name, featureLevel }))
+    }
   }
   records.push(...nodeRecords(image))
   for (const topic of image.topicsById.values()) {

@@ -14,6 +14,7 @@ import {
 import { AclsImage } from './acls-image.ts'
 import { ClientQuotasImage } from './client-quotas-image.ts'
 import { ConfigsImage, ResourceType, ZOOKEEPER_OFFSETS } from './configs-image.ts'
+import { METADATA_VERSION, METADATA_VERSION_LEVEL } from './features.ts'
 import type { PartitionState } from './partition-state.ts'
 import { ScramImage } from './scram-image.ts'
 import { TopicsImage, type TopicImage } from './topics-image.ts'
@@ -46,6 +47,11 @@ export class MetadataImage {
   readonly controllers = new Map<BrokerId, ControllerRegistration>()
   /** The finalized level of each feature. Features at level 0 are omitted. */
   readonly features = new Map<string, number>()
+  /**
+   * Whether metadata.version was chosen, by formatting with another level than the default or by an
+   * update. Until then, an older release limits the levels in `features`.
+   */
+  hasExactFeatures = false
   nextProducerId: ProducerId = 0
   /** Offset and epoch of the newest record seen; -1 before the first. */
   lastOffset: Offset = -1
@@ -100,6 +106,7 @@ export class MetadataImage {
     for (const [id, broker] of this.brokers) copy.brokers.set(id, broker)
     for (const [id, controller] of this.controllers) copy.controllers.set(id, controller)
     for (const [name, level] of this.features) copy.features.set(name, level)
+    copy.hasExactFeatures = this.hasExactFeatures
     copy.nextProducerId = this.nextProducerId
     copy.lastOffset = this.lastOffset
     copy.lastEpoch = this.lastEpoch
@@ -117,6 +124,7 @@ export class MetadataImage {
     replace(this.brokers, other.brokers)
     replace(this.controllers, other.controllers)
     replace(this.features, other.features)
+    this.hasExactFeatures = other.hasExactFeatures
     this.nextProducerId = other.nextProducerId
     this.lastOffset = other.lastOffset
     this.lastEpoch = other.lastEpoch
@@ -244,6 +252,10 @@ export class MetadataImage {
   }
 
   #setFeature(name: string, level: number): void {
+    if (name === METADATA_VERSION) {
+      this.hasExactFeatures ||= level !== METADATA_VERSION_LEVEL || this.features.has(name)
+    }
+
     if (level === 0) this.features.delete(name)
     else this.features.set(name, level)
   }

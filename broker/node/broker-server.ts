@@ -13,7 +13,7 @@ import { topicsOf } from '../group/topic-directory.ts'
 import { advertisedEndpoints, type ListenerPlan } from '../config/listener-config.ts'
 import { ResourceType } from '../metadata/configs-image.ts'
 import type { MetadataDelta } from '../metadata/delta.ts'
-import { SUPPORTED_FEATURES, TRANSACTION_VERSION } from '../metadata/features.ts'
+import { TRANSACTION_VERSION } from '../metadata/features.ts'
 import {
   OFFSETS_TOPIC,
   SHARE_GROUP_STATE_TOPIC,
@@ -37,7 +37,8 @@ import { ShareServices } from './share-services.ts'
 import { MarkerSender } from '../transaction/marker-sender.ts'
 import { transactionConfigFrom } from '../transaction/transaction-config.ts'
 import { TransactionCoordinator } from '../transaction/transaction-coordinator.ts'
-import { featureLevel } from '../release/release-features.ts'
+import { featureLevel, supportedFeatures } from '../release/release-features.ts'
+import { releaseOf } from '../release/release.ts'
 
 export interface BrokerServerOptions {
   readonly nodeId: number
@@ -199,7 +200,7 @@ export class BrokerServer {
         previousBrokerEpoch: directories.previousBrokerEpoch ?? -1,
         rack: config.nullableString('broker.rack'),
         logDirs: this.directories.online.flatMap(({ id }) => id ?? []),
-        features: [...SUPPORTED_FEATURES],
+        features: [...supportedFeatures(releaseOf(config))],
         listeners: advertisedEndpoints(plan),
       },
       heartbeatIntervalMs: config.int('broker.heartbeat.interval.ms'),

@@ -1,16 +1,18 @@
 import { present } from '../../src/base/assert.ts'
 import type { Config } from '../../src/base/config-def.ts'
-import { DiskError, messageOf, type DiskErrorCode } from '../../src/base/errors.ts'
+import { ConfigError, DiskError, messageOf, type DiskErrorCode } from '../../src/base/errors.ts'
 import type { Network } from '../../src/ports/network.ts'
 import type { NodePorts } from '../../src/ports/ports.ts'
 import { Authorizer } from '../authorizer/authorizer.ts'
 import { authorizerConfigFrom } from '../authorizer/authorizer-config.ts'
 import { BrokerConfigs } from '../config/broker-configs.ts'
 import type { NodeServices } from '../api/request-context.ts'
-import { clusterReleaseOf } from '../release/release-features.ts'
+import { clusterReleaseOf, findUnsupportedLevel } from '../release/release-features.ts'
+import { releaseOf } from '../release/release.ts'
 import { UpgradeAudit } from '../upgrade/upgrade-audit.ts'
 import { IgnoredConfigs } from '../config/ignored-configs.ts'
 import { BrokerServer } from './broker-server.ts'
+import { ControllerRegistrar } from './controller-registrar.ts'
 import { ControllerServer } from './controller-server.ts'
 import { listenerPlan, type ListenerPlan } from '../config/listener-config.ts'
 import { LiveNodeView } from '../inspect/live-node-view.ts'
@@ -75,6 +77,7 @@ export class BrokerNode {
   readonly #broker: BrokerServer | null
   /** Null on a broker-only node. */
   readonly #controller: ControllerServer | null
+  readonly #registrar: ControllerRegistrar | null
   readonly #authorizer: Authorizer | null
   readonly #acceptors: readonly Acceptor[]
   readonly #view: NodeView
@@ -117,6 +120,7 @@ export class BrokerNode {
           hasExited: options.hasExited,
         })
       : null
+    this.#registrar = isController ? this.#createRegistrar(toControllers) : null
     this.#broker = isBroker ? this.#createBroker(toBrokers, toControllers) : null
     this.#authorizer = this.#createAuthorizer()
     this.#acceptors = this.#createAcceptors()
@@ -275,6 +279,7 @@ export class BrokerNode {
 
   #close(kind: ShutdownKind, done: () => void): void {
     this.#broker?.lifecycle.stop()
+    this.#registrar?.close()
     for (const acceptor of this.#acceptors) acceptor.close()
     this.#closeBroker((error) => {
       const finish = (): void => {
@@ -325,10 +330,12 @@ export class BrokerNode {
   #quorumListener(): ConstructorParameters<typeof RaftManager>[0]['listener'] {
     return {
       onLeaderChange: () => {
+        this.#checkFeatures()
         this.#broker?.onLeaderChange()
         this.#maybeSignalReady()
       },
       onPublished: (lastOffset) => {
+        this.#checkFeatures()
         this.#options.onPublished?.(lastOffset)
         this.#controller?.onPublished(lastOffset)
         this.#broker?.onPublished()
@@ -338,6 +345,28 @@ export class BrokerNode {
       onResigned: () => this.#controller?.resign(),
       onFault: (error) => this.#fail(error),
     }
+  }
+
+  /**
+   * As in Kafka, a node stops if it lacks a finalized level. Only the latest levels count, because
+   * the log may contain a level that was lowered again.
+   */
+  #checkFeatures(): void {
+    if (this.#isStopping || !this.#quorum.isCaughtUp) return
+
+    const problem = findUnsupportedLevel(this.config, this.#quorum.publisher.image)
+    if (problem === null) this.#registrar?.onCaughtUp()
+    else this.#fail(new ConfigError(problem))
+  }
+
+  #createRegistrar(network: Network): ControllerRegistrar {
+    return new ControllerRegistrar({
+      nodeId: this.nodeId,
+      release: releaseOf(this.config),
+      plan: this.#plan,
+      ports: { ...this.#ports, network },
+      quorum: this.#quorum,
+    })
   }
 
   #createBroker(toBrokers: Network, toControllers: Network): BrokerServer {

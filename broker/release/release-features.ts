@@ -1,6 +1,8 @@
-// The metadata log stores the feature levels of the default release. An older release limits them
-// when they are read, so that a data directory opens under every release.
+// A new cluster stores the feature levels of the default release. An older release limits them when
+// they are read, so that a data directory opens under every release. Once metadata.version has been
+// chosen (`MetadataImage.hasExactFeatures`), the stored levels apply unchanged, as in Kafka.
 import type { Config } from '../../src/base/config-def.ts'
+import type { FeatureLevel } from '../../src/base/feature-levels.ts'
 import type { SupportedFeature } from '../metadata/cluster-image.ts'
 import {
   ELIGIBLE_LEADER_REPLICAS_VERSION,
@@ -8,23 +10,52 @@ import {
   SUPPORTED_FEATURES,
 } from '../metadata/features.ts'
 import type { MetadataImage } from '../metadata/image.ts'
-import { OLDEST_RELEASE_SETTING, Release, releaseOf } from './release.ts'
+import { OLDEST_RELEASE_SETTING, Release, releaseOf, ZOOKEEPER_MODE_SETTING } from './release.ts'
 
-/** As in a rolling upgrade, a cluster uses only the features that all of its nodes have. */
+/** The release whose feature levels a cluster has until they are upgraded. */
 export function clusterReleaseOf(config: Config): Release {
   const oldest = config.nullableString(OLDEST_RELEASE_SETTING)
-  const own = releaseOf(config)
 
   // In ZooKeeper mode, a node already has no features.
-  return oldest === null || !own.rules.usesKRaft ? own : Release.of(oldest)
+  const isOwn = oldest === null || config.boolean(ZOOKEEPER_MODE_SETTING)
+  return isOwn ? releaseOf(config) : Release.of(oldest)
 }
 
 /** The level that is in effect. A feature that was never finalized is at 0. */
 export function featureLevel(config: Config, image: MetadataImage, name: string): number {
   const stored = image.features.get(name) ?? 0
-  const { table } = clusterReleaseOf(config)
+  if (image.hasExactFeatures) return stored
 
+  const { table } = clusterReleaseOf(config)
   return table === null ? stored : Math.min(stored, table.features[name]?.max ?? 0)
+}
+
+/** The levels above 0 that are in effect. */
+export function finalizedLevels(config: Config, image: MetadataImage): readonly FeatureLevel[] {
+  return [...image.features.keys()]
+    .map((name) => ({ name, level: featureLevel(config, image, name) }))
+    .filter(({ level }) => level > 0)
+}
+
+/** Says why a node with this config cannot run on the cluster's metadata, or returns null. */
+export function findUnsupportedLevel(config: Config, image: MetadataImage): string | null {
+  const release = releaseOf(config)
+
+  for (const { name, level } of finalizedLevels(config, image)) {
+    const highest = highestLevelOf(release, name)
+    if (level <= highest) continue
+
+    return (
+      `The cluster has finalized ${name}=${level}, but Kafka ${release.name} supports at most ` +
+      `level ${highest}; run this node with a later release`
+    )
+  }
+  return null
+}
+
+/** The highest level of a feature that both the release and Kafkette have. */
+export function highestLevelOf(release: Release, feature: string): number {
+  return supportedFeatures(release).find(({ name }) => name === feature)?.maxSupportedVersion ?? 0
 }
 
 /** The features that both the release and Kafkette have. */

@@ -9,7 +9,7 @@ import { resolveRules, type Rules } from './rules.ts'
 
 /** The broker setting that selects a release. */
 export const RELEASE_SETTING = 'kafkette.protocol.version'
-/** In a cluster of mixed releases, the oldest one. It limits the feature levels of all nodes. */
+/** In a cluster of mixed releases, the oldest one. It limits the feature levels until an upgrade. */
 export const OLDEST_RELEASE_SETTING = 'kafkette.oldest.protocol.version'
 /** Selects the behaviour of ZooKeeper mode in a release that has both modes. */
 export const ZOOKEEPER_MODE_SETTING = 'kafkette.zookeeper.mode'

@@ -1,11 +1,10 @@
+import { METADATA_VERSION, metadataName } from '../../src/base/feature-levels.ts'
 import type { Admin, FeaturesDescription } from '../../src/client/index.ts'
 import { argumentToolCommand, connectionOf, runArgumentTool, textOf } from '../argument-tool.ts'
 import { readProperties } from '../command-config.ts'
 import { FEATURES_TOOL } from '../features/feature-arguments.ts'
 import {
   featureDependencies,
-  METADATA,
-  metadataName,
   parseFeatureLevel,
   versionMapping,
 } from '../features/feature-levels.ts'
@@ -69,7 +68,8 @@ const VALUE_WIDTH = 17
 
 function featureLines({ epoch, features }: FeaturesDescription): readonly string[] {
   return features.map(({ name, supported, level }) => {
-    const text = (value: number): string => (name === METADATA ? metadataName(value) : `${value}`)
+    const text = (value: number): string =>
+      name === METADATA_VERSION ? metadataName(value) : `${value}`
     const [min, max] = supported ?? [0, 0]
     return [
       `Feature: ${name.padEnd(NAME_WIDTH)}`,

@@ -1,14 +1,15 @@
+import {
+  defaultLevels,
+  KRAFT_VERSION,
+  METADATA_VERSION,
+  upgradeLevels,
+  type FeatureLevel,
+} from '../../src/base/feature-levels.ts'
 import { KafkaError, type Admin } from '../../src/client/index.ts'
 import type { ToolIo } from '../kafka-tool.ts'
 import type { ParsedArguments } from '../options/argument-parser.ts'
 import { withCallName, ToolError } from '../tool-errors.ts'
-import {
-  levelsOfRelease,
-  METADATA,
-  metadataLevel,
-  parseFeatureLevel,
-  type FeatureLevel,
-} from './feature-levels.ts'
+import { metadataLevel, parseFeatureLevel } from './feature-levels.ts'
 
 export type FeatureAction = 'upgrade' | 'downgrade' | 'disable'
 
@@ -27,12 +28,11 @@ export function wantedLevels(
   const levels = new Map<string, number>()
   if (metadata !== undefined) {
     io.out(' `metadata` flag is deprecated and may be removed in a future release.')
-    levels.set(METADATA, metadataLevel(String(metadata)))
+    levels.set(METADATA_VERSION, metadataLevel(String(metadata)))
   }
   if (release !== undefined) {
-    for (const { name, level } of levelsOfRelease(String(release))) {
-      if (level > 0) levels.set(name, level)
-    }
+    const levelsOf = action === 'upgrade' ? upgradeLevels : defaultLevels
+    for (const { name, level } of levelsOf(metadataLevel(String(release)))) levels.set(name, level)
   }
   for (const text of features) {
     const wanted = action === 'disable' ? { name: text, level: 0 } : parseFeatureLevel(text)
@@ -73,4 +73,15 @@ export async function updateFeatures(
   for (const { name, level } of levels) {
     io.out(action === 'disable' ? `${name} ${done}.` : `${name} ${done} to ${level}.`)
   }
+
+  const setsKRaft = levels.some(({ name, level }) => name === KRAFT_VERSION && level > 0)
+  if (setsKRaft && !isDry) await warnOfStaticVoters(admin, io)
+}
+
+/** A Kafkette controller accepts kraft.version 1 without effect, and does not list the feature. */
+async function warnOfStaticVoters(admin: Admin, io: ToolIo): Promise<void> {
+  const { features } = await withCallName('describeFeatures', admin.features.describe())
+  if (features.some(({ name }) => name === KRAFT_VERSION)) return
+
+  io.err(`Note: Kafkette's voter set is static, so ${KRAFT_VERSION} stays at 0.`)
 }

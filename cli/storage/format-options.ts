@@ -1,15 +1,25 @@
 import type { Config } from '../../src/base/config-def.ts'
 import { KafketteError } from '../../src/base/errors.ts'
+import {
+  defaultLevels,
+  FEATURES,
+  findUnmetDependency,
+  KRAFT_VERSION,
+  METADATA_NAMES,
+  METADATA_VERSION,
+  metadataName,
+} from '../../src/base/feature-levels.ts'
 import { isUuid } from '../../src/base/uuid.ts'
 import {
   defaultFeatures,
   highestLevelOf,
   METADATA_VERSION_LEVEL,
+  Release,
   selectedRelease,
   standaloneVoter,
   type FirstVoter,
 } from '../../fixture/internal.ts'
-import { KNOWN_FEATURES, METADATA, metadataName } from '../features/feature-levels.ts'
+import { metadataLevel, metadataLevelAmong } from '../features/feature-levels.ts'
 import type { ScramFlags } from '../secret-input.ts'
 
 export interface FormatFlags extends ScramFlags {
@@ -58,53 +68,84 @@ export function initialVoters(config: Config, flags: VoterFlags): readonly First
       )
 }
 
-/** The feature levels to write, excluding metadata.version. Rejects unsupported levels. */
+/** The feature levels to write. Rejects unsupported levels. */
 export function chosenFeatures(
   config: Config,
   flags: FormatFlags,
   isDynamic: boolean,
 ): ReadonlyMap<string, number> {
-  const levels = new Map(defaultFeatures(config))
-  const release = flags.releaseVersion
-  const accepted = acceptedMetadataLevels(config)
-  const names = accepted.map(metadataName)
-  // Kafka's tools also accept a name without its IV suffix.
-  if (
-    release !== undefined &&
-    !names.some((name) => name === release || name.startsWith(`${release}-`))
-  ) {
-    throw formatError(
-      `Unknown metadata.version '${release}'. Supported metadata.version are: ${names.join(', ')}`,
-    )
+  const given = parseFeatures(flags.feature ?? [], isDynamic)
+  const chosen = chosenMetadataLevel(config, flags, given.get(METADATA_VERSION))
+  const levels = new Map([...initialLevels(config, chosen), ...given])
+  levels.delete(KRAFT_VERSION)
+  if (chosen === METADATA_VERSION_LEVEL) return enabledOnly(levels)
+
+  // No release limits the levels of such a cluster, so this node must support them.
+  const release = selectedRelease(config.originals)
+  for (const [name, level] of levels) {
+    checkLevel(release, name, level)
+    const unmet = findUnmetDependency({ name, level }, chosen)
+    if (unmet !== null) throw formatError(unmet)
   }
-  for (const entry of flags.feature ?? []) {
+  return enabledOnly(levels)
+}
+
+function enabledOnly(levels: ReadonlyMap<string, number>): ReadonlyMap<string, number> {
+  return new Map([...levels].filter(([, level]) => level > 0))
+}
+
+function initialLevels(config: Config, metadata: number): Iterable<readonly [string, number]> {
+  return metadata === METADATA_VERSION_LEVEL
+    ? defaultFeatures(config)
+    : defaultLevels(metadata).map(({ name, level }) => [name, level])
+}
+
+function parseFeatures(entries: readonly string[], isDynamic: boolean): Map<string, number> {
+  const known = FEATURES.map(({ name }) => name).sort()
+  const levels = new Map<string, number>()
+
+  for (const entry of entries) {
     const [feature = '', wanted = ''] = entry.split('=')
     if (!/^\d+$/.test(wanted)) {
       throw formatError(`Can't parse feature=level string ${entry}. equals sign not found.`)
     }
-    if (feature === 'kraft.version') checkKraftVersion(wanted, isDynamic)
-    else if (feature === 'metadata.version') {
-      if (!accepted.includes(Number(wanted)))
-        throw formatError(`metadata.version ${wanted} is not supported; use ${accepted[0]}.`)
-    } else if (!KNOWN_FEATURES.includes(feature)) {
+    if (feature !== METADATA_VERSION && !known.includes(feature)) {
       throw formatError(
-        `Unsupported feature: ${feature}. Supported features are: ${KNOWN_FEATURES.join(', ')}`,
+        `Unsupported feature: ${feature}. Supported features are: ${known.join(', ')}`,
       )
-    } else if (Number(wanted) > highestLevelOf(feature)) {
-      const highest = highestLevelOf(feature)
-      throw formatError(
-        `${feature}=${wanted} is not supported by this version, the highest is ${feature}=${highest}.`,
-      )
-    } else levels.set(feature, Number(wanted))
+    }
+
+    if (feature === KRAFT_VERSION) checkKraftVersion(wanted, isDynamic)
+    else checkLevel(Release.of(null), feature, Number(wanted))
+    levels.set(feature, Number(wanted))
   }
-  return new Map([...levels].filter(([, featureLevel]) => featureLevel > 0))
+  return levels
 }
 
-/** Both levels have the same effect: the default is stored, and the release limits it. */
-function acceptedMetadataLevels(config: Config): readonly number[] {
-  const own =
-    selectedRelease(config.originals).table?.features[METADATA]?.max ?? METADATA_VERSION_LEVEL
-  return own < METADATA_VERSION_LEVEL ? [own, METADATA_VERSION_LEVEL] : [METADATA_VERSION_LEVEL]
+function checkLevel(release: Release, feature: string, level: number): void {
+  const highest = highestLevelOf(release, feature)
+  if (level <= highest) return
+
+  throw formatError(
+    `${feature}=${level} is not supported by this version, the highest is ${feature}=${highest}.`,
+  )
+}
+
+/** Every release accepts the default level, because it limits that level to its own. */
+function chosenMetadataLevel(config: Config, flags: FormatFlags, given?: number): number {
+  const highest = highestLevelOf(selectedRelease(config.originals), METADATA_VERSION)
+  const names = METADATA_NAMES.filter((name) => {
+    const level = metadataLevel(name)
+    return level <= highest || level === METADATA_VERSION_LEVEL
+  })
+
+  const release = flags.releaseVersion ?? metadataName(given ?? METADATA_VERSION_LEVEL)
+  const level = metadataLevelAmong(names, release)
+  if (given === undefined || given === level) return level
+
+  throw formatError(
+    'Use --release-version instead of --feature metadata.version=X to avoid ambiguity.',
+  )
 }
 
 function checkKraftVersion(wanted: string, isDynamic: boolean): void {

@@ -375,7 +375,10 @@ describe('kafkette storage', () => {
     using folder = new ServerFolder()
     const [file] = await folder.combined(1, { 'kafkette.protocol.version': '3.9.1' })
 
-    expect((await format(file!, '--release-version', '3.8')).stderr).toContain('are: 3.9-IV0')
+    expect((await format(file!, '--release-version', '4.0')).stderr).toContain('3.9-IV0, 4.3-IV0')
+    expect((await format(file!, '-r', '3.9', '-f', 'group.version=1')).stderr).toContain(
+      'the highest is group.version=0',
+    )
     const flags = ['--release-version', '3.9', '--feature', 'metadata.version=21']
     expect(await format(file!, ...flags)).toMatchObject({ code: 0 })
   })
@@ -393,6 +396,12 @@ describe('kafkette storage', () => {
       'streams.version=2 is not supported by this version, the highest is streams.version=1.',
     ],
     [['--release-version', '3.0'], "Unknown metadata.version '3.0'."],
+    [['--release-version', '4.4-IV0'], "Unknown metadata.version '4.4-IV0'."],
+    [['-r', '3.9', '-f', 'metadata.version=22'], 'Use --release-version instead of --feature'],
+    [
+      ['-r', '3.9', '-f', 'eligible.leader.replicas.version=1'],
+      'could not be set to 1 because it depends on metadata.version level 23',
+    ],
     [['--add-scram', 'x'], 'Failed to find equals sign in SCRAM argument [hidden]'],
   ])('rejects %o', async (flags, message) => {
     using folder = new ServerFolder()

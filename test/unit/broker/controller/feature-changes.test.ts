@@ -1,4 +1,10 @@
 import { describe, expect, it } from 'vitest'
+import { recordsOfImage } from '../../../../broker/metadata/image-records.ts'
+import { MetadataImage } from '../../../../broker/metadata/image.ts'
+import { NEW_CLUSTER_FEATURES } from '../../../../broker/metadata/features.ts'
+import { supportedFeatures } from '../../../../broker/release/release-features.ts'
+import { Release } from '../../../../broker/release/release.ts'
+import { upgradeLevels } from '../../../../src/base/feature-levels.ts'
 import { ErrorCode } from '../../../../src/wire/error-codes.ts'
 import {
   updateFeaturesApi,
@@ -116,3 +122,106 @@ describe('UpdateFeatures', () => {
     expect(update(world, { featureUpdates }, 1).results).toBeUndefined()
   })
 })
+
+// The expected outcomes are those of Apache Kafka 4.3.1 with a 3.9.1 broker.
+describe('UpdateFeatures during an upgrade from 3.9', () => {
+  const ELR = 'eligible.leader.replicas.version'
+  const OLD_BROKER = { features: [...supportedFeatures(Release.of('3.9'))] }
+
+  function worldAt(metadataLevel: number): ControlWorld {
+    return new ControlWorld({ features: new Map([['metadata.version', metadataLevel]]) })
+  }
+
+  /** Stores the default levels, as the data directory of a 3.9 cluster does. */
+  function limitedWorld(): ControlWorld {
+    const properties = { 'kafkette.oldest.protocol.version': '3.9' }
+    return new ControlWorld({ properties, features: NEW_CLUSTER_FEATURES })
+  }
+
+  function levelsOf(metadataLevel: number) {
+    const featureUpdates = upgradeLevels(metadataLevel).map((each) => ({
+      feature: each.name,
+      maxVersionLevel: each.level,
+      upgradeType: UPGRADE,
+    }))
+    return { featureUpdates }
+  }
+
+  it.each([
+    ['formatted for 3.9', () => worldAt(21)],
+    ['limited to 3.9', limitedWorld],
+  ])('rejects the new levels while an old broker is registered, if %s', (_, createWorld) => {
+    const world = createWorld()
+    expect(world.register(2, OLD_BROKER).errorCode).toBe(ErrorCode.NONE)
+
+    expect(update(world, levelsOf(30)).errorMessage).toBe(
+      `${PREFIX}Invalid update version 1 for feature group.version. Broker 2 does not support this feature.`,
+    )
+    expect(update(world, level('metadata.version', 30)).errorMessage).toContain(
+      'Broker 2 only supports versions 1-21',
+    )
+  })
+
+  it.each([
+    ['formatted for 3.9', () => worldAt(21)],
+    ['limited to 3.9', limitedWorld],
+  ])('finalizes the levels of a release, then rejects an old broker, if %s', (_, createWorld) => {
+    const world = createWorld()
+
+    expect(update(world, levelsOf(25)).errorCode).toBe(ErrorCode.NONE)
+
+    expect(Object.fromEntries(world.image.features)).toEqual({
+      'metadata.version': 25,
+      'transaction.version': 2,
+      'group.version': 1,
+    })
+    expect(world.register(2, OLD_BROKER).errorCode).toBe(ErrorCode.UNSUPPORTED_VERSION)
+  })
+
+  it.each([
+    ['metadata.version', 30, { 'metadata.version': 30 }],
+    ['group.version', 1, { 'metadata.version': 21, 'group.version': 1 }],
+  ])('enables no hidden feature with %s, and a snapshot keeps that', (name, wanted, expected) => {
+    const world = limitedWorld()
+    expect(restored(world.image).hasExactFeatures).toBe(false)
+
+    update(world, level(name, wanted))
+
+    const image = restored(world.image)
+    expect(Object.fromEntries(image.features)).toEqual(expected)
+    expect(image.hasExactFeatures).toBe(true)
+  })
+
+  it('enables eligible leader replicas only from metadata.version 23', () => {
+    const world = worldAt(21)
+    expect(update(world, level(ELR, 1)).errorMessage).toBe(
+      `${PREFIX}Invalid update version 1 for feature ${ELR}. ${ELR} could not be set to 1 because it depends on metadata.version level 23`,
+    )
+
+    const featureUpdates = [level(ELR, 1), level('metadata.version', 23)].flatMap(
+      (each) => each.featureUpdates,
+    )
+    expect(update(world, { featureUpdates }).errorCode).toBe(ErrorCode.NONE)
+    expect(world.image.features.get(ELR)).toBe(1)
+  })
+
+  it.each([
+    [21, 19, 19],
+    [21, 14, 21],
+    [29, 23, 23],
+    [29, 22, 29],
+    [30, 29, 30],
+  ])('downgrades metadata.version from %i to %i only without loss', (from, to, expected) => {
+    const world = worldAt(from)
+
+    update(world, level('metadata.version', to, SAFE))
+
+    expect(world.image.features.get('metadata.version')).toBe(expected)
+  })
+})
+
+function restored(image: MetadataImage): MetadataImage {
+  const copy = new MetadataImage()
+  for (const record of recordsOfImage(image)) copy.apply(record)
+  return copy
+}

@@ -3,10 +3,10 @@ import {
   featureDependencies,
   levelsOfRelease,
   metadataLevel,
-  metadataName,
   parseFeatureLevel,
   versionMapping,
 } from '../../../../cli/features/feature-levels.ts'
+import { metadataName } from '../../../../src/base/feature-levels.ts'
 import { SUPPORTED_FEATURES } from '../../../../broker/metadata/features.ts'
 
 describe('levels of features', () => {
@@ -15,6 +15,7 @@ describe('levels of features', () => {
     expect(['3.3', '3.7-IV2', '3.7', '4.2-IV0', '4.2'].map(metadataLevel)).toEqual([
       7, 17, 19, 28, 29,
     ])
+    expect(metadataLevel('3.9.1')).toBe(21)
     expect(() => metadataLevel('4.4')).toThrow(/^Unknown metadata\.version '4\.4'\. Supported/)
   })
 
