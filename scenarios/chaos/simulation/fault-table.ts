@@ -1,14 +1,13 @@
-// The faults of a simulation, and the effects at which a sweep tries each of them.
-import type { ErrorName } from '../../../broker/index.ts'
-import type { ApiName } from '../../../src/wire/request.ts'
+// The faults of a simulation: what each does, and the effects at which a sweep tries it.
 import type { FaultKind } from '../faults/fault-kinds.ts'
 import type { ScheduledFault } from '../scenario.ts'
 import { isLocal, type Effect } from './effect.ts'
-
-type Errors = Readonly<Partial<Record<ApiName, ErrorName>>>
+import { isolateBroker, loseBroker, loseFollowers, restartBroker } from './run/broker-actions.ts'
+import * as act from './run/fault-actions.ts'
+import type { Errors, Firing, Injection } from './run/fault-actions.ts'
 
 /** Any other request fails with a connection reset. */
-export const RETRIABLE_ERRORS: Errors = {
+const RETRIABLE_ERRORS: Errors = {
   Produce: 'NOT_LEADER_OR_FOLLOWER',
   Fetch: 'NOT_LEADER_OR_FOLLOWER',
   ListOffsets: 'NOT_LEADER_OR_FOLLOWER',
@@ -27,12 +26,15 @@ export const RETRIABLE_ERRORS: Errors = {
   EndTxn: 'NOT_COORDINATOR',
 }
 
-export const FATAL_ERRORS: Errors = {
+const FATAL_ERRORS: Errors = {
   Produce: 'TOPIC_AUTHORIZATION_FAILED',
   Fetch: 'TOPIC_AUTHORIZATION_FAILED',
   OffsetCommit: 'GROUP_AUTHORIZATION_FAILED',
   TxnOffsetCommit: 'GROUP_AUTHORIZATION_FAILED',
 }
+
+/** As in real time. */
+const FATAL_MS = { produce: 1000, other: 300 }
 
 export interface FaultRow {
   readonly kind: FaultKind
@@ -44,6 +46,7 @@ export interface FaultRow {
   readonly at: 'every' | 'writes' | 'first' | 'once'
   /** The fault of a real-time schedule that a diagnosis takes it for. */
   readonly like: ScheduledFault
+  readonly inject: (firing: Firing) => Injection
 }
 
 const isAny = (): boolean => true
@@ -55,10 +58,16 @@ const isForLeader = ({ api }: Effect): boolean => api === 'Produce' || api === '
 const isForCoordinator = ({ api }: Effect): boolean =>
   api !== undefined && RETRIABLE_ERRORS[api] === 'NOT_COORDINATOR'
 const isForDependency = ({ dependency }: Effect): boolean => dependency !== undefined
+const hasResponse = (effect: Effect): boolean => isRequest(effect) || effect.kind === 'response'
+const hasFatalError = ({ api }: Effect): boolean => api !== undefined && api in FATAL_ERRORS
+const isProduce = ({ api }: Effect): boolean => api === 'Produce'
+const isForStore = (effect: Effect): boolean => isForDependency(effect) || isLocal(effect)
+const isCritical = (effect: Effect): boolean => isForLeader(effect) || isRequestWrite(effect)
 const isRemoteWrite = (effect: Effect): boolean =>
   effect.isWrite && (isRequest(effect) || isForDependency(effect))
 
 const KILL = { fault: 'kill', target: 'app' } as const
+const UNREPLICATED = { fault: 'kill', unreplicated: true } as const
 const ERROR = { fault: 'lost-request' } as const
 const ABORTS = { fault: 'transactional-input', aborts: true } as const
 const DEPENDENCY = { fault: 'dependency', target: 'A dependency', effect: 'reset-before' } as const
@@ -68,56 +77,87 @@ function row(
   at: FaultRow['at'],
   appliesTo: FaultRow['appliesTo'],
   like: ScheduledFault,
+  inject: FaultRow['inject'],
 ): FaultRow {
-  return { kind, at, appliesTo, like }
+  return { kind, at, appliesTo, like, inject }
 }
 
 /** In the order in which a sweep tries them. A `Rerun` line has these names. */
 export const FAULT_TABLE = {
-  kill: row('app-kill', 'every', isAny, KILL),
-  'kill-in-flight': row('app-kill', 'every', isRemoteWrite, KILL),
-  stop: row('app-stop', 'every', isAny, { fault: 'stop', target: 'app' }),
-  pause: row('app-pause', 'every', isAny, { fault: 'rebalance' }),
+  kill: row('app-kill', 'every', isAny, KILL, act.kill),
+  'kill-in-flight': row('app-kill', 'every', isRemoteWrite, KILL, act.killInFlight),
+  stop: row('app-stop', 'every', isAny, { fault: 'stop', target: 'app' }, act.stop),
+  pause: row('app-pause', 'every', isAny, { fault: 'rebalance' }, act.pause),
   'lost-response': row(
     'lost-response',
     'every',
-    (each) => isRequest(each) || each.kind === 'response',
+    hasResponse,
     { fault: 'lost-response' },
+    act.loseResponse,
   ),
-  error: row('retriable-error', 'every', isRequest, ERROR),
-  'fatal-error': row(
-    'fatal-error',
-    'writes',
-    ({ api }) => api !== undefined && api in FATAL_ERRORS,
-    ERROR,
+  error: row('retriable-error', 'every', isRequest, ERROR, (it) =>
+    act.reject(it, RETRIABLE_ERRORS),
   ),
-  'dependency-error': row(
+  'fatal-error': row('fatal-error', 'writes', hasFatalError, ERROR, (it) =>
+    act.prolong(
+      it,
+      act.reject(it, FATAL_ERRORS),
+      isProduce(it.point) ? FATAL_MS.produce : FATAL_MS.other,
+    ),
+  ),
+  'dependency-error': row('dependency', 'every', isForStore, DEPENDENCY, act.fail),
+  'dependency-lost-response': row(
     'dependency',
     'every',
-    (each) => isForDependency(each) || isLocal(each),
+    isForDependency,
     DEPENDENCY,
+    act.loseResponse,
   ),
-  'dependency-lost-response': row('dependency', 'every', isForDependency, DEPENDENCY),
-  'http-error': row('http-error', 'every', isHttp, DEPENDENCY),
-  'http-throttling': row('http-error', 'first', isHttp, DEPENDENCY),
-  'http-outage': row('http-error', 'first', isHttp, DEPENDENCY),
-  'leader-loss': row('leader-loss', 'writes', isForLeader, { fault: 'kill', unreplicated: true }),
-  'coordinator-loss': row('coordinator-loss', 'writes', isForCoordinator, { fault: 'kill' }),
-  'broker-restart': row('broker-restart', 'writes', isForLeader, { fault: 'stop' }),
-  'min-isr': row('min-isr', 'first', isRequestWrite, { fault: 'min-isr' }),
-  cut: row('network-partition', 'first', (each) => isForLeader(each) || isRequestWrite(each), {
-    fault: 'cut',
-  }),
-  delay: row('slow-brokers', 'every', isRequestWrite, { fault: 'delay' }),
-  'dependency-delay': row('dependency', 'writes', isForDependency, { fault: 'delay' }),
-  outage: row('outage', 'first', isForLeader, ERROR),
-  'topic-outage': row('outage', 'first', ({ api }) => api === 'Produce', ERROR),
-  'dependency-outage': row('dependency', 'first', isForDependency, DEPENDENCY),
-  rebalance: row('rebalance', 'first', isWrite, { fault: 'rebalance' }),
-  scale: row('scale', 'first', isWrite, { fault: 'scale-out' }),
-  'aborted-input': row('aborted-input', 'once', isWrite, ABORTS),
-  'overlapping-aborts': row('aborted-input', 'once', isWrite, ABORTS),
-  'duplicate-input': row('duplicate-input', 'once', isWrite, { fault: 'duplicate-input' }),
+  'http-error': row('http-error', 'every', isHttp, DEPENDENCY, (it) =>
+    act.respondWith(it, '500 Internal Server Error'),
+  ),
+  'http-throttling': row('http-error', 'first', isHttp, DEPENDENCY, (it) =>
+    act.prolong(it, act.respondWith(it, '429 Too Many Requests'), act.DOWN_MS),
+  ),
+  'http-outage': row('http-error', 'first', isHttp, DEPENDENCY, (it) =>
+    act.prolong(it, act.respondWith(it, '503 Service Unavailable'), it.outageMs),
+  ),
+  'leader-loss': row('leader-loss', 'writes', isForLeader, UNREPLICATED, loseBroker),
+  'coordinator-loss': row(
+    'coordinator-loss',
+    'writes',
+    isForCoordinator,
+    { fault: 'kill' },
+    loseBroker,
+  ),
+  'broker-restart': row('broker-restart', 'writes', isForLeader, { fault: 'stop' }, restartBroker),
+  'min-isr': row('min-isr', 'first', isRequestWrite, { fault: 'min-isr' }, loseFollowers),
+  cut: row('network-partition', 'first', isCritical, { fault: 'cut' }, isolateBroker),
+  delay: row('slow-brokers', 'every', isRequestWrite, { fault: 'delay' }, act.delay),
+  'dependency-delay': row('dependency', 'writes', isForDependency, { fault: 'delay' }, act.delay),
+  outage: row('outage', 'first', isForLeader, ERROR, (it) => ({
+    ...act.prolong(it, act.reject(it, RETRIABLE_ERRORS), it.outageMs),
+    spreadsTo: ({ api }) => api === it.point.api,
+  })),
+  'topic-outage': row('outage', 'first', isProduce, ERROR, (it) =>
+    act.prolong(it, act.reject(it, RETRIABLE_ERRORS), it.outageMs),
+  ),
+  'dependency-outage': row('dependency', 'first', isForDependency, DEPENDENCY, (it) =>
+    act.prolong(it, act.fail(it), it.outageMs),
+  ),
+  rebalance: row('rebalance', 'first', isWrite, { fault: 'rebalance' }, act.rebalance),
+  scale: row('scale', 'first', isWrite, { fault: 'scale-out' }, act.scale),
+  'aborted-input': row('aborted-input', 'once', isWrite, ABORTS, (it) => act.abortInput(it, false)),
+  'overlapping-aborts': row('aborted-input', 'once', isWrite, ABORTS, (it) =>
+    act.abortInput(it, true),
+  ),
+  'duplicate-input': row(
+    'duplicate-input',
+    'once',
+    isWrite,
+    { fault: 'duplicate-input' },
+    act.duplicateInput,
+  ),
 }
 
 export type FaultName = keyof typeof FAULT_TABLE

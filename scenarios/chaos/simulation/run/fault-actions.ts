@@ -1,6 +1,8 @@
-// What each fault of the table does when it fires.
+// The actions from which the faults of the table are made.
+import type { ErrorName } from '../../../../broker/index.ts'
 import { hasDefect, HAZARDS } from '../../../../platform/causes/library-defects.ts'
 import { present } from '../../../../src/base/assert.ts'
+import type { ApiName } from '../../../../src/wire/request.ts'
 import { GRACE_MS } from '../../app/application.ts'
 import { MIXED, UNTESTED_OVERLAP, writeTransactions } from '../../faults/input-transactions.ts'
 import { formatMs } from '../../format-ms.ts'
@@ -9,7 +11,6 @@ import type { Recorder } from '../../history/recorder.ts'
 import type { InputFeed } from '../../input/input-feed.ts'
 import type { RunClock } from '../../run-clock.ts'
 import { isLocal, type Effect } from '../effect.ts'
-import { FATAL_ERRORS, RETRIABLE_ERRORS, type FaultName } from '../fault-table.ts'
 import type { Occurrence } from './effect-log.ts'
 import type { Incarnation } from './incarnation.ts'
 import type { SimulatedApp } from './simulated-app.ts'
@@ -19,14 +20,14 @@ import type { Fate } from './tapped-connection.ts'
 /** Longer than the default auto-commit interval. */
 const IN_FLIGHT_MS = 6000
 const DELAY_MS = 1500
-/** As in real time. */
-const FATAL_MS = { produce: 1000, other: 300 }
-const DOWN_MS = 1000
+export const DOWN_MS = 1000
 /** A leader accepts writes for this long after its followers have lost contact. */
-const UNREPLICATED_MS = 50
+export const UNREPLICATED_MS = 50
 /** How long a fault waits for the other instances to take over, and then lets them work. */
 const TAKEOVER_MS = 30_000
-const WORK_MS = 300
+export const WORK_MS = 300
+
+export type Errors = Readonly<Partial<Record<ApiName, ErrorName>>>
 
 export interface Stage {
   readonly clock: RunClock
@@ -56,67 +57,37 @@ export interface Injection {
   readonly run?: () => Promise<unknown>
 }
 
-export const FAULT_ACTIONS: Readonly<Record<FaultName, (firing: Firing) => Injection>> = {
-  kill: (firing) => ({ description: between(firing, 'was killed'), run: () => restart(firing, 0) }),
-  stop: (firing) => ({
-    description: between(firing, 'got SIGTERM'),
-    run: () => restart(firing, GRACE_MS),
-  }),
-  'kill-in-flight': killInFlight,
-  pause: (firing) => ({
+export function kill(firing: Firing): Injection {
+  return { description: between(firing, 'was killed'), run: () => restart(firing, 0) }
+}
+
+export function stop(firing: Firing): Injection {
+  return { description: between(firing, 'got SIGTERM'), run: () => restart(firing, GRACE_MS) }
+}
+
+export function pause(firing: Firing): Injection {
+  return {
     description: isLocal(firing.point)
       ? `${firing.app.nameOf(firing.sender)} was paused and evicted after ${firing.text}`
       : between(firing, 'was paused and evicted'),
-    run: () => pause(firing),
-  }),
-  'lost-response': loseResponse,
-  'dependency-lost-response': loseResponse,
-  error: (firing) => reject(firing, RETRIABLE_ERRORS),
-  'fatal-error': (firing) =>
-    prolong(
-      firing,
-      reject(firing, FATAL_ERRORS),
-      firing.point.api === 'Produce' ? FATAL_MS.produce : FATAL_MS.other,
-    ),
-  outage: (firing) => ({
-    ...prolong(firing, reject(firing, RETRIABLE_ERRORS), firing.outageMs),
-    spreadsTo: ({ api }) => api === firing.point.api,
-  }),
-  'topic-outage': (firing) => prolong(firing, reject(firing, RETRIABLE_ERRORS), firing.outageMs),
-  'dependency-error': fail,
-  'dependency-outage': (firing) => prolong(firing, fail(firing), firing.outageMs),
-  'http-error': (firing) => respondWith(firing, '500 Internal Server Error'),
-  'http-throttling': (firing) =>
-    prolong(firing, respondWith(firing, '429 Too Many Requests'), DOWN_MS),
-  'http-outage': (firing) =>
-    prolong(firing, respondWith(firing, '503 Service Unavailable'), firing.outageMs),
-  delay,
-  'dependency-delay': delay,
-  'leader-loss': (firing) =>
-    onBroker(firing, 'stopped replicating, and was then killed', loseBroker),
-  'coordinator-loss': (firing) =>
-    onBroker(firing, 'stopped replicating, and was then killed', loseBroker),
-  'broker-restart': (firing) => onBroker(firing, 'began to shut down', restartBroker),
-  cut: (firing) => onBroker(firing, 'was cut off from the cluster', isolateBroker),
-  'min-isr': (firing) => ({
-    ...onBroker(firing, 'lost all of its followers', loseFollowers),
-    fate: { kind: 'delay', delayMs: UNREPLICATED_MS },
-  }),
-  rebalance: (firing) => ({
+    run: () => makeZombie(firing),
+  }
+}
+
+export function rebalance(firing: Firing): Injection {
+  const { clock, kafka, sender } = firing
+
+  return {
     description: between(firing, 'was evicted from its groups'),
-    run: () =>
-      firing.clock.sleep(0).then(() => firing.kafka.evict(firing.sender.instance.machine.name)),
-  }),
-  scale: (firing) => ({
-    description: `When ${firing.text}, another instance started`,
-    run: () => scale(firing),
-  }),
-  'aborted-input': (firing) => abortInput(firing, false),
-  'overlapping-aborts': (firing) => abortInput(firing, true),
-  'duplicate-input': ({ fed, number }) => ({
+    run: () => clock.sleep(0).then(() => kafka.evict(sender.instance.machine.name)),
+  }
+}
+
+export function duplicateInput({ fed, number }: Firing): Injection {
+  return {
     description: 'A producer wrote input records again',
     run: async () => (await fed)?.duplicate(number),
-  }),
+  }
 }
 
 function between({ app, sender, previous, text }: Firing, event: string): string {
@@ -128,7 +99,7 @@ async function restart({ app, sender, log }: Firing, graceMs: number): Promise<v
   await app.replace(sender, () => log(`${app.nameOf(sender)} restarts`, true))
 }
 
-function killInFlight(firing: Firing): Injection {
+export function killInFlight(firing: Firing): Injection {
   const { app, clock, sender, text, log } = firing
 
   return {
@@ -145,7 +116,7 @@ function killInFlight(firing: Firing): Injection {
 }
 
 /** The other instances take over the partitions, and the paused process then continues as a zombie. */
-async function pause(firing: Firing): Promise<void> {
+async function makeZombie(firing: Firing): Promise<void> {
   const { app, kafka, clock, sender, log } = firing
   const { machine } = sender.instance
   if (machine.isPaused) return
@@ -165,12 +136,17 @@ async function pause(firing: Firing): Promise<void> {
   await removeInstance(firing, extra)
 }
 
-async function scale(firing: Firing): Promise<void> {
-  await firing.clock.sleep(0)
+export function scale(firing: Firing): Injection {
+  return {
+    description: `When ${firing.text}, another instance started`,
+    run: async () => {
+      await firing.clock.sleep(0)
 
-  const extra = addInstance(firing)
-  await awaitWork(firing, [extra])
-  await removeInstance(firing, extra)
+      const extra = addInstance(firing)
+      await awaitWork(firing, [extra])
+      await removeInstance(firing, extra)
+    },
+  }
 }
 
 function addInstance({ app, log }: Firing): Incarnation {
@@ -200,7 +176,7 @@ async function awaitWork(firing: Firing, processes: readonly Incarnation[]): Pro
 }
 
 /** The transactions overlap if the user has declared them, or if the client has no known defect. */
-function abortInput(firing: Firing, isDeclared: boolean): Injection {
+export function abortInput(firing: Firing, isDeclared: boolean): Injection {
   const { fed, history, clock, kafka, number, log } = firing
 
   return {
@@ -232,28 +208,28 @@ function abortInput(firing: Firing, isDeclared: boolean): Injection {
   }
 }
 
-function loseResponse({ text, point }: Firing): Injection {
+export function loseResponse({ text, point }: Firing): Injection {
   return {
     description: `When ${text}, the response was lost`,
     fate: { kind: point.kind === 'response' ? 'fail' : 'lose-response' },
   }
 }
 
-function fail({ text, point }: Firing): Injection {
+export function fail({ text, point }: Firing): Injection {
   return {
     description: `When ${text}, ${isLocal(point) ? 'it got an I/O error' : 'the connection was reset'}`,
     fate: { kind: 'fail' },
   }
 }
 
-function respondWith({ text }: Firing, status: string): Injection {
+export function respondWith({ text }: Firing, status: string): Injection {
   return {
     description: `When ${text}, the response was HTTP ${status}`,
     fate: { kind: 'status', status },
   }
 }
 
-function reject(firing: Firing, errors: typeof FATAL_ERRORS): Injection {
+export function reject(firing: Firing, errors: Errors): Injection {
   const error = errors[present(firing.point.api, 'the API')]
   if (error === undefined) return fail(firing)
 
@@ -264,7 +240,7 @@ function reject(firing: Firing, errors: typeof FATAL_ERRORS): Injection {
 }
 
 /** A process that exits has handled the error, and its restarts would only repeat that. */
-function prolong(
+export function prolong(
   { clock, point, sender, log }: Firing,
   injection: Injection,
   durationMs: number,
@@ -283,82 +259,10 @@ function prolong(
   }
 }
 
-function delay({ clock, text }: Firing): Injection {
+export function delay({ clock, text }: Firing): Injection {
   return {
     description: `When ${text}, the request was delayed by ${formatMs(DELAY_MS)}`,
     fate: { kind: 'delay', delayMs: DELAY_MS },
     run: () => clock.sleep(DELAY_MS),
   }
-}
-
-function onBroker(
-  firing: Firing,
-  event: string,
-  act: (firing: Firing, broker: number) => Promise<void>,
-): Injection {
-  const { clock, kafka, point, text } = firing
-  const broker = present(point.broker, 'the broker')
-
-  return {
-    description: `When ${text}, broker ${broker} ${event}`,
-    run: async () => {
-      await clock.sleep(0)
-      await act(firing, broker)
-      await kafka.awaitHealth()
-    },
-  }
-}
-
-async function loseBroker(firing: Firing, broker: number): Promise<void> {
-  const heal = firing.kafka.isolate(broker)
-  await firing.clock.sleep(UNREPLICATED_MS)
-
-  killBroker(firing, broker)
-  await firing.clock.sleep(DOWN_MS)
-
-  heal()
-  startBroker(firing, broker)
-}
-
-async function restartBroker(firing: Firing, broker: number): Promise<void> {
-  const { cluster } = firing.kafka
-  const machine = cluster.machineOf(broker)
-
-  cluster.shutdown(machine.name, () => undefined)
-  await firing.clock.until(Infinity, () => !machine.isUp, WORK_MS)
-
-  firing.kafka.fence(broker)
-  await firing.clock.sleep(DOWN_MS)
-  startBroker(firing, broker)
-}
-
-/** Clients still reach the broker, which does not know that it has been replaced as a leader. */
-async function isolateBroker({ clock, kafka, log }: Firing, broker: number): Promise<void> {
-  const heal = kafka.isolate(broker)
-  kafka.fence(broker)
-  await clock.sleep(DOWN_MS)
-
-  log(`Broker ${broker} reaches the cluster again`, true)
-  heal()
-}
-
-async function loseFollowers(firing: Firing, leader: number): Promise<void> {
-  const others = firing.kafka.cluster.nodes.filter(
-    ({ isBroker, nodeId }) => isBroker && nodeId !== leader,
-  )
-
-  for (const { nodeId } of others) killBroker(firing, nodeId)
-  await firing.clock.sleep(DOWN_MS)
-  for (const { nodeId } of others) startBroker(firing, nodeId)
-}
-
-function killBroker({ kafka, log }: Firing, broker: number): void {
-  log(`Broker ${broker} is killed`)
-  kafka.cluster.crash(kafka.cluster.machineOf(broker).name)
-  kafka.fence(broker)
-}
-
-function startBroker({ kafka, log }: Firing, broker: number): void {
-  log(`Broker ${broker} restarts`, true)
-  kafka.cluster.restart(kafka.cluster.machineOf(broker).name)
 }

@@ -7,7 +7,7 @@ import { FAULT_TABLE, type FaultName } from '../fault-table.ts'
 import { isReached, type PlannedFault } from '../run-plan.ts'
 import type { Driver } from './driver.ts'
 import type { Occurrence } from './effect-log.ts'
-import { FAULT_ACTIONS, type Injection, type Stage } from './fault-actions.ts'
+import type { Injection, Stage } from './fault-actions.ts'
 import { PROCEED, type Fate } from './tapped-connection.ts'
 
 /** A request has met its fault within this time. */
@@ -66,7 +66,7 @@ export class FaultTrigger {
     const record = present(history.faults[number - 1], 'the fault')
 
     const log = (text: string, isUndo = false): void => this.#options.log(text, number, isUndo)
-    const injection = FAULT_ACTIONS[name]({ ...stage, ...occurrence, history, number, log })
+    const injection = FAULT_TABLE[name].inject({ ...stage, ...occurrence, history, number, log })
     const { description, run } = injection
     const broker = failsBroker(name) ? (occurrence.point.broker ?? null) : null
     const fired: Fired = {

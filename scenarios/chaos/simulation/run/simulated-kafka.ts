@@ -11,8 +11,11 @@ import type { ProduceOptions, TopicOptions, TopicsOption } from '../../../../fix
 import { present } from '../../../../src/base/assert.ts'
 import { ConfigError, TimeoutError } from '../../../../src/base/errors.ts'
 import { Admin, Producer, type Properties } from '../../../../src/client/index.ts'
+import { ClusterAdmin } from '../../../simulator/cluster/cluster-admin.ts'
 import { healthProblem } from '../../../simulator/cluster/cluster-health.ts'
 import { SimCluster } from '../../../simulator/cluster/sim-cluster.ts'
+import { simFaultCluster } from '../../../simulator/cluster/sim-fault-cluster.ts'
+import type { FaultCluster } from '../../../../platform/faults/cluster.ts'
 import type { GroupReading } from '../../history/reading.ts'
 import type { InputCluster } from '../../input/input-cluster.ts'
 import type { InputRecord } from '../../input/input-records.ts'
@@ -75,6 +78,7 @@ export class SimulatedKafka implements InputCluster {
   readonly #settings: KafkaSettings
   #admin: Admin | undefined
   #producer: Producer | undefined
+  #faults: FaultCluster | undefined
 
   constructor(driver: Driver, settings: KafkaSettings, registry: RealRegistry | null) {
     const properties = { ...PROPERTIES, ...settings.properties }
@@ -105,6 +109,13 @@ export class SimulatedKafka implements InputCluster {
 
   get admin(): Admin {
     return (this.#admin ??= new Admin(this.#connection, withOwnApis(this.#driver.ports)))
+  }
+
+  /** The cluster as the definitions of faults see it. */
+  get faults(): FaultCluster {
+    return (this.#faults ??= simFaultCluster(this.cluster, {
+      admin: new ClusterAdmin(this.#driver.ports, this.cluster.bootstrap),
+    }))
   }
 
   /** Runs the world, so it must precede everything else. Throws `ConfigError` for an invalid topic. */
@@ -176,19 +187,6 @@ export class SimulatedKafka implements InputCluster {
   /** Does at once what the broker's session timeout would do. */
   fence(broker: number): void {
     this.cluster.node(CONTROLLER)?.expireBrokerSession(broker)
-  }
-
-  /** Blocks the traffic between a broker and the other nodes. The result restores it. */
-  isolate(broker: number): () => void {
-    const { network } = this.#driver.world
-    const own = this.cluster.machineOf(broker).name
-
-    for (const { name } of this.cluster.nodes.filter(({ nodeId }) => nodeId !== broker)) {
-      network.cut(own, name)
-      network.cut(name, own)
-    }
-
-    return () => network.healAll()
   }
 
   /** Ends the sessions of the group members on a host. */
