@@ -26,7 +26,7 @@ export const ERROR_CODES = {
     BROKER_START: ['A broker or its process could not be started.', 'Fix the cause in the message.'],
     BROKER_STATE: ['The broker is stopped, paused, removed or already running, which the operation does not allow.', 'Start or resume the broker, and await each lifecycle call before the next.'],
     PORT_IN_USE: ['A broker cannot move to a port that a running broker or another listener has.', 'Stop that broker first, or pass `port: 0` for a free port.'],
-    KEEPS_DATA: ['A cluster with a `dataDir` cannot be reset or given another broker.', 'Start the cluster without `dataDir`, or with all its brokers in a new directory.'],
+    KEEPS_DATA: ['A cluster with a `dataDir` cannot be reset or given another broker, and its brokers cannot start with `emptyDisk`.', 'Start the cluster without `dataDir`, or with all its brokers in a new directory.'],
     LAST_BROKER: ['A broker cannot be removed, because none of the other initial brokers is running.', 'Start a stopped broker, or start the cluster with more brokers.'],
     NO_AUTHORIZER: ['`k.acls` was used on a cluster without an authorizer.', 'Use `startCluster({ security: { acls: [] } })`.'],
     NO_BROKER: ['The cluster has no broker with this ID.', 'Use one of the IDs in the message.'],
@@ -43,7 +43,7 @@ export const ERROR_CODES = {
     THREAD_POOL: ["Brokers that run in this process cannot write to disk, because every thread of libuv's thread pool is blocked, for example by native Kafka consumers.", "Start Node with a larger `UV_THREADPOOL_SIZE`, or use `storage: 'memory'` or `isolation: 'process'`."],
     STOPPED: ['The cluster, link or scenario run has already stopped.', 'Await every operation before the test ends or `stop()` is called.'],
     TOPIC_ALREADY_EXISTS: ['A broker rejected a duplicate topic, or a client kept recreating a topic during `k.reset()`.', 'Use another name, or disconnect that client before the reset.'],
-    UNSUPPORTED: ['A broker process or a Java worker cannot be paused on Windows, every fault of a scenario needs a signal that Windows lacks, a Java worker has no `metrics()`, a broker of a Compose project cannot change its address or disk, a method of `kafkette/testcontainers` needs a real container, or a feature does not work with Bun, Deno or Yarn PnP.', "Use `isolation: 'inline'` to pause a broker, JMX for the metrics, and `startCluster` or a container for the method. Otherwise, follow the message."],
+    UNSUPPORTED: ['A broker process or a Java worker cannot be paused on Windows, every fault of a scenario needs a signal that Windows lacks, a Java worker has no `metrics()`, a broker of a Compose project cannot change its address, disk or certificate, a method of `kafkette/testcontainers` needs a real container, or a feature does not work with Bun, Deno or Yarn PnP.', "Use `isolation: 'inline'` to pause a broker, JMX for the metrics, and `startCluster` or a container for the method. Otherwise, follow the message."],
   },
   'Faults and checks': {
     CHECK_FAILED: ['A `k.check` method found a violation, or had nothing to check.', 'Read the message, which describes the problem and how to rerun the test.'],
