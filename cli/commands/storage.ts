@@ -37,10 +37,7 @@ export function storageCommand(): Command {
     .requiredOption('-c, --config <file>', 'server.properties of the node')
     .requiredOption('-t, --cluster-id <id>', 'cluster ID; must be the same on every node')
     .option('-g, --ignore-formatted', 'skip directories that are already formatted')
-    .option(
-      '-r, --release-version <version>',
-      'start at the feature levels of this release, such as 3.9',
-    )
+    .option('-r, --release-version <version>', 'release whose feature levels to start with')
     .option('-f, --feature <feature=level>', 'initial feature level; may be repeated', collect)
     .option(
       '-S, --add-scram <credential>',
