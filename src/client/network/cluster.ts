@@ -21,6 +21,8 @@ export type Target = BrokerId | 'any' | 'controller'
  */
 export type Lane = 'main' | 'coordinator' | 'fetch'
 
+const FAILURES_BEFORE_REBOOTSTRAP = 3
+
 /** The connection state of one broker at one address. */
 interface Peer {
   readonly node: ClusterNode
@@ -209,12 +211,13 @@ export class Cluster {
     if (controller !== undefined && this.#isUsable(this.#peer(controller))) {
       return this.#peer(controller)
     }
-    const best = this.#leastLoaded([...nodes.values()])
+    const isAllowed = this.config.string('metadata.recovery.strategy').toLowerCase() !== 'none'
+    const isLost = isAllowed && [...nodes.values()].every((node) => keepsFailing(this.#peer(node)))
+    const best = isLost ? null : this.#leastLoaded([...nodes.values()])
     if (best !== null) return best
     if (nodes.size > 0) {
       const rejection = this.#authenticationError([...nodes.values()])
       if (rejection !== null) return rejection
-      const isAllowed = this.config.string('metadata.recovery.strategy').toLowerCase() !== 'none'
       if (!isAllowed) return new ConnectionError('no known broker can be reached')
       this.rebootstrap('no known broker can be reached')
     }
@@ -315,6 +318,14 @@ export class Cluster {
   #later(fn: () => void): void {
     this.ports.clock.after(0, 'client.refused', fn)
   }
+}
+
+/**
+ * A caller's own backoff can outlast the reconnect backoff, so that some broker always seems usable,
+ * although all of them have moved to other addresses.
+ */
+function keepsFailing({ failures, channels }: Peer): boolean {
+  return failures >= FAILURES_BEFORE_REBOOTSTRAP && channels.size === 0
 }
 
 function loadOf(peer: Peer): number {

@@ -135,6 +135,26 @@ describe('Cluster', () => {
     expect([...cluster.metadata.nodes.keys()]).toEqual([1])
   })
 
+  it('rebootstraps when all brokers have moved, although none is in its reconnect backoff', () => {
+    const { scripted, world, cluster, updater } = setUp(
+      { 'bootstrap.servers': 'b1:9092', 'reconnect.backoff.max.ms': '50' },
+      1,
+    )
+    const brokers = [7, 8, 9].map((nodeId) => ({ nodeId, host: 'elsewhere', port: nodeId }))
+    scripted
+      .broker(1)
+      .next(metadataApi, (request, reply) =>
+        reply({ ...scripted.metadataFor(request.body), brokers }),
+      )
+    updater.track(['t'])
+    world.runFor(50)
+    expect([...cluster.metadata.nodes.keys()]).toEqual([7, 8, 9])
+
+    updater.requestUpdate()
+    world.runFor(30_000)
+    expect([...cluster.metadata.nodes.keys()]).toEqual([1])
+  })
+
   it('does not rebootstrap when metadata.recovery.strategy is none', () => {
     const { scripted, world, cluster, updater, events } = setUp(
       { 'bootstrap.servers': 'b1:9092', 'metadata.recovery.strategy': 'none' },
