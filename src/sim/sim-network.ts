@@ -67,6 +67,8 @@ export class SimNetwork {
   onData: DataListener | null = null
   /** Called for each new connection before it carries data, so that its pipes can be tapped. */
   onConnect: ((channel: SimChannel) => void) | null = null
+  /** Translates the address to which a host connects, as NAT or a load balancer does. */
+  route: (address: Address) => Address = (address) => address
   #portNext = FIRST_FREE_PORT
   #outgoingPortNext = FIRST_OUTGOING_PORT
 
@@ -89,7 +91,7 @@ export class SimNetwork {
       OWN_HOST_NAMES.has(address.host) ? { host, port: address.port } : address
     return {
       listen: (address, accept, done) => this.#listen(mount, own(address), accept, done),
-      connect: (address, handler) => this.#connect(mount, own(address), handler),
+      connect: (address, handler) => this.#connect(mount, this.route(own(address)), handler),
     }
   }
 

@@ -1,7 +1,14 @@
 // Complete chaos runs: common faults pass every check, the same plan produces the same trace, and
 // every kind of fault fires in a run that reaches a verdict.
 import { describe, expect, it } from 'vitest'
-import { FAULT_KINDS, type Fault, type FaultKind } from '../../scenarios/simulator/plan/fault.ts'
+import {
+  FAULT_KINDS,
+  FAULTS,
+  findMissingCapability,
+  type FaultKind,
+} from '../../platform/faults/table.ts'
+import type { Fault } from '../../scenarios/simulator/plan/fault.ts'
+import { SIMULATED_CAPABILITIES } from '../../scenarios/simulator/cluster/sim-fault-cluster.ts'
 import type { Plan } from '../../scenarios/simulator/plan/plan.ts'
 import { runPlan, runPlanAsync } from '../../scenarios/simulator/run/run-plan.ts'
 import { chaosPlan } from '../support/simulator/chaos-plan.ts'
@@ -110,43 +117,31 @@ const ROWS: Partial<Record<FaultKind, Partial<Fault>>> = {
   'recreate-topic': { target: 'other' },
   'reassign-topic': { target: 'other', params: { topic: 't', replicas: '2 3' } },
   'alter-topic': { target: 't', params: { name: 'max.message.bytes', value: '100000' } },
+  'replace-broker': { target: 'b2' },
+  'drain-broker': { target: 'b2' },
+  'unclean-election': { target: 't' },
   'client-crash': { target: 'producer' },
   'client-pause': { target: 'producer' },
 }
 
-const ENDLESS: ReadonlySet<FaultKind> = new Set<FaultKind>([
-  'bit-flip',
-  'lose-write',
-  'misdirect-write',
-  'read-error',
-  'write-error',
-  'fsync-error',
-  'reset',
-  'lose-responses',
-  'clock-jump',
-  'elect-preferred',
-  'create-partitions',
-  'recreate-topic',
-  'reassign-topic',
-  'alter-topic',
-])
-
 describe('a fault of kind', () => {
   itSampled(
-    FAULT_KINDS.map((kind) => ({ kind })),
+    FAULT_KINDS.filter(
+      (kind) => findMissingCapability(kind, SIMULATED_CAPABILITIES) === undefined,
+    ).map((kind) => ({ kind })),
     3,
   )('$kind fires, and the cluster recovers', ({ kind }) => {
     const fault = {
       atMs: 800,
       kind,
       target: 'leader(t-0)',
-      ...(ENDLESS.has(kind) ? {} : { untilMs: 2800 }),
+      ...(FAULTS[kind].lasts ? { untilMs: 2800 } : {}),
       ...ROWS[kind],
     } as Fault
     const properties = { 'log.dirs': '/data-1,/data-2' }
     const several = kind === 'log-dir-failure' ? { properties } : {}
     const plan = chaosPlan({ faults: [fault], chaosMs: 4000, ...several })
-    const { verdict, reason, fired } = runPlan(plan)
+    const { verdict, reason, fired } = runPlan({ ...plan, cluster: { ...plan.cluster, racks: 3 } })
     expect(fired.length).toBeGreaterThan(0)
     expect(fired.filter(({ isIdle }) => isIdle)).toEqual([])
     expect({ verdict, reason }).toEqual({ verdict: 'pass', reason: null })

@@ -1,5 +1,6 @@
+import { SEEDED_KINDS } from '../../simulator/swarm/fault-kinds.ts'
 import { invariantLabel } from '../../simulator/invariants.ts'
-import { FAULT_KINDS, faultName } from '../../simulator/plan/fault.ts'
+import { faultName } from '../../../platform/faults/table.ts'
 import type { EventProbe } from '../../simulator/probes/index.ts'
 import type { Verdict } from '../../simulator/run/run-result.ts'
 import { swarmFlags, swarmText, type Swarm } from '../../simulator/swarm/swarm-profile.ts'
@@ -83,7 +84,7 @@ export function reportLines(report: CampaignReport): readonly string[] {
 }
 
 function faultLines({ faults }: Coverage): readonly string[] {
-  const width = Math.max(...FAULT_KINDS.map((kind) => faultName(kind).length))
+  const width = Math.max(...SEEDED_KINDS.map((kind) => faultName(kind).length))
   return [
     'Faults'.padEnd(width) + '   seeds   fired   no-op',
     ...faults.map(

@@ -1,5 +1,6 @@
+import { SEEDED_KINDS } from '../../simulator/swarm/fault-kinds.ts'
 import { invariantCode, INVARIANTS, type Invariant } from '../../simulator/invariants.ts'
-import { FAULT_KINDS, type FaultKind } from '../../simulator/plan/fault.ts'
+import type { FaultKind } from '../../../platform/faults/table.ts'
 import type { Profile } from '../../simulator/plan/plan.ts'
 import { PROBES, type EventProbe } from '../../simulator/probes/index.ts'
 import type { SeedOutcome } from './seed-outcome.ts'
@@ -34,7 +35,7 @@ export function coverageOf(
   const isExpected = (probe: EventProbe): boolean =>
     probe.profiles.some((name) => profiles.has(name))
   return {
-    faults: FAULT_KINDS.map((kind) => kindCoverage(kind, outcomes)),
+    faults: SEEDED_KINDS.map((kind) => kindCoverage(kind, outcomes)),
     probes: Object.fromEntries(known.map(({ name }) => [name, probes.get(name) ?? 0])),
     probesNeverHit: known
       .filter((probe) => isExpected(probe) && (probes.get(probe.name) ?? 0) === 0)

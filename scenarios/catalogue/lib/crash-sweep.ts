@@ -1,4 +1,5 @@
-import { faultName, type Fault, type FaultKind } from '../../simulator/plan/fault.ts'
+import { faultName, type FaultKind } from '../../../platform/faults/table.ts'
+import type { Fault } from '../../simulator/plan/fault.ts'
 import type { Plan } from '../../simulator/plan/plan.ts'
 import { runPlan, type RunObserver } from '../../simulator/run/run-plan.ts'
 import type { FiredFault, RunResult } from '../../simulator/run/run-result.ts'

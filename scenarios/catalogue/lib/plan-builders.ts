@@ -1,10 +1,10 @@
 import {
   kindOfName,
-  type Fault,
   type FaultName,
   type FaultParams,
   type KindOfName,
-} from '../../simulator/plan/fault.ts'
+} from '../../../platform/faults/table.ts'
+import type { Fault } from '../../simulator/plan/fault.ts'
 import type { ClusterPlan, Plan, TopicPlan } from '../../simulator/plan/plan.ts'
 import type {
   ConnectGroupPlan,

@@ -3,7 +3,7 @@ import { createKafkajs } from '../../campaigns/kafkajs/kafkajs-actor.ts'
 import { runAnyPlan } from '../../campaigns/campaign/run-seed.ts'
 import type { CheckOutcome } from '../../simulator/checks/history-check.ts'
 import type { HistoryEntry } from '../../simulator/history/history.ts'
-import { faultName, type FaultKind } from '../../simulator/plan/fault.ts'
+import { faultName, type FaultKind } from '../../../platform/faults/table.ts'
 import type { Plan } from '../../simulator/plan/plan.ts'
 import { PROBES } from '../../simulator/probes/index.ts'
 import {
@@ -15,7 +15,7 @@ import {
   checkPlatformSupports,
   unsupportedFaults,
   type FaultSupport,
-} from '../real/process-fault-kinds.ts'
+} from '../real/process-capabilities.ts'
 import type { ProcessBackend } from '../real/process-backend.ts'
 import { runOnProcesses } from '../real/run-on-processes.ts'
 import { ProbeCounter } from '../../simulator/run/probe-counter.ts'

@@ -5,7 +5,15 @@ import type { Address } from '../../../src/ports/network.ts'
 import type { NodePorts } from '../../../src/ports/ports.ts'
 import type { Random } from '../../../src/ports/random.ts'
 import { SimRandom } from '../../../src/sim/sim-random.ts'
-import { faultName, FAULTS, type Fault } from '../../simulator/plan/fault.ts'
+import { realPorts } from '../../../fixture/launch/real-ports.ts'
+import { clientAdmin, ensureTopics } from '../../../platform/faults/client-admin.ts'
+import type { FaultCluster } from '../../../platform/faults/cluster.ts'
+import { applyFault, isApplied, resolveFault } from '../../../platform/faults/inject.ts'
+import { toPromise } from '../../../platform/faults/steps.ts'
+import { faultName, FAULTS } from '../../../platform/faults/table.ts'
+import { createClient, type Admin, type Client } from '../../../src/client/index.ts'
+import { rackOf } from '../../simulator/plan/cluster-nodes.ts'
+import type { Fault } from '../../simulator/plan/fault.ts'
 import type { Plan, TopicPlan } from '../../simulator/plan/plan.ts'
 import { problemOf, type Problem } from '../../simulator/run/problem.ts'
 import type { FiredFault } from '../../simulator/run/run-result.ts'
@@ -15,10 +23,9 @@ import { ClusterWatch, type ClusterSnapshot } from './cluster-watch.ts'
 import { LinkProxy } from './link-proxy.ts'
 import { LinkTable, type Undo } from './link-table.ts'
 import { NodeSupervisor } from './node-supervisor.ts'
-import { canInject, type FaultSupport } from './process-fault-kinds.ts'
-import { clog, injectOn, type FaultContext } from './process-faults.ts'
-import { BackendAdmin } from './backend-admin.ts'
-import { hostOf, resolveOnProcesses } from './node-layout.ts'
+import { capabilitiesOf, type FaultSupport } from './process-capabilities.ts'
+import { processFaultCluster } from './process-fault-cluster.ts'
+import { hostOf } from './node-layout.ts'
 import type { ProcessNode } from './process-node.ts'
 
 /** How long a fault waits for fresh metadata before it uses the last poll. */
@@ -26,6 +33,11 @@ const FRESH_SNAPSHOT_MS = 300
 const PREPARE_LIMIT_MS = 30_000
 const INTERRUPTED = 130
 const TERMINATED = 143
+const ADMIN_PROPERTIES = {
+  'request.timeout.ms': '2000',
+  'default.api.timeout.ms': '20000',
+  'reconnect.backoff.max.ms': '400',
+}
 
 export interface ProcessBackendOptions {
   readonly mode: 'real' | 'kafka'
@@ -46,8 +58,10 @@ export class ProcessBackend implements Backend {
   readonly mode: 'real' | 'kafka'
   readonly bootstrap: readonly Address[]
   readonly fired: FiredFault[] = []
-  readonly admin: BackendAdmin
   readonly nodes: readonly ProcessNode[]
+  readonly #client: Client
+  readonly #admin: Admin
+  readonly #faults: FaultCluster
   readonly #plan: Plan
   readonly #faultSupport: FaultSupport
   readonly #release: () => void
@@ -87,7 +101,14 @@ export class ProcessBackend implements Backend {
         ? []
         : this.nodes.flatMap((node) => proxiesOf(node, this.#table))
     this.#watch = new ClusterWatch(this.nodes, (event) => this.publish(event))
-    this.admin = new BackendAdmin(this.bootstrap)
+    this.#client = createClient({
+      bootstrapServers: this.bootstrap.map(({ host, port }) => `${host}:${port}`).join(','),
+      clientId: 'administrator',
+      ports: realPorts(),
+      properties: ADMIN_PROPERTIES,
+    })
+    this.#admin = this.#client.admin()
+    this.#faults = this.#createFaultCluster()
     this.#stopListening = onExit(() => {
       for (const node of this.nodes) node.abandon()
       this.#release()
@@ -109,7 +130,7 @@ export class ProcessBackend implements Backend {
 
   /** Creates the topics and waits until every partition has a leader and a full ISR. */
   async prepare(topics: readonly TopicPlan[]): Promise<void> {
-    await this.admin.createTopics(topics)
+    await ensureTopics(this.#admin, topics)
     this.#isPrepared = true
     const isInMetadata = ({ name, partitions }: TopicPlan): boolean =>
       Array.from({ length: partitions }, (_, index) => `${name}-${index}`).every((key) =>
@@ -191,14 +212,7 @@ export class ProcessBackend implements Backend {
   }
 
   inject(fault: Fault): void {
-    this.#injecting += 1
-    this.#apply(fault)
-      .catch((error: unknown) => {
-        this.#failure ??= `could not inject ${faultName(fault.kind)} on ${fault.target}: ${messageOf(error)}`
-      })
-      .finally(() => {
-        this.#injecting -= 1
-      })
+    this.#track(fault, this.#apply(fault))
   }
 
   heal(): void {
@@ -220,18 +234,19 @@ export class ProcessBackend implements Backend {
   pending(): Problem | null {
     const { snapshot } = this.#watch
     return (
-      problemOf('cluster-recovers', this.#notUp()) ??
-      problemOf('partitions-recover', unhealthyReason(snapshot, this.nodes))
+      problemOf(
+        'cluster-recovers',
+        this.#injecting > 0 ? 'a fault is being injected' : this.#notUp(),
+      ) ?? problemOf('partitions-recover', unhealthyReason(snapshot, this.nodes))
     )
   }
 
   #notUp(): string | null {
-    if (this.#injecting > 0) return 'a fault is being injected'
     const { starting } = this.#supervisor
     if (starting !== null) return `${starting} is starting`
     const down = this.nodes.find(({ isUp }) => !isUp)
     if (down !== undefined) return `${down.name} is down`
-    const isOld = this.#watch.snapshot.polledAtMs <= this.#healedMs
+    const isOld = this.isHealed && this.#watch.snapshot.polledAtMs <= this.#healedMs
     return isOld ? 'the cluster has not been polled since the faults were removed' : null
   }
 
@@ -245,44 +260,45 @@ export class ProcessBackend implements Backend {
     this.#watch.close()
     for (const client of this.#clients.values()) client.crash()
     if (this.#faultSupport === 'clients-only' && this.#isPrepared) {
-      await this.admin
+      await this.#admin
         .deleteTopics(this.#plan.topics.map(({ name }) => name))
         .catch(() => undefined)
     }
-    await this.admin.close()
+    await this.#client.close()
     await this.#supervisor.close(this.nodes)
     await Promise.all(this.#proxies.map((proxy) => proxy.close()))
     this.#release()
     this.#stopListening()
   }
 
+  #track({ kind, target }: Fault, work: Promise<void>): void {
+    this.#injecting += 1
+    work
+      .catch((error: unknown) => {
+        this.#failure ??= `could not inject ${faultName(kind)} on ${target}: ${messageOf(error)}`
+      })
+      .finally(() => {
+        this.#injecting -= 1
+      })
+  }
+
   async #apply(fault: Fault): Promise<void> {
-    if (!canInject(fault.kind, this.#faultSupport)) {
-      this.#recordFired(fault, fault.target, true)
-      return
-    }
-    if (FAULTS[fault.kind].targets === 'topic') {
-      const fired = this.#recordFired(fault, 'administrator', false)
-      await this.admin.send(fault, this.#plan.topics).catch(() => this.#markIdle(fired))
-      return
-    }
-    // An unresponsive cluster must not delay a fault.
-    const fresh = await within({ timeoutMs: FRESH_SNAPSHOT_MS }, this.#watch.poll())
-    const context = this.#context(fresh ?? this.snapshot)
-    const isEveryClient = fault.target === 'all' && FAULTS[fault.kind].targets === 'client'
-    const names = isEveryClient ? [...this.#clients.keys()] : context.resolve(fault.target)
-    if (names.length === 0) this.#recordFired(fault, fault.target, true)
-    else if (fault.kind === 'clog') {
-      const { nodes, undo } = clog(fault, names, context)
-      this.#recordFired(fault, nodes.join(' '), false)
-      this.#undoLater(fault, undo)
-      return
-    }
-    for (const name of names) {
-      const fired = this.#recordFired(fault, name, false)
-      const undo = await injectOn(name, fault, context)
-      if (undo === null) this.#markIdle(fired)
-      else this.#undoLater(fault, undo)
+    const { targets: scope, needs } = FAULTS[fault.kind]
+    const matches = await toPromise(resolveFault(this.#faults, fault))
+    if (matches.length === 0) this.#recordFired(fault, fault.target, true)
+
+    for (const targets of matches) {
+      const subject = scope === 'topic' || scope === 'cluster' ? 'cluster' : targets.join()
+      const fired = this.#recordFired(fault, subject, false)
+      const applying = toPromise(applyFault(this.#faults, fault, targets))
+
+      // Another fault can make the cluster reject an admin request.
+      const outcome = await (needs.includes('admin') ? applying.catch(() => null) : applying)
+      if (outcome === null || !isApplied(outcome)) this.#markIdle(fired)
+      else if (outcome.undo !== undefined) {
+        const { undo } = outcome
+        this.#undoLater(fault, () => this.#track(fault, toPromise(undo())))
+      }
     }
   }
 
@@ -314,19 +330,30 @@ export class ProcessBackend implements Backend {
     if (this.#undos.delete(undo)) undo()
   }
 
-  #context(snapshot: ClusterSnapshot): FaultContext {
-    const clients = [...this.#clients.keys()]
-    return {
-      resolve: (target) => resolveOnProcesses(target, this.nodes, snapshot, clients),
-      nodes: this.nodes,
+  #createFaultCluster(): FaultCluster {
+    const { nodes } = this
+    const { cluster } = this.#plan
+
+    return processFaultCluster({
+      capabilities: capabilitiesOf(this.#faultSupport),
+      nodes,
+      racks: new Map(nodes.map(({ id, name }) => [name, rackOf(id, cluster)['broker.rack']])),
       clients: this.#clients,
       table: this.#table,
       proxies: this.#proxies,
       random: this.#random,
       supervisor: this.#supervisor,
+      admin: clientAdmin(this.#admin),
+      // An unresponsive cluster must not delay a fault.
+      poll: async () =>
+        (await within({ timeoutMs: FRESH_SNAPSHOT_MS }, this.#watch.poll())) ?? this.snapshot,
+      isHealthy: (snapshot) => (this.#notUp() ?? unhealthyReason(snapshot, nodes)) === null,
+      after: (delayMs, fn) => {
+        setTimeout(() => this.#closed === null && fn(), delayMs).unref()
+      },
       emit: (event) => this.publish({ ...event, atMs: performance.now() }),
-      startClient: ({ name }) => this.#startClient(name),
-    }
+      startClient: (name) => this.#startClient(name),
+    })
   }
 }
 

@@ -1,3 +1,4 @@
+import type { Assignment } from '../../../platform/faults/cluster.ts'
 import { firstError, type ErrorResult } from '../../../src/client/kafka-error.ts'
 import { ErrorCode } from '../../../src/wire/error-codes.ts'
 import { createTopicsApi } from '../../../src/wire/messages/19-create-topics.ts'
@@ -10,14 +11,15 @@ import type { Api, Input } from '../../../src/wire/schema.ts'
 import type { Address } from '../../../src/ports/network.ts'
 import type { NodePorts } from '../../../src/ports/ports.ts'
 import type { TopicPlan } from '../plan/plan.ts'
-import type { MovedPartition } from '../plan/reassignment.ts'
 import { ClientLink } from '../workload/client-link.ts'
 
 const REQUEST_TIMEOUT_MS = 3000
 const RETRY_MS = 100
 const TOPIC_RESOURCE = 2
 const SET = 0
+const DELETE = 1
 const PREFERRED = 0
+const UNCLEAN = 1
 
 /** `replicas` has the broker IDs for each partition. */
 export type NewTopic =
@@ -102,7 +104,7 @@ export class ClusterAdmin {
   }
 
   /** Fails with the error of the first rejected partition. */
-  reassign(wanted: readonly MovedPartition[], done: AdminDone): void {
+  reassign(wanted: readonly Assignment[], done: AdminDone): void {
     const topics = wanted.map(({ topic, partition, replicas }) => ({
       name: topic,
       partitions: [{ partitionIndex: partition, replicas: [...replicas] }],
@@ -115,8 +117,9 @@ export class ClusterAdmin {
     )
   }
 
-  alterTopic(topic: string, name: string, value: string, done: AdminDone): void {
-    const configs = [{ name, configOperation: SET, value }]
+  /** A null value deletes the setting. */
+  alterTopic(topic: string, name: string, value: string | null, done: AdminDone): void {
+    const configs = [{ name, configOperation: value === null ? DELETE : SET, value }]
     const body = {
       resources: [{ resourceType: TOPIC_RESOURCE, resourceName: topic, configs }],
       validateOnly: false,
@@ -130,13 +133,11 @@ export class ClusterAdmin {
   }
 
   electPreferred(done: AdminDone): void {
-    const body = { electionType: PREFERRED, topicPartitions: null, timeoutMs: REQUEST_TIMEOUT_MS }
-    this.#request(
-      electLeadersApi,
-      () => body,
-      (response) => [response],
-      done,
-    )
+    this.#elect(PREFERRED, null, done)
+  }
+
+  electUnclean(partitions: readonly Assignment[], done: AdminDone): void {
+    this.#elect(UNCLEAN, partitions, done)
   }
 
   after(delayMs: number, fn: () => void): void {
@@ -145,6 +146,17 @@ export class ClusterAdmin {
 
   close(): void {
     this.#link.close()
+  }
+
+  #elect(electionType: number, wanted: readonly Assignment[] | null, done: AdminDone): void {
+    const topicPartitions =
+      wanted?.map(({ topic, partition }) => ({ topic, partitions: [partition] })) ?? null
+    this.#request(
+      electLeadersApi,
+      () => ({ electionType, topicPartitions, timeoutMs: REQUEST_TIMEOUT_MS }),
+      (response) => [response],
+      done,
+    )
   }
 
   #request<Req, Res>(

@@ -1,6 +1,7 @@
+import type { Effect } from '../../../platform/faults/cluster.ts'
 import type { SimWorld } from '../../../src/sim/sim-world.ts'
 
-/** Reference-counts conditions that overlapping faults share. Methods return an undo function. */
+/** Reference-counts conditions that overlapping faults share. Each result undoes its own share. */
 export class Holds {
   readonly #world: SimWorld
   readonly #counts = new Map<string, number>()
@@ -32,18 +33,19 @@ export class Holds {
   }
 
   /** The newest active value wins. `apply` gets every change, and `usual` when none is left. */
-  value(key: string, value: number, usual: number, apply: (value: number) => void): () => void {
+  value(key: string, value: number, usual: number, apply: (value: number) => void): Effect {
     const values = this.#values.get(key) ?? []
     this.#values.set(key, values)
     values.push(value)
     apply(value)
     let isOver = false
-    return () => {
+    const undo = (): void => {
       if (isOver) return
       isOver = true
       values.splice(values.lastIndexOf(value), 1)
       apply(values.at(-1) ?? usual)
     }
+    return { undo }
   }
 
   #counted(key: string, begin: () => void, end: () => void): () => void {

@@ -1,57 +1,57 @@
-import { assert } from '../../../src/base/assert.ts'
+import type { Effect } from '../../../platform/faults/cluster.ts'
+import { BACKUP_AGE_MS } from '../../../platform/faults/disk-faults.ts'
+import {
+  applyFault,
+  isApplied,
+  resolveFault,
+  timedObserver,
+} from '../../../platform/faults/inject.ts'
+import { launch, resultOf, runSteps, type Steps } from '../../../platform/faults/steps.ts'
+import { faultName, FAULTS } from '../../../platform/faults/table.ts'
+import { KafketteError } from '../../../src/base/errors.ts'
 import type { Address } from '../../../src/ports/network.ts'
 import type { EventField, NodeEvent } from '../../../src/ports/events.ts'
 import type { NodePorts } from '../../../src/ports/ports.ts'
 import type { SimWorld } from '../../../src/sim/sim-world.ts'
 import type { History } from '../history/history.ts'
-import { FAULTS, type Fault, type FaultKind } from '../plan/fault.ts'
+import type { Fault } from '../plan/fault.ts'
 import type { Plan } from '../plan/plan.ts'
 import { FaultSchedule } from '../run/fault-schedule.ts'
 import { problemOf, type Problem } from '../run/problem.ts'
 import type { FiredFault } from '../run/run-result.ts'
 import type { Actor, Backend } from '../run/backend.ts'
-import { ADMIN_FAULTS } from './admin-faults.ts'
 import { ClusterAdmin } from './cluster-admin.ts'
-import { CorruptionTracker } from './corruption-tracker.ts'
-import { DISK_FAULTS } from './disk-faults.ts'
-import type { FaultContext, Injected, Injectors } from './fault-context.ts'
-import { Holds } from './holds.ts'
-import { clog, NETWORK_FAULTS } from './network-faults.ts'
-import { PROCESS_FAULTS } from './process-faults.ts'
-import { resolveTarget } from '../../../platform/faults/resolve-target.ts'
-import { activeController, metadataOf } from './cluster-metadata.ts'
+import type { Holds } from './holds.ts'
+import { activeController } from './cluster-metadata.ts'
+import { STABLE_BOOTSTRAP } from './sim-addresses.ts'
 import { SimCluster } from './sim-cluster.ts'
-import { TIME_FAULTS } from './time-faults.ts'
+import { simFaultCluster, type SimFaultCluster } from './sim-fault-cluster.ts'
 import { openTransaction, convergenceProblem, healthProblem } from './cluster-health.ts'
 import { ADMIN_MACHINE } from '../plan/cluster-nodes.ts'
 
 /** These faults fire inside the step that hit their probe, to interrupt it as early as possible. */
 const IMMEDIATE: ReadonlySet<string> = new Set(['crash', 'power-cut', 'power-cut-all'])
 const OFFLINE: ReadonlySet<string> = new Set(['partition.offline', 'log-directory.offline'])
-const BACKUP_AGE_MS = 1000
 /** Maximum number of restarts of a node that exits on its own after healing. */
 const REVIVALS = 10
 const REVIVAL_MS = 500
 /** A node that cannot start because of its disk gets a new disk after this many attempts. */
 const REVIVALS_BEFORE_NEW_DISK = 2
 
-const INJECTORS: Injectors = {
-  ...PROCESS_FAULTS,
-  ...DISK_FAULTS,
-  ...NETWORK_FAULTS,
-  ...TIME_FAULTS,
-  ...ADMIN_FAULTS,
-}
-
 /** Injects a plan's faults into a simulated cluster. */
 export class SimBackend implements Backend {
   readonly mode = 'sim'
+  readonly plan: Plan
+  readonly history: History
+  readonly bootstrap: readonly Address[]
   readonly world: SimWorld
   readonly cluster: SimCluster
   readonly admin: ClusterAdmin
   readonly fired: FiredFault[] = []
+  /** What the faults with several steps have done. */
+  readonly steps: { readonly atMs: number; readonly text: string }[] = []
   readonly schedule: FaultSchedule
-  readonly #context: FaultContext
+  readonly #faults: SimFaultCluster
   readonly #actors = new Map<string, Actor>()
   readonly #removed = new Set<string>()
   readonly #begun = new Set<string>()
@@ -61,27 +61,30 @@ export class SimBackend implements Backend {
   readonly #revivals = new Map<string, number>()
   /** Nodes with a log directory or replica that stays offline until they restart. */
   readonly #withOffline = new Set<string>()
+  /** The number of maintenance faults that are in the middle of their steps. */
+  #maintaining = 0
   #isHealed = false
 
   constructor(plan: Plan, world: SimWorld, history: History) {
+    const cluster = new SimCluster(world, plan.cluster)
+    const hasStableBootstrap = plan.faults.some(({ kind }) =>
+      FAULTS[kind].needs.includes('addresses'),
+    )
+    this.plan = plan
+    this.history = history
     this.world = world
-    this.cluster = new SimCluster(world, plan.cluster)
-    const { cluster } = this
-    this.admin = new ClusterAdmin(world.node(ADMIN_MACHINE).ports, cluster.bootstrap)
-    const random = world.random('faults')
-    this.#context = {
-      plan,
-      world,
-      cluster,
-      history,
+    this.cluster = cluster
+    this.bootstrap = hasStableBootstrap ? [STABLE_BOOTSTRAP] : cluster.bootstrap
+    this.admin = new ClusterAdmin(world.node(ADMIN_MACHINE).ports, this.bootstrap)
+
+    this.#faults = simFaultCluster(cluster, {
       admin: this.admin,
-      random,
-      holds: new Holds(world),
-      corruption: new CorruptionTracker(cluster, random.fork('atlas')),
+      history,
+      topics: plan.topics,
+      hasStableBootstrap,
       actors: this.#actors,
-      backups: new Map(),
       reviveClient: (name) => this.#reviveClient(name),
-    }
+    })
     this.schedule = new FaultSchedule({
       after: (delayMs, fn) => {
         world.scheduler.after(delayMs * 1000, 'fault', fn)
@@ -98,21 +101,9 @@ export class SimBackend implements Backend {
     })
   }
 
-  get bootstrap(): readonly Address[] {
-    return this.cluster.bootstrap
-  }
-
-  get plan(): Plan {
-    return this.#context.plan
-  }
-
-  /** Other code that cuts links must use these, or healing its cut would also heal a fault's. */
+  /** See `SimFaultCluster.holds`. */
   get holds(): Holds {
-    return this.#context.holds
-  }
-
-  get history(): History {
-    return this.#context.history
+    return this.#faults.holds
   }
 
   /** The names of the clients that are fault targets. */
@@ -203,7 +194,7 @@ export class SimBackend implements Backend {
       disk.repairAll()
       disk.clearFaults()
     }
-    this.#context.corruption.clear()
+    this.#faults.corrupted.clear()
     this.#isHealed = true
     for (const { name } of this.cluster.nodes) {
       const machine = this.cluster.machine(name)
@@ -229,7 +220,12 @@ export class SimBackend implements Backend {
   pending(): Problem | null {
     const [topic] = this.lostTopics
     const lost = topic === undefined ? null : `topic ${topic} is no longer in the metadata`
-    return healthProblem(this.cluster) ?? problemOf('partitions-recover', lost)
+    const busy = this.#maintaining > 0 ? 'a maintenance fault has not ended' : null
+    return (
+      healthProblem(this.cluster) ??
+      problemOf('partitions-recover', lost) ??
+      problemOf('cluster-recovers', busy)
+    )
   }
 
   /** Returns why the selected topics have not converged although the clients are idle. */
@@ -254,45 +250,74 @@ export class SimBackend implements Backend {
   get lostTopics(): readonly string[] {
     const image = this.#isHealed ? activeController(this.cluster)?.image : undefined
     if (image === undefined) return []
-    const { topics } = this.#context.plan
+    const { topics } = this.plan
     return topics.map(({ name }) => name).filter((name) => !image.topicsByName.has(name))
   }
 
   #fire(fault: Fault, isInStep: boolean): void {
-    if (!isInStep || IMMEDIATE.has(fault.kind)) return this.#injectNow(fault)
+    if (!isInStep || IMMEDIATE.has(fault.kind)) return launch(this.#injectNow(fault))
     // Never re-enter a node in the middle of its step.
-    this.world.scheduler.after(0, 'fault', () => this.#injectNow(fault))
+    this.world.scheduler.after(0, 'fault', () => launch(this.#injectNow(fault)))
   }
 
-  #injectNow(fault: Fault): void {
-    const undos: (() => void)[] = []
-    const note = (name: string, injected: Injected): void => {
-      this.#noteFired(fault, name, injected === 'idle')
-      if (typeof injected === 'function') undos.push(injected)
-    }
-    if (FAULTS[fault.kind].targets === 'topic') {
-      note('cluster', this.#injectOn(fault, 'cluster'))
-    } else {
-      const names = this.#resolve(fault)
-      if (names.length === 0) note('', 'idle')
-      else if (fault.kind === 'clog') note(names.join(), clog(this.#context, fault, names))
-      else if (fault.kind === 'power-cut-all') note('all', this.#injectOn(fault, 'all'))
-      else for (const name of names) note(name, this.#injectOn(fault, name))
-    }
+  *#injectNow(fault: Fault): Steps {
+    const matches = yield* resolveFault(this.#faults, fault)
+    if (matches.length === 0) this.#noteFired(fault, '', true)
+
+    const undos = matches.flatMap((targets) => this.#injectOn(fault, targets) ?? [])
     if (undos.length > 0) this.#undoLater(fault, undos)
   }
 
-  #injectOn<K extends FaultKind>(fault: Fault<K>, name: string): Injected {
-    const kind: K = fault.kind
-    const inject = INJECTORS[kind]
-    assert(inject !== undefined, `no injector for ${kind}`)
-    return inject(this.#context, fault, name)
+  /** A fault that has to wait counts as fired at once, and is undone only after its last step. */
+  #injectOn(fault: Fault, targets: readonly string[]): (() => void) | null {
+    let effect: Effect | undefined
+    let isIdle = false
+    let isOver = false
+
+    const undo = (): void => {
+      isOver = true
+      if (effect?.undo !== undefined) this.#run(fault, resultOf(effect.undo()))
+    }
+    const observer = timedObserver(this.#faults, (text) => this.#noteStep(text))
+    const apply = function* (faults: SimFaultCluster): Steps {
+      const outcome = yield* applyFault(faults, fault, targets, observer)
+      if (isApplied(outcome)) effect = outcome
+      else isIdle = true
+      if (isOver) undo()
+    }
+
+    this.#run(fault, apply(this.#faults))
+    this.#noteFired(fault, subjectOf(fault, targets), isIdle)
+    return isIdle || FAULTS[fault.kind].lasts !== true ? null : undo
   }
 
-  #resolve({ kind, target }: Fault): readonly string[] {
-    const clients = [...this.#actors.keys()]
-    if (target === 'all' && FAULTS[kind].targets === 'client') return clients
-    return resolveTarget(target, metadataOf(this.cluster), clients)
+  /** Other faults can make the cluster reject a request, or keep it from becoming healthy. */
+  #run(fault: Fault, steps: Steps): void {
+    const weight = FAULTS[fault.kind].isMaintenance === true ? 1 : 0
+    this.#maintaining += weight
+
+    runSteps(
+      steps,
+      () => (this.#maintaining -= weight),
+      (error) => {
+        this.#maintaining -= weight
+        if (!(error instanceof KafketteError)) throw error
+        if (weight > 0) this.#noteFailed(fault, error)
+      },
+    )
+  }
+
+  /** Maintenance that did not get to its end must not count as tested. */
+  #noteFailed(fault: Fault, { message }: Error): void {
+    this.#noteStep(`The fault ${faultName(fault.kind)} did not finish: ${message}`)
+
+    for (const [index, each] of this.fired.entries()) {
+      if (each.row === fault) this.fired[index] = { ...each, isIdle: true }
+    }
+  }
+
+  #noteStep(text: string): void {
+    this.steps.push({ atMs: this.nowMs(), text })
   }
 
   #undoLater(fault: Fault, undos: readonly (() => void)[]): void {
@@ -357,7 +382,7 @@ export class SimBackend implements Backend {
 
   /** Unless a fault can have corrupted a disk, a node that rejects its disk has a bug. */
   #mayReplaceDisk(): boolean {
-    return this.#context.plan.faults.some(
+    return this.plan.faults.some(
       ({ kind }) =>
         kind === 'lying-fsync' ||
         kind === 'lose-write' ||
@@ -369,15 +394,18 @@ export class SimBackend implements Backend {
 
   #planBackup(fault: Fault<'stale-disk'>): void {
     const ageMs = fault.params?.ageMs ?? BACKUP_AGE_MS
-    this.world.scheduler.after(Math.max(0, fault.atMs - ageMs) * 1000, 'fault.backup', () => {
-      const backups = this.cluster.nodes.map(
-        ({ name }) => [name, this.cluster.machine(name).backup()] as const,
-      )
-      this.#context.backups.set(fault, new Map(backups))
-    })
+    this.world.scheduler.after(Math.max(0, fault.atMs - ageMs) * 1000, 'fault.backup', () =>
+      this.#faults.backUp(),
+    )
   }
 
   #trace(node: string, kind: string, fields: Readonly<Record<string, EventField>>): void {
     this.world.trace.add(this.world.scheduler.nowUs, node, kind, fields)
   }
+}
+
+/** The name under which a trace has the fault. */
+function subjectOf({ kind }: Fault, targets: readonly string[]): string {
+  if (kind === 'power-cut-all') return 'all'
+  return ['topic', 'cluster'].includes(FAULTS[kind].targets) ? 'cluster' : targets.join()
 }

@@ -12,6 +12,7 @@ import type { SimWorld } from '../../../src/sim/sim-world.ts'
 import { CLIENT_PORT, nodesOf, type PlannedNode } from '../plan/cluster-nodes.ts'
 import type { NodesPlan } from '../plan/plan.ts'
 import { propertiesOf } from './cluster-defaults.ts'
+import { SimAddresses } from './sim-addresses.ts'
 
 declare module '../../../src/ports/events.ts' {
   interface SinkEvents {
@@ -55,6 +56,7 @@ export class SimCluster {
   readonly world: SimWorld
   /** The brokers that the plan has. */
   readonly bootstrap: readonly Address[]
+  readonly addresses = new SimAddresses(() => this.#findRunningBroker())
   /** Views of the nodes that run, by node id. */
   readonly views = new Map<number, NodeView>()
   /** The same by name. */
@@ -63,6 +65,8 @@ export class SimCluster {
   amend: (options: NodeOptions, node: PlannedNode) => NodeOptions = (options) => options
   readonly #plan: NodesPlan
   #nodes: readonly PlannedNode[]
+  /** Includes the brokers that have been removed. */
+  #brokerCount: number
   readonly #members = new Map<string, Member>()
   readonly #startListeners: StartListener[] = []
   readonly #stopListeners: ((node: PlannedNode) => void)[] = []
@@ -71,6 +75,8 @@ export class SimCluster {
     this.world = world
     this.#plan = plan
     this.#nodes = nodesOf(plan)
+    this.#brokerCount = plan.brokers
+    world.network.route = (address) => this.addresses.route(address)
     const brokers = this.nodes.filter(({ isBroker }) => isBroker)
     this.bootstrap = brokers.map(({ name }) => ({ host: name, port: CLIENT_PORT }))
     for (const planned of this.nodes) this.#addMember(planned)
@@ -83,11 +89,18 @@ export class SimCluster {
 
   /** Starts a new broker, with the next ID and the plan's properties. */
   addBroker(): PlannedNode {
-    const brokers = this.nodes.filter(({ isBroker }) => isBroker).length + 1
-    this.#nodes = nodesOf({ ...this.#plan, brokers })
-    const planned = present(this.nodes[brokers - 1], 'the added broker')
+    this.#brokerCount += 1
+    const all = nodesOf({ ...this.#plan, brokers: this.#brokerCount })
+    const planned = present(all[this.#brokerCount - 1], 'the added broker')
+
+    this.#nodes = [...this.nodes, planned].sort((a, b) => a.nodeId - b.nodeId)
     this.#begin(this.#addMember(planned))
     return planned
+  }
+
+  /** Takes a broker that is down out of `nodes`. It stays registered, and fenced. */
+  removeBroker(name: string): void {
+    this.#nodes = this.nodes.filter((node) => node.name !== name)
   }
 
   /** The listener is called for every incarnation, before it runs. */
@@ -119,6 +132,10 @@ export class SimCluster {
 
   planned(name: string): PlannedNode {
     return this.#member(name).planned
+  }
+
+  rackOf(name: string): string | undefined {
+    return this.#member(name).properties['broker.rack']
   }
 
   /** Returns the folder of the n-th log directory, for n >= 2. The first is the disk's root. */
@@ -229,6 +246,11 @@ export class SimCluster {
     member.startFailure = null
   }
 
+  #findRunningBroker(): string {
+    const brokers = this.nodes.filter(({ isBroker }) => isBroker)
+    return present(brokers.find(({ name }) => this.isReady(name)) ?? brokers[0], 'a broker').name
+  }
+
   #addMember(planned: PlannedNode): Member {
     const member: Member = {
       planned,
@@ -245,7 +267,12 @@ export class SimCluster {
   }
 
   #begin(member: Member): void {
-    const { planned, machine, properties } = member
+    const { planned, machine } = member
+    const advertised = this.addresses.hasMoved(planned.name) && {
+      'advertised.listeners': `PLAINTEXT://${this.addresses.of(planned.name)}`,
+    }
+    const properties = { ...member.properties, ...advertised }
+
     member.isEnding = false
     member.hasShutDown = false
     member.isReady = false

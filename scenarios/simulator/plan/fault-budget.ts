@@ -1,6 +1,7 @@
 import { hasTransactions } from './client-names.ts'
 import { nodesOf } from './cluster-nodes.ts'
-import type { Fault, FaultKind } from './fault.ts'
+import { FAULTS } from '../../../platform/faults/table.ts'
+import type { Fault } from './fault.ts'
 import type { Plan } from './plan.ts'
 import { parseTarget } from '../../../platform/faults/target.ts'
 
@@ -22,46 +23,6 @@ const UNCLEAN = 'unclean.leader.election.enable'
 const OFFSETS_REPLICAS = 3
 /** Time for a replica to rejoin the ISR after a fault: session timeout, restart and catch-up. */
 const CATCH_UP_MS = 8000
-
-/** Faults after which a replica restarts with less data than it had acknowledged. */
-const LOSING_TAIL: ReadonlySet<FaultKind> = new Set<FaultKind>([
-  'power-cut',
-  'wipe-disk',
-  'stale-disk',
-])
-
-/** Faults that silently corrupt a replica until the cluster heals. */
-const CORRUPTING: ReadonlySet<FaultKind> = new Set<FaultKind>([
-  'bit-flip',
-  'lose-write',
-  'misdirect-write',
-])
-
-/** Faults that never remove a replica from the ISR. */
-const HARMLESS: ReadonlySet<FaultKind> = new Set<FaultKind>([
-  'reset',
-  'lose-responses',
-  'clock-skew',
-  'clock-jump',
-  'elect-preferred',
-  'create-partitions',
-  'reassign-topic',
-  'alter-topic',
-  'client-crash',
-  'client-pause',
-])
-
-/** Faults that may leave a node down until the heal phase, however briefly they last. */
-const LASTING_UNTIL_HEAL: ReadonlySet<FaultKind> = new Set<FaultKind>([
-  'read-error',
-  'write-error',
-  'fsync-error',
-  'disk-full',
-  'log-dir-failure',
-  'lying-fsync',
-  'corrupt-index',
-  ...CORRUPTING,
-])
 
 /**
  * Computes the guarantees that a run of this plan must meet.
@@ -94,6 +55,7 @@ function allowsUnclean({ cluster, topics, faults }: Plan): boolean {
   return (
     cluster.properties[UNCLEAN] === 'true' ||
     topics.some(({ configs }) => configs[UNCLEAN] === 'true') ||
+    faults.some(({ kind }) => FAULTS[kind].harm === 'elects-unclean') ||
     faults.some(({ kind, params }) => kind === 'alter-topic' && params.name === UNCLEAN)
   )
 }
@@ -103,6 +65,7 @@ function losesVotes(fault: Fault, plan: Plan): boolean {
   switch (fault.kind) {
     case 'wipe-disk':
       return fault.params?.isWithinBudget !== true
+    case 'replace-broker':
     case 'stale-disk':
     case 'lose-write':
     case 'misdirect-write':
@@ -120,7 +83,8 @@ function isSurvived(fault: Fault, plan: Plan): boolean {
   const { kind } = fault
   if (kind === 'power-cut-all') return false
   if (kind === 'bit-flip' && fault.params?.isOverBudget === true) return false
-  const losesData = LOSING_TAIL.has(kind) || CORRUPTING.has(kind)
+  const { harm } = FAULTS[kind]
+  const losesData = harm === 'loses-tail' || harm === 'corrupts'
   if (!losesData || !mayHit(fault, plan, 'isBroker')) return true
   const spare = minReplicationFactor(plan) - 1
   const others = plan.faults.filter(
@@ -150,11 +114,11 @@ function minReplicationFactor({ topics, cluster, workload }: Plan): number {
 
 /** Whether the fault can remove a replica from the ISR or take down its last member. */
 function touchesIsr(fault: Fault, plan: Plan): boolean {
-  return !HARMLESS.has(fault.kind) && mayHit(fault, plan, 'isBroker')
+  return FAULTS[fault.kind].harm !== 'none' && mayHit(fault, plan, 'isBroker')
 }
 
 function hitsMany({ kind, target, params }: Fault): boolean {
-  if (target === 'all' || kind === 'power-cut-all' || kind === 'clog') return true
+  if (target === 'all' || FAULTS[kind].targets === 'cluster' || kind === 'clog') return true
   // Cutting a leader off from other brokers affects all of its followers.
   return kind === 'cut' && params?.peers !== 'clients' && params?.peers !== 'controllers'
 }
@@ -187,7 +151,9 @@ function overlap(one: Fault, other: Fault, plan: Plan): boolean {
 }
 
 function endOf({ kind, atMs, untilMs, atProbe }: Fault, { chaosMs }: Plan): number {
-  if (atProbe !== undefined || LASTING_UNTIL_HEAL.has(kind)) return chaosMs + CATCH_UP_MS
+  const { harm } = FAULTS[kind]
+  if (atProbe !== undefined || harm === 'disables' || harm === 'corrupts')
+    return chaosMs + CATCH_UP_MS
   if (untilMs === undefined) {
     return (kind === 'recreate-topic' ? atMs : chaosMs) + CATCH_UP_MS
   }

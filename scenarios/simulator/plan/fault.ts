@@ -1,10 +1,11 @@
 import * as v from 'valibot'
 import {
-  APPLICATION_FAULTS,
-  FAULT_TABLE,
-  type FaultDefinition,
-  type FaultRow,
-} from './fault-table.ts'
+  FAULT_KINDS,
+  faultName,
+  FAULTS,
+  type FaultKind,
+  type FaultParams,
+} from '../../../platform/faults/table.ts'
 import {
   byKind,
   integer,
@@ -15,26 +16,6 @@ import {
   string,
 } from '../../../src/base/value-schema.ts'
 import type { Infer } from '../../../src/base/value-schema.ts'
-
-type Table = typeof FAULT_TABLE
-
-/** The spelling of a fault in saved schedules, JSON output and traces. */
-export type FaultKind = keyof Table
-
-/** The spelling of a fault in scenarios and printed text. */
-export type FaultName<K extends FaultKind = FaultKind> = {
-  [P in K]: Table[P] extends { name: infer Name } ? Name : P
-}[K]
-
-export type KindOfName<Name extends FaultName> = {
-  [K in FaultKind]: Name extends FaultName<K> ? K : never
-}[FaultKind]
-
-export type FaultParams<K extends FaultKind> = Table[K] extends {
-  params: infer Entries extends v.ObjectEntries
-}
-  ? Infer<v.StrictObjectSchema<Entries, undefined>>
-  : Readonly<Record<string, never>>
 
 /** `params` is required if any parameter is. */
 export type WithParams<K extends FaultKind> =
@@ -64,28 +45,6 @@ export type Fault<K extends FaultKind = FaultKind> = {
     readonly kind: P
   } & WithParams<P>
 }[K]
-
-export const FAULTS: Readonly<Record<FaultKind, FaultDefinition>> = FAULT_TABLE
-export const FAULT_KINDS = Object.keys(FAULTS) as readonly FaultKind[]
-
-export function faultName(kind: FaultKind): string {
-  return FAULTS[kind].name ?? kind
-}
-
-/** The faults of all runners. */
-export const FAULTS_BY_NAME: ReadonlyMap<string, FaultRow> = new Map([
-  ...FAULT_KINDS.map((kind) => [faultName(kind), FAULTS[kind]] as const),
-  ...Object.entries(APPLICATION_FAULTS),
-])
-
-export function kindOfName(name: unknown): FaultKind | undefined {
-  return FAULT_KINDS.find((kind) => faultName(kind) === name)
-}
-
-/** Returns the topic that an admin fault acts on. */
-export function faultTopic({ params, target }: Fault): string {
-  return (params !== undefined && 'topic' in params ? params.topic : undefined) ?? target
-}
 
 // The compiler cannot see that each variant has the parameters of its own kind.
 export const faultSchema = byKind(

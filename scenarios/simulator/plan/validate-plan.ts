@@ -7,7 +7,9 @@ import {
   transactionalIdsOf,
 } from './client-names.ts'
 import { nodesOf } from './cluster-nodes.ts'
-import { faultName, FAULTS, faultTopic, type Fault } from './fault.ts'
+import { faultName, FAULTS } from '../../../platform/faults/table.ts'
+import { faultTopic } from '../../../platform/faults/inject.ts'
+import type { Fault } from './fault.ts'
 import { planSchema, type Plan } from './plan.ts'
 import { DEAD_LETTERS } from './poison.ts'
 import { assertValid } from '../../../src/base/value-schema.ts'
@@ -130,8 +132,8 @@ function checkFault(fault: Fault, names: Names, path: string): void {
   if (untilMs !== undefined && untilMs <= atMs) {
     fail(`${path}.untilMs`, `expected a time after atMs (${atMs}), found ${untilMs}`)
   }
+  if (FAULTS[kind].targets === 'cluster') return
   if (FAULTS[kind].targets !== 'topic') return checkTarget(fault, names, `${path}.target`)
-  if (fault.kind === 'elect-preferred' && fault.params?.topic === undefined) return
   const internal = kind === 'alter-topic' ? names.internalTopics : []
   checkKnown('topic', faultTopic(fault), [...names.topics, ...internal], path)
 }

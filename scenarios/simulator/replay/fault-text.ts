@@ -1,18 +1,11 @@
-import { faultTopic, type Fault } from '../plan/fault.ts'
-import { describeSelector, splitTargets } from '../../../platform/faults/target.ts'
-import { FAULT_VERBS } from '../run/describe-fired.ts'
+import { FAULTS } from '../../../platform/faults/table.ts'
+import { faultTopic } from '../../../platform/faults/inject.ts'
+import type { Fault } from '../plan/fault.ts'
+import { describeSelector } from '../../../platform/faults/target.ts'
 import type { FiredFault } from '../run/run-result.ts'
 
 /** Names a node or a client in the middle of a sentence, such as `broker 2`. */
 type NameOf = (machine: string) => string
-
-const PEERS: ReadonlyMap<string, string> = new Map([
-  ['all', 'the network'],
-  ['clients', 'the clients'],
-  ['nodes', 'the brokers and controllers'],
-  ['brokers', 'the brokers'],
-  ['controllers', 'the controllers'],
-])
 
 /** A fault for the dashboard: its label, or a sentence without the notation of plans. */
 export function explainFault({ row, node, isIdle }: FiredFault, nameOf: NameOf): string {
@@ -40,29 +33,8 @@ function subjectOf(node: string, nameOf: NameOf): string | null {
 }
 
 function effectOf(fault: Fault, nameOf: NameOf): string {
-  switch (fault.kind) {
-    case 'cut': {
-      const { peers = 'all', direction = 'both' } = fault.params ?? {}
-      const others = splitTargets(peers)
-        .map((peer) => PEERS.get(peer) ?? describeSelector(peer) ?? nameOf(peer))
-        .join(' and ')
-      if (direction === 'both') return `is cut off from ${others}`
-      return `cannot ${direction === 'in' ? 'receive from' : 'send to'} ${others}`
-    }
-    case 'clock-skew':
-    case 'clock-jump':
-      return `had its wall clock shifted by ${fault.params.ms} ms`
-    case 'create-partitions':
-      return `was asked to give topic ${faultTopic(fault)} ${fault.params.count} partitions`
-    case 'recreate-topic':
-      return `was asked to delete and re-create topic ${faultTopic(fault)}`
-    case 'reassign-topic':
-      return `was asked to move topic ${faultTopic(fault)} to brokers ${fault.params.replicas.split(' ').join(', ')}`
-    case 'alter-topic':
-      return `was asked to set ${fault.params.name}=${fault.params.value} for topic ${faultTopic(fault)}`
-    default:
-      return FAULT_VERBS[fault.kind]
-  }
+  const definition = FAULTS[fault.kind]
+  return definition.explain?.(fault.params ?? {}, faultTopic(fault), nameOf) ?? definition.verb
 }
 
 function capitalize(text: string): string {

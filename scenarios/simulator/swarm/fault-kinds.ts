@@ -1,4 +1,5 @@
-import type { FaultKind, WithParams } from '../plan/fault.ts'
+import type { FaultKind } from '../../../platform/faults/table.ts'
+import type { WithParams } from '../plan/fault.ts'
 import type { Sampler } from './sampler.ts'
 import { aBroker, aClient, anyNode, type FaultScope } from './fault-target.ts'
 import { MAIN_TOPIC, RECREATED_TOPIC } from './topics-of-seed.ts'
@@ -10,10 +11,15 @@ const node = (sampler: Sampler, scope: FaultScope) => ({ target: anyNode(sampler
 const broker = (sampler: Sampler, scope: FaultScope) => ({ target: aBroker(sampler, scope) })
 const client = (sampler: Sampler, scope: FaultScope) => ({ target: aClient(sampler, scope) })
 
-/** Chooses the target and parameters for each kind of fault. */
-export const FAULT_GENERATORS: {
-  readonly [K in FaultKind]: (sampler: Sampler, scope: FaultScope) => GeneratedFault<K>
-} = {
+type Generators = {
+  readonly [K in FaultKind]?: (sampler: Sampler, scope: FaultScope) => GeneratedFault<K>
+}
+
+/**
+ * Chooses the target and parameters for each kind of fault that seeds have. They sample the kinds in
+ * this order, so reordering them changes the plan of every seed.
+ */
+export const FAULT_GENERATORS: Generators = {
   crash: node,
   'power-cut': node,
   'power-cut-all': () => ({ target: 'all' }),
@@ -95,6 +101,8 @@ export const FAULT_GENERATORS: {
   'client-crash': client,
   'client-pause': client,
 }
+
+export const SEEDED_KINDS = Object.keys(FAULT_GENERATORS) as readonly FaultKind[]
 
 /** Generates a full, one-way or role-specific network partition. */
 function sampleCut(sampler: Sampler, scope: FaultScope): GeneratedFault<'cut'> {

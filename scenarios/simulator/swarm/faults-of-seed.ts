@@ -1,8 +1,9 @@
-import { FAULT_KINDS, FAULTS, type Fault, type FaultKind } from '../plan/fault.ts'
+import { FAULTS, type FaultKind } from '../../../platform/faults/table.ts'
+import type { Fault } from '../plan/fault.ts'
 import type { ClusterPlan } from '../plan/plan.ts'
 import type { Sampler } from './sampler.ts'
 import { FAULT_COMBINATIONS, type FaultCombination } from './fault-combinations.ts'
-import { FAULT_GENERATORS } from './fault-kinds.ts'
+import { FAULT_GENERATORS, SEEDED_KINDS } from './fault-kinds.ts'
 import { aBroker, type FaultScope } from './fault-target.ts'
 
 const ENABLED_PERMILLE = 500
@@ -79,7 +80,7 @@ export function enabledKinds(
     if (kind === 'log-dir-failure' && properties['log.dirs'] === undefined) return 0
     return MOVERS.has(kind) ? MOVER_ENABLED_PERMILLE : ENABLED_PERMILLE
   }
-  return new Set(FAULT_KINDS.filter((kind) => sampler.chance(kind, permilleOf(kind))))
+  return new Set(SEEDED_KINDS.filter((kind) => sampler.chance(kind, permilleOf(kind))))
 }
 
 /**
@@ -217,7 +218,7 @@ function oneFault(
   return {
     atMs,
     kind,
-    ...FAULT_GENERATORS[kind](sampler.fork(kind), scope),
+    ...FAULT_GENERATORS[kind]?.(sampler.fork(kind), scope),
     ...(FAULTS[kind].lasts && !isForGood && { untilMs: Math.min(atMs + lastsMs, lengthMs) }),
     ...(isAtProbe && {
       atProbe: {

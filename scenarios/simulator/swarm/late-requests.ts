@@ -1,4 +1,5 @@
-import type { Fault, FaultKind } from '../plan/fault.ts'
+import type { Fault } from '../plan/fault.ts'
+import type { FaultKind } from '../../../platform/faults/table.ts'
 import type { ClusterPlan } from '../plan/plan.ts'
 import type { WorkloadPlan } from '../plan/workload-plan.ts'
 

@@ -1,7 +1,8 @@
 import type { ProcessState } from '../../../dashboard/model/frame.ts'
 import { CUT_PEERS, type MachineAction } from '../../../dashboard/model/machine-actions.ts'
 import type { SimBackend } from '../../../scenarios/simulator/cluster/sim-backend.ts'
-import type { Fault, FaultKind } from '../../../scenarios/simulator/plan/fault.ts'
+import type { Fault } from '../../../scenarios/simulator/plan/fault.ts'
+import type { FaultKind } from '../../../platform/faults/table.ts'
 import { splitTargets } from '../../../platform/faults/target.ts'
 import { ConfigError } from '../../../src/base/errors.ts'
 

@@ -1,33 +1,40 @@
 import { expect, it, onTestFinished } from 'vitest'
 import { startCluster } from '../../../../../fixture/index.ts'
+import { applyFault, isApplied, resolveFault } from '../../../../../platform/faults/inject.ts'
+import { toPromise } from '../../../../../platform/faults/steps.ts'
 import { at, topic } from '../../../../../scenarios/catalogue/lib/plan-builders.ts'
 import { LinkTable } from '../../../../../scenarios/catalogue/real/link-table.ts'
-import { resolveOnProcesses } from '../../../../../scenarios/catalogue/real/node-layout.ts'
-import {
-  clog,
-  injectOn,
-  type FaultContext,
-} from '../../../../../scenarios/catalogue/real/process-faults.ts'
+import { capabilitiesOf } from '../../../../../scenarios/catalogue/real/process-capabilities.ts'
+import { processFaultCluster } from '../../../../../scenarios/catalogue/real/process-fault-cluster.ts'
 import type { ProcessNode } from '../../../../../scenarios/catalogue/real/process-node.ts'
 import { startExternalBackend } from '../../../../../scenarios/catalogue/real/start-backend.ts'
 import { failover } from '../../../../../scenarios/catalogue/replication/failover.ts'
 import { SimRandom } from '../../../../../src/sim/sim-random.ts'
 
 /** Three nodes without connections. Node 2 leads t-0, and node 3 follows it. */
-function threeNodes(): FaultContext {
+function threeNodes() {
   const nodes = [1, 2, 3].map((id) => ({ id, name: `n${id}`, isUp: true }) as ProcessNode)
   const state = { topic: 't', partition: 0, leader: 2, leaderEpoch: 0, replicas: [2, 3], isr: [2] }
   const partitions = new Map([['t-0', state]])
   const snapshot = { polledAtMs: 0, controller: 1, responding: [], unfenced: [], partitions }
-  const context: Partial<FaultContext> = {
+  const table = new LinkTable()
+  const cluster = processFaultCluster({
+    capabilities: capabilitiesOf('disks'),
     nodes,
+    racks: new Map(),
     clients: new Map(),
-    table: new LinkTable(),
+    table,
     proxies: [],
     random: SimRandom.ofSeed(1),
-    resolve: (target) => resolveOnProcesses(target, nodes, snapshot, []),
+    poll: async () => snapshot,
+    after: (_delayMs: number, fn: () => void) => fn(),
+  } as never)
+
+  const inject = async (fault: ReturnType<typeof at>, given?: string[]) => {
+    const [targets] = await toPromise(resolveFault(cluster, fault))
+    return toPromise(applyFault(cluster, fault, given ?? targets!))
   }
-  return context as FaultContext
+  return { table, inject }
 }
 
 it.each([
@@ -38,16 +45,16 @@ it.each([
   ['controller', []],
   ['clients', []],
 ])('a cut of n1 from %s blocks %j, and applies only if it blocks a link', async (peers, cut) => {
-  const context = threeNodes()
-  const undo = await injectOn('n1', at(0, 'cut', 'n1', { params: { peers } }), context)
-  expect(['n2', 'n3'].filter((peer) => context.table.isCut('n1', peer, 'client'))).toEqual(cut)
-  expect(undo !== null).toBe(cut.length > 0)
+  const { table, inject } = threeNodes()
+  const outcome = await inject(at(0, 'cut', 'n1', { params: { peers } }))
+  expect(['n2', 'n3'].filter((peer) => table.isCut('n1', peer, 'client'))).toEqual(cut)
+  expect(isApplied(outcome)).toBe(cut.length > 0)
 })
 
 it.each(['reset', 'lost-response', 'hold'] as const)(
   '%s does not apply without an open connection',
   async (name) => {
-    expect(await injectOn('n1', at(0, name, 'n1'), threeNodes())).toBeNull()
+    expect(await threeNodes().inject(at(0, name, 'n1'))).toHaveProperty('missed')
   },
 )
 
@@ -62,10 +69,13 @@ it.each([
   expect(table.isCut(clientId, 'n1', 'client')).toBe(isCut)
 })
 
-it('clogs every target and nothing else', () => {
-  const { nodes, undo } = clog({ atMs: 0, kind: 'clog', target: 'all' }, ['n2', 'n3'], threeNodes())
-  undo()
-  expect(nodes.toSorted()).toEqual(['n2', 'n3'])
+it('clogs every target and nothing else', async () => {
+  const { table, inject } = threeNodes()
+  await inject(at(0, 'clog', 'all'), ['n2', 'n3'])
+  expect(['n1', 'n2', 'n3'].filter((node) => table.isCut(node, 'app', 'client'))).toEqual([
+    'n2',
+    'n3',
+  ])
 })
 
 const RETENTION = { name: 'retention.ms', value: '1000' }
@@ -79,8 +89,8 @@ it.each([
   [at(0, 'recreate-topic', 't'), false],
   [at(0, 'elect-preferred', 'cluster'), true],
   [at(0, 'client-pause', 'all'), true],
-])('records whether %j applied: %s', async (fault, isApplied) => {
-  const k = await startCluster({ brokers: 1, properties: { 'delete.topic.enable': isApplied } })
+])('records whether %j applied: %s', async (fault, applies) => {
+  const k = await startCluster({ brokers: 1, properties: { 'delete.topic.enable': applies } })
   onTestFinished(() => k.stop())
   const topics = [topic('t', { partitions: 1, rf: 1, minIsr: 1 })]
   const backend = await startExternalBackend({ ...failover.plan(1), topics }, k.bootstrapServers)
@@ -89,7 +99,7 @@ it.each([
   backend.clientPorts('client')
 
   backend.inject(fault)
-  await expect.poll(() => backend.pending()?.reason, { timeout: 10_000 }).not.toMatch(/injected/)
+  await expect.poll(() => backend.pending(), { timeout: 10_000 }).toBeNull()
 
-  expect(backend.fired.map(({ isIdle }) => !isIdle)).toEqual([isApplied])
+  expect(backend.fired.map(({ isIdle }) => !isIdle)).toEqual([applies])
 })

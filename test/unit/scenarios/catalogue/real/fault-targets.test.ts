@@ -3,7 +3,7 @@ import type { ClusterSnapshot } from '../../../../../scenarios/catalogue/real/cl
 import {
   checkPlatformSupports,
   unsupportedFaults,
-} from '../../../../../scenarios/catalogue/real/process-fault-kinds.ts'
+} from '../../../../../scenarios/catalogue/real/process-capabilities.ts'
 import {
   hostOf,
   nodeNameOf,

@@ -1,12 +1,8 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { ConfigError } from '../../../../../src/base/errors.ts'
-import {
-  FAULT_KINDS,
-  faultName,
-  FAULTS,
-  type Fault,
-} from '../../../../../scenarios/simulator/plan/fault.ts'
+import { FAULT_KINDS, faultName, FAULTS } from '../../../../../platform/faults/table.ts'
+import type { Fault } from '../../../../../scenarios/simulator/plan/fault.ts'
 import { parseSchedule, printSchedule } from '../../../../../scenarios/simulator/plan/plan-file.ts'
 import type { Plan } from '../../../../../scenarios/simulator/plan/plan.ts'
 import { validatePlan } from '../../../../../scenarios/simulator/plan/validate-plan.ts'

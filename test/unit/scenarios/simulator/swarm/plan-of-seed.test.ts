@@ -1,6 +1,6 @@
 // Every seed generates a valid plan, and together the seeds cover every option.
+import { SEEDED_KINDS } from '../../../../../scenarios/simulator/swarm/fault-kinds.ts'
 import { describe, expect, it } from 'vitest'
-import { FAULT_KINDS } from '../../../../../scenarios/simulator/plan/fault.ts'
 import type { Plan } from '../../../../../scenarios/simulator/plan/plan.ts'
 import { budgetOf } from '../../../../../scenarios/simulator/plan/fault-budget.ts'
 import { validatePlan } from '../../../../../scenarios/simulator/plan/validate-plan.ts'
@@ -45,7 +45,7 @@ describe('planOfSeed', () => {
 
   it('generates every fault kind, client kind, profile, size and layout', () => {
     expect(new Set(plans.flatMap(({ faults }) => faults.map(({ kind }) => kind)))).toEqual(
-      new Set(FAULT_KINDS),
+      new Set(SEEDED_KINDS),
     )
     expect(kindsOfClients(plans)).toEqual(
       new Set([
@@ -105,7 +105,7 @@ describe('planOfSeed', () => {
 
   it('omits some fault kinds from every plan, and all faults from some plans', () => {
     const counts = plans.map(({ faults }) => new Set(faults.map(({ kind }) => kind)).size)
-    expect(Math.max(...counts)).toBeLessThan(FAULT_KINDS.length)
+    expect(Math.max(...counts)).toBeLessThan(SEEDED_KINDS.length)
     expect(Math.min(...counts)).toBe(0)
   })
 
@@ -142,7 +142,7 @@ describe('planOfSeed', () => {
   it('generates small plans with every fault kind, mostly on three brokers', () => {
     const small = SEEDS.map((seed) => planOfSeed(seed, { profile: 'all', size: 'small' }))
     const kinds = new Set(small.flatMap(({ faults }) => faults.map(({ kind }) => kind)))
-    expect(FAULT_KINDS.filter((kind) => !kinds.has(kind))).toEqual([])
+    expect(SEEDED_KINDS.filter((kind) => !kinds.has(kind))).toEqual([])
     // Every hundredth seed has the long plan for task-isolation.
     const long = small.filter(({ chaosMs }) => chaosMs >= 6000).map(({ seed }) => seed)
     expect(long).toEqual(SEEDS.filter((seed) => seed % 100 === 0))

@@ -1,0 +1,101 @@
+import * as clock from './clock-faults.ts'
+import { CAPABILITIES, type Capability } from './cluster.ts'
+import type { FaultDefinition, ParamsOf } from './definition.ts'
+import * as disk from './disk-faults.ts'
+import * as maintenance from './maintenance-faults.ts'
+import * as network from './network-faults.ts'
+import * as processes from './process-faults.ts'
+import * as topic from './topic-faults.ts'
+
+/**
+ * The faults of a cluster, by the kind that schedules and traces store. A rehearsal has the
+ * maintenance faults in this order, and a `Rerun` line selects them by position, so add at the end.
+ */
+const TABLE = {
+  crash: processes.kill,
+  'power-cut': processes.powerCut,
+  'power-cut-all': processes.powerCutAll,
+  pause: processes.pause,
+  shutdown: processes.stop,
+  'slow-node': processes.slowNode,
+  'wipe-disk': disk.wipeDisk,
+  'stale-disk': disk.staleDisk,
+  'bit-flip': disk.corrupt,
+  'lose-write': disk.loseWrite,
+  'misdirect-write': disk.misdirectWrite,
+  'read-error': disk.failingRead,
+  'write-error': disk.failingWrite,
+  'fsync-error': disk.failingSync,
+  'lying-fsync': disk.lyingFsync,
+  'disk-full': disk.diskFull,
+  'slow-disk': disk.diskDelay,
+  'log-dir-failure': disk.logDirFailure,
+  'corrupt-index': disk.corruptIndex,
+  latency: network.latency,
+  cut: network.cut,
+  reset: network.reset,
+  'lose-responses': network.lostResponse,
+  hold: network.hold,
+  clog: network.clog,
+  'clock-skew': clock.clockSkew,
+  'clock-jump': clock.clockJump,
+  'clock-drift': clock.clockDrift,
+  'elect-preferred': topic.electPreferred,
+  'create-partitions': topic.createPartitions,
+  'reassign-topic': topic.reassignTopic,
+  'alter-topic': topic.alterTopic,
+  'client-crash': processes.clientKill,
+  'client-pause': processes.clientPause,
+  'upgrade-rollback': maintenance.upgradeRollback,
+  'rolling-upgrade': maintenance.rollingUpgrade,
+  'replace-broker': maintenance.replaceBroker,
+  'add-broker': maintenance.addBroker,
+  'drain-broker': maintenance.drainBroker,
+  'rack-failure': maintenance.rackFailure,
+  'rotate-certificates': maintenance.rotateCertificates,
+  'rotate-password': maintenance.rotatePassword,
+  'new-address': maintenance.newAddress,
+  'recreate-topic': topic.recreateTopic,
+  'unclean-election': maintenance.uncleanElection,
+}
+
+type Table = typeof TABLE
+
+/** The spelling of a fault in saved schedules, JSON output and traces. */
+export type FaultKind = keyof Table
+
+/** The spelling of a fault in scenarios and printed text. */
+export type FaultName<K extends FaultKind = FaultKind> = {
+  [P in K]: [NonNullable<Table[P]['name']>] extends [never] ? P : NonNullable<Table[P]['name']>
+}[K]
+
+export type KindOfName<Name extends FaultName> = {
+  [K in FaultKind]: Name extends FaultName<K> ? K : never
+}[FaultKind]
+
+export type FaultParams<K extends FaultKind> = ParamsOf<NonNullable<Table[K]['params']>>
+
+export type FaultNeeds<K extends FaultKind> = Table[K]['needs'][number]
+
+export const FAULTS: Readonly<Record<FaultKind, FaultDefinition>> = TABLE
+export const FAULT_KINDS = Object.keys(FAULTS) as readonly FaultKind[]
+
+export function faultName(kind: FaultKind): string {
+  return FAULTS[kind].name ?? kind
+}
+
+export function kindOfName(name: unknown): FaultKind | undefined {
+  return FAULT_KINDS.find((kind) => faultName(kind) === name)
+}
+
+export function findMissingCapability(
+  kind: FaultKind,
+  capabilities: readonly Capability[],
+): Capability | undefined {
+  return FAULTS[kind].needs.find((each) => !capabilities.includes(each))
+}
+
+/** Completes "because ...". */
+export function describeLack(capability: Capability): string {
+  return `this cluster cannot ${CAPABILITIES[capability]} (capability "${capability}")`
+}
