@@ -128,10 +128,12 @@ export interface Capabilities {
   readonly releases: {
     readonly newest: string
     of(node: string): string
+    /** Throws `ConfigError` for an unknown release. */
+    isOlder(node: string, release: string): boolean
     /** Starts a stopped node with this release. */
     startWith(node: string, release: string): Steps
-    /** Raises the feature levels to those of the release. */
-    finalize(release: string): Steps
+    /** Raises the feature levels to those of the release that the nodes run. */
+    finalize(): Steps
   }
   /** Starts a stopped broker with a certificate that has another key and the same CA. */
   readonly certificates: { startRenewed(broker: string): Steps }

@@ -28,11 +28,14 @@ export const upgradeRollback = defineFault({
   verb: 'began an upgrade that is rolled back',
   instruct: () => 'Upgrade the nodes, and roll them back',
   *apply(cluster, run) {
-    const { release = cluster.releases.newest } = run.params
-    const earlier = new Map(cluster.nodes.map(({ name }) => [name, cluster.releases.of(name)]))
-    if (!(yield* rollRelease(cluster, run, () => release))) return alreadyRuns(release)
+    const { releases } = cluster
+    const { release = releases.newest } = run.params
+    const older = cluster.nodes.filter(({ name }) => releases.isOlder(name, release))
+    if (older.length === 0) return alreadyRuns(release)
 
-    yield* rollRelease(cluster, run, (name) => present(earlier.get(name), 'the earlier release'))
+    const earlier = older.map((node) => [node, releases.of(node.name)] as const)
+    for (const node of older) yield* restartWith(cluster, run, node, release)
+    for (const [node, former] of earlier) yield* restartWith(cluster, run, node, former)
     return APPLIED
   },
 })
@@ -46,10 +49,13 @@ export const rollingUpgrade = defineFault({
   verb: 'began a rolling upgrade',
   instruct: () => 'Upgrade the nodes, and then the feature levels',
   *apply(cluster, run) {
-    const { release = cluster.releases.newest } = run.params
-    if (!(yield* rollRelease(cluster, run, () => release))) return alreadyRuns(release)
+    const { releases } = cluster
+    const { release = releases.newest } = run.params
+    const older = cluster.nodes.filter(({ name }) => releases.isOlder(name, release))
+    if (older.length === 0) return alreadyRuns(release)
 
-    yield* cluster.releases.finalize(release)
+    for (const node of older) yield* restartWith(cluster, run, node, release)
+    yield* releases.finalize()
     yield* run.report(`The feature levels are raised to those of ${release}`)
     return APPLIED
   },
@@ -322,26 +328,20 @@ function* restart(
   yield* run.settle()
 }
 
-/** Returns whether any node had another release. */
-function* rollRelease(
+function restartWith(
   cluster: Restartable & ClusterWith<'releases'>,
   run: FaultObserver,
-  releaseOf: (node: string) => string,
-): Steps<boolean> {
-  const { releases } = cluster
-  const nodes = cluster.nodes.filter(({ name }) => releases.of(name) !== releaseOf(name))
-
-  for (const node of nodes) {
-    yield* restart(cluster, run, [node], function* ({ name, nodeId }) {
-      yield* releases.startWith(name, releaseOf(name))
-      yield* run.report(`Node ${nodeId} starts with release ${releaseOf(name)}`)
-    })
-  }
-  return nodes.length > 0
+  node: ClusterNode,
+  release: string,
+): Steps {
+  return restart(cluster, run, [node], function* () {
+    yield* cluster.releases.startWith(node.name, release)
+    yield* run.report(`Node ${node.nodeId} starts with release ${release}`)
+  })
 }
 
 function alreadyRuns(release: string): { readonly missed: string } {
-  return { missed: `the cluster already runs ${release}; start it with an older release` }
+  return { missed: `no node is older than ${release}; start the cluster with an older release` }
 }
 
 function* add(

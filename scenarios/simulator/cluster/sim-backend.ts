@@ -1,4 +1,4 @@
-import type { Effect } from '../../../platform/faults/cluster.ts'
+import type { Outcome } from '../../../platform/faults/definition.ts'
 import { BACKUP_AGE_MS } from '../../../platform/faults/disk-faults.ts'
 import {
   applyFault,
@@ -6,7 +6,7 @@ import {
   resolveFault,
   timedObserver,
 } from '../../../platform/faults/inject.ts'
-import { launch, resultOf, runSteps, type Steps } from '../../../platform/faults/steps.ts'
+import { launch, runSteps, type MaybeSteps, type Steps } from '../../../platform/faults/steps.ts'
 import { faultName, FAULTS } from '../../../platform/faults/table.ts'
 import { KafketteError } from '../../../src/base/errors.ts'
 import type { Address } from '../../../src/ports/network.ts'
@@ -48,8 +48,8 @@ export class SimBackend implements Backend {
   readonly cluster: SimCluster
   readonly admin: ClusterAdmin
   readonly fired: FiredFault[] = []
-  /** What the faults with several steps have done. */
-  readonly steps: { readonly atMs: number; readonly text: string }[] = []
+  /** Receives each step of a maintenance fault, and the reason why a fault did not apply. */
+  onStep: (text: string, isError?: boolean) => void = () => undefined
   readonly schedule: FaultSchedule
   readonly #faults: SimFaultCluster
   readonly #actors = new Map<string, Actor>()
@@ -270,35 +270,38 @@ export class SimBackend implements Backend {
 
   /** A fault that has to wait counts as fired at once, and is undone only after its last step. */
   #injectOn(fault: Fault, targets: readonly string[]): (() => void) | null {
-    let effect: Effect | undefined
-    let isIdle = false
+    const { kind } = fault
+    const observer = timedObserver(this.#faults, (text) => this.onStep(text))
+    let outcome: NonNullable<Outcome> | undefined
     let isOver = false
 
     const undo = (): void => {
       isOver = true
-      if (effect?.undo !== undefined) this.#run(fault, resultOf(effect.undo()))
+      if (outcome !== undefined && isApplied(outcome)) this.#run(fault, outcome.undo?.())
     }
-    const observer = timedObserver(this.#faults, (text) => this.#noteStep(text))
-    const apply = function* (faults: SimFaultCluster): Steps {
-      const outcome = yield* applyFault(faults, fault, targets, observer)
-      if (isApplied(outcome)) effect = outcome
-      else isIdle = true
+    this.#run(fault, applyFault(this.#faults, fault, targets, observer), (result) => {
+      outcome = result
+      if (!isApplied(result))
+        this.onStep(`${faultName(kind)} had no effect: ${result.missed}`, true)
       if (isOver) undo()
-    }
+    })
 
-    this.#run(fault, apply(this.#faults))
+    const isIdle = outcome !== undefined && !isApplied(outcome)
     this.#noteFired(fault, subjectOf(fault, targets), isIdle)
-    return isIdle || FAULTS[fault.kind].lasts !== true ? null : undo
+    return isIdle || FAULTS[kind].lasts !== true ? null : undo
   }
 
   /** Other faults can make the cluster reject a request, or keep it from becoming healthy. */
-  #run(fault: Fault, steps: Steps): void {
+  #run<T>(fault: Fault, steps: MaybeSteps<T>, done?: (result: T) => void): void {
     const weight = FAULTS[fault.kind].isMaintenance === true ? 1 : 0
     this.#maintaining += weight
 
     runSteps(
       steps,
-      () => (this.#maintaining -= weight),
+      (result) => {
+        this.#maintaining -= weight
+        done?.(result)
+      },
       (error) => {
         this.#maintaining -= weight
         if (!(error instanceof KafketteError)) throw error
@@ -309,15 +312,11 @@ export class SimBackend implements Backend {
 
   /** Maintenance that did not get to its end must not count as tested. */
   #noteFailed(fault: Fault, { message }: Error): void {
-    this.#noteStep(`The fault ${faultName(fault.kind)} did not finish: ${message}`)
+    this.onStep(`The fault ${faultName(fault.kind)} did not finish: ${message}`, true)
 
     for (const [index, each] of this.fired.entries()) {
       if (each.row === fault) this.fired[index] = { ...each, isIdle: true }
     }
-  }
-
-  #noteStep(text: string): void {
-    this.steps.push({ atMs: this.nowMs(), text })
   }
 
   #undoLater(fault: Fault, undos: readonly (() => void)[]): void {

@@ -8,6 +8,7 @@ import {
   TOPIC_SETTINGS,
 } from '../../model/sandbox.ts'
 import { expected, integer, object, oneOf, string } from '../../../src/base/value-schema.ts'
+import { OFFERED_FAULTS } from './offered-faults.ts'
 
 const { nameLength, textLength } = SANDBOX_LIMITS
 
@@ -54,6 +55,7 @@ export const SANDBOX_ACTIONS = [
   }),
   ...actions(['send'], { target: name, key: v.nullable(text), value: text }),
   ...actions([...MACHINE_ACTIONS, 'remove'], { target: name }),
+  ...actions(['inject'], { name: oneOf(OFFERED_FAULTS.map((each) => each.name)), target: name }),
   ...actions(['cut'], { target: name, from: name }),
   ...actions(['heal'], { target: name, from: v.optional(name) }),
 ] as const

@@ -2,20 +2,15 @@ import type { ProcessState } from '../../../dashboard/model/frame.ts'
 import { CUT_PEERS, type MachineAction } from '../../../dashboard/model/machine-actions.ts'
 import type { SimBackend } from '../../../scenarios/simulator/cluster/sim-backend.ts'
 import type { Fault } from '../../../scenarios/simulator/plan/fault.ts'
-import type { FaultKind } from '../../../platform/faults/table.ts'
+import { FAULT_KINDS, faultName, FAULTS, type FaultKind } from '../../../platform/faults/table.ts'
 import { splitTargets } from '../../../platform/faults/target.ts'
 import { ConfigError } from '../../../src/base/errors.ts'
+import { OFFERED_KINDS } from './offered-faults.ts'
 
 const PAUSES: readonly FaultKind[] = ['pause', 'client-pause']
 const OUTAGES: readonly FaultKind[] = [
-  'crash',
   'client-crash',
-  'shutdown',
-  'power-cut',
-  'power-cut-all',
-  'wipe-disk',
-  'stale-disk',
-  'corrupt-index',
+  ...FAULT_KINDS.filter((kind) => FAULTS[kind].needs.includes('processes')),
 ]
 const NETWORK_PARTITIONS: readonly FaultKind[] = ['cut', 'hold']
 
@@ -67,6 +62,23 @@ export class SandboxFaults {
     } as const
     this.#inject({ kind: kinds[action], ...at })
     if (isFatal) this.#undo(target, PAUSES)
+  }
+
+  /** Throws `ConfigError` if the fault is not offered, or is not meant for this machine. */
+  injectNamed(name: string, target: string): void {
+    const kind = OFFERED_KINDS.find((each) => faultName(each) === name)
+    if (kind === undefined) throw new ConfigError(`The sandbox has no fault "${name}"`)
+
+    const { targets, needs } = FAULTS[kind]
+    if (targets !== 'topic' && targets !== 'cluster') {
+      const isNode = this.#assertMachine(target)
+      if (targets !== 'machine' && isNode === (targets === 'client')) {
+        throw new ConfigError(`"${name}" applies only to ${isNode ? 'clients' : 'nodes'}`)
+      }
+      if (needs.includes('wiping')) this.#assertErasable(target)
+    }
+
+    this.#inject({ kind, target, atMs: 0 } as Fault)
   }
 
   cut(target: string, peers: string): void {
@@ -156,9 +168,7 @@ export class SandboxFaults {
 
   #wipe(name: string): void {
     const { cluster } = this.#backend
-    if (cluster.planned(name).isController) {
-      throw new ConfigError(`${name} is a controller, whose disk holds the cluster's metadata`)
-    }
+    this.#assertErasable(name)
     // The fault applies only to a running node.
     if (!cluster.machine(name).isUp) this.#start(name, true)
     if (!cluster.machine(name).isUp) return cluster.wipe(name)
@@ -180,6 +190,12 @@ export class SandboxFaults {
     return this.#backend.activeFaults
       .filter(({ row, node }) => (node === name || node === 'all') && kinds.includes(row.kind))
       .map(({ row }) => row)
+  }
+
+  #assertErasable(name: string): void {
+    if (this.#backend.cluster.planned(name).isController) {
+      throw new ConfigError(`${name} is a controller, whose disk holds the cluster's metadata`)
+    }
   }
 
   #assertEnds(target: string, peers: string): void {

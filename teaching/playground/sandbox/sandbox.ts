@@ -14,6 +14,7 @@ import {
 import type { SimBackend } from '../../../scenarios/simulator/cluster/sim-backend.ts'
 import { ConfigError } from '../../../src/base/errors.ts'
 import type { Stage } from '../activity.ts'
+import { OFFERED_FAULTS } from './offered-faults.ts'
 import type { ClientApplication, ClientContext } from './sandbox-client.ts'
 import { isConnectTopic, SandboxConnectors } from './sandbox-connectors.ts'
 import { DEFAULT_CONSUMER, SandboxConsumer, type Subscription } from './sandbox-consumer.ts'
@@ -46,6 +47,7 @@ export class Sandbox {
       this.#notice = { text, isError }
     }
     this.topics = new SandboxTopics(backend, notify, isConnectTopic)
+    backend.onStep = notify
     stage.observer.amend = (frame) => this.#amend(frame)
   }
 
@@ -77,6 +79,7 @@ export class Sandbox {
           return { ...this.#machine(name, own?.error ?? null), ...(own?.role ?? other) }
         }),
       connectors: this.#connectors.list(),
+      faults: OFFERED_FAULTS,
       notice: this.#notice,
       allowed: null,
     }
@@ -139,6 +142,8 @@ export class Sandbox {
         return this.#faults.cut(this.#present(action.target), this.#present(action.from))
       case 'heal':
         return this.#faults.heal(this.#present(action.target), action.from)
+      case 'inject':
+        return this.#inject(action)
       case 'repair':
         return this.#faults.repair()
       case 'kill':
@@ -152,6 +157,12 @@ export class Sandbox {
       default:
         throw new ConfigError(`This run has no action "${action.kind}"`)
     }
+  }
+
+  #inject({ name, target }: ActionOf<'inject'>): void {
+    const { targets } = OFFERED_FAULTS.find((each) => each.name === name) ?? {}
+    if (targets === 'topic') this.topics.assertKnown(target)
+    this.#faults.injectNamed(name, this.#present(target))
   }
 
   #addBroker(): void {

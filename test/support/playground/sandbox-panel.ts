@@ -55,6 +55,11 @@ async function operate(page: Page, action: SandboxAction): Promise<void> {
       await edit(page, kind.replace('add-', 'Add a '))
       return submit(page, values)
     }
+    case 'inject': {
+      const { name, target } = action
+      await edit(page, 'Inject a fault')
+      return submit(page, target === 'all' ? { name } : { name, target })
+    }
     case 'add-source':
     case 'add-sink':
       await edit(page, 'Add a connector')

@@ -17,13 +17,14 @@ import { titleOf } from '../../../../dashboard/app/views/flow/actions/picture-ac
 import { SettingRows } from '../../../../dashboard/app/views/flow/actions/setting-rows.tsx'
 import { TargetControls } from '../../../../dashboard/app/views/flow/actions/target-controls.tsx'
 import { AddDialog, ADDITIONS, type Addition } from './add-dialog.tsx'
+import { FAULT_TITLE, FaultDialog } from './fault-dialog.tsx'
 import { ActButton, SandboxContext, useSandbox } from './sandbox-context.tsx'
 import { listSettings } from './settings.ts'
 
 /** The actions that belong to no box of the picture. */
 export function ClusterTools(): JSX.Element {
   const { allows } = useSandbox()
-  const [dialog, setDialog] = useState<Addition | 'topics' | 'machines' | null>(null)
+  const [dialog, setDialog] = useState<Addition | 'topics' | 'machines' | 'fault' | null>(null)
   const close = (): void => setDialog((current) => (current === dialog ? null : current))
 
   return (
@@ -40,12 +41,18 @@ export function ClusterTools(): JSX.Element {
         <ActButton action={{ kind: 'add-broker' }}>Add a broker</ActButton>
         <ActButton action={{ kind: 'add-worker' }}>Add a Connect worker</ActButton>
         <ActButton action={{ kind: 'elect-preferred' }}>Elect preferred leaders</ActButton>
+        {allows('inject') && (
+          <button type="button" onClick={() => setDialog('fault')}>
+            {FAULT_TITLE}
+          </button>
+        )}
         <ActButton action={{ kind: 'repair' }}>Repair everything</ActButton>
         <button type="button" onClick={() => setDialog('machines')}>
           Machines and connectors
         </button>
       </Menu>
       {dialog === 'topics' && <TopicsDialog onClose={close} />}
+      {dialog === 'fault' && <FaultDialog onClose={close} />}
       {dialog === 'machines' && <MachinesDialog onClose={close} />}
       {dialog !== null && typeof dialog === 'object' && (
         <AddDialog addition={dialog} onClose={close} />

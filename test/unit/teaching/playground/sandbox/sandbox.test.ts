@@ -5,12 +5,14 @@ import {
   type SandboxState,
 } from '../../../../../teaching/model/sandbox.ts'
 import { decodeLink, encodeLink } from '../../../../../teaching/playground/link.ts'
+import { faultName } from '../../../../../platform/faults/table.ts'
+import { OFFERED_FAULTS } from '../../../../../teaching/playground/sandbox/offered-faults.ts'
 import { SandboxActivity } from '../../../../../teaching/playground/sandbox/sandbox-activity.ts'
 import { Sandbox } from '../../../../../teaching/playground/sandbox/sandbox.ts'
 import { startStage } from '../../../../../teaching/playground/stage.ts'
 import { set, setTopic } from '../../../../support/playground/challenge-solutions.ts'
 import { SandboxDriver } from '../../../../support/playground/sandbox-driver.ts'
-import { LONG } from '../../../../support/tiers/long-tests.ts'
+import { itSampled, LONG } from '../../../../support/tiers/long-tests.ts'
 
 const start = (seed = 1) => SandboxDriver.start(new SandboxActivity(seed))
 const named = ({ clients, nodes }: SandboxState, name: string) =>
@@ -33,6 +35,43 @@ describe('the sandbox', () => {
     const [left, right] = [plain, attached].map(({ backend }) => backend.world)
     expect(right!.trace.hash()).toBe(left!.trace.hash())
     expect(right!.scheduler.eventsRun).toBe(left!.scheduler.eventsRun)
+  })
+
+  itSampled([...OFFERED_FAULTS], 3)(
+    'works again after $name has been repaired',
+    async ({ name, targets }) => {
+      const driver = await start()
+      const { nodes, clients } = driver.state
+      const broker = nodes.find(({ isController }) => !isController)!.name
+      const names = { node: broker, machine: broker, client: clients[0]!.name, topic: 'orders' }
+      await driver.run(2000)
+
+      driver.act({ kind: 'inject', name, target: targets === 'cluster' ? 'all' : names[targets] })
+      expect(driver.activity.stage.backend.fired.map(({ row }) => faultName(row.kind))).toEqual([
+        name,
+      ])
+      await driver.run(8000)
+      driver.act({ kind: 'repair' })
+      await driver.run(8000)
+
+      const { processed } = driver.state.groups[0]!
+      await driver.until(({ groups }) => groups[0]!.processed > processed)
+    },
+  )
+
+  it('shows the steps of a named fault, and rejects the wrong kind of target', async () => {
+    const driver = await start()
+    const inject = (name: string, target: string) => () =>
+      driver.act({ kind: 'inject', name, target })
+    expect(inject('wipe-disk', 'c1')).toThrow('c1 is a controller')
+    expect(inject('client-kill', 'b1')).toThrow('"client-kill" applies only to clients')
+    expect(inject('recreate-topic', 'absent')).toThrow('absent')
+
+    inject('replace-broker', 'b2')()
+    await driver.until(({ notice }) => notice?.text === 'Node 2 starts with an empty disk')
+
+    inject('rack-failure', 'all')()
+    expect(driver.state.notice?.text).toContain('the brokers have no broker.rack')
   })
 
   it('moves replicas and a leader to an added broker', async () => {
