@@ -1,10 +1,21 @@
 // The faults of a simulation: what each does, and the effects at which a sweep tries it.
-import type { FaultKind } from '../faults/fault-kinds.ts'
+import type { Capability } from '../../../platform/faults/cluster.ts'
+import type { FaultDefinition } from '../../../platform/faults/definition.ts'
+import {
+  describeLack,
+  FAULTS,
+  findMissingCapability,
+  kindOfName,
+} from '../../../platform/faults/table.ts'
+import { present } from '../../../src/base/assert.ts'
+import { SIMULATED_CAPABILITIES } from '../../simulator/cluster/sim-fault-cluster.ts'
+import { MAINTENANCE_KINDS, type FaultKind, type MaintenanceKind } from '../faults/fault-kinds.ts'
 import type { ScheduledFault } from '../scenario.ts'
 import { isLocal, type Effect } from './effect.ts'
 import { isolateBroker, loseBroker, loseFollowers, restartBroker } from './run/broker-actions.ts'
 import * as act from './run/fault-actions.ts'
 import type { Errors, Firing, Injection } from './run/fault-actions.ts'
+import { rehearse } from './run/maintenance-action.ts'
 
 /** Any other request fails with a connection reset. */
 const RETRIABLE_ERRORS: Errors = {
@@ -37,7 +48,7 @@ const FATAL_ERRORS: Errors = {
 const FATAL_MS = { produce: 1000, other: 300 }
 
 export interface FaultRow {
-  readonly kind: FaultKind
+  readonly kind: FaultKind | MaintenanceKind
   readonly appliesTo: (effect: Effect) => boolean
   /**
    * A sweep tries it at every such effect, at each write and the first read of each signature, at the
@@ -47,6 +58,8 @@ export interface FaultRow {
   /** The fault of a real-time schedule that a diagnosis takes it for. */
   readonly like: ScheduledFault
   readonly inject: (firing: Firing) => Injection
+  /** The definition of a maintenance fault, for which the run prepares its cluster. */
+  readonly maintenance?: FaultDefinition
 }
 
 const isAny = (): boolean => true
@@ -73,7 +86,7 @@ const ABORTS = { fault: 'transactional-input', aborts: true } as const
 const DEPENDENCY = { fault: 'dependency', target: 'A dependency', effect: 'reset-before' } as const
 
 function row(
-  kind: FaultKind,
+  kind: FaultRow['kind'],
   at: FaultRow['at'],
   appliesTo: FaultRow['appliesTo'],
   like: ScheduledFault,
@@ -81,6 +94,40 @@ function row(
 ): FaultRow {
   return { kind, at, appliesTo, like, inject }
 }
+
+/** Says why a simulated cluster with these capabilities lacks a maintenance fault; null if it has it. */
+export function findMaintenanceObstacle(
+  name: string,
+  capabilities: readonly Capability[] = SIMULATED_CAPABILITIES,
+): string | null {
+  const kind = present(kindOfName(name), 'the kind of the fault')
+  const missing = findMissingCapability(kind, capabilities)
+  if (missing !== undefined) return describeLack(missing)
+
+  return FAULTS[kind].targets === 'topic'
+    ? 'only a run in real time tells destroyed records from lost ones'
+    : null
+}
+
+/** One row for each variant, such as `new-address-reused`. */
+function listMaintenanceRows(name: string): readonly (readonly [string, FaultRow])[] {
+  const kind = present(kindOfName(name), 'the kind of the fault')
+  const maintenance = FAULTS[kind]
+
+  return (maintenance.variants ?? [{}]).map((params) => {
+    const like = { fault: name, params, optional: true } as ScheduledFault
+    const inject = (firing: Firing): Injection => rehearse(firing, { kind, params })
+    const own = row(name as MaintenanceKind, 'first', isCritical, like, inject)
+    return [[name, ...Object.values(params)].join('-'), { ...own, maintenance }]
+  })
+}
+
+/** Their names are known only at run time. */
+const MAINTENANCE_ROWS = Object.fromEntries(
+  MAINTENANCE_KINDS.filter((name) => findMaintenanceObstacle(name) === null).flatMap(
+    listMaintenanceRows,
+  ),
+) as Record<'maintenance', FaultRow>
 
 /** In the order in which a sweep tries them. A `Rerun` line has these names. */
 export const FAULT_TABLE = {
@@ -158,13 +205,14 @@ export const FAULT_TABLE = {
     { fault: 'duplicate-input' },
     act.duplicateInput,
   ),
+  ...MAINTENANCE_ROWS,
 }
 
 export type FaultName = keyof typeof FAULT_TABLE
 
 export const FAULT_NAMES = Object.keys(FAULT_TABLE) as readonly FaultName[]
 
-export const SIMULATED_KINDS: readonly FaultKind[] = [
+export const SIMULATED_KINDS: readonly string[] = [
   ...new Set(Object.values(FAULT_TABLE).map(({ kind }) => kind)),
 ]
 

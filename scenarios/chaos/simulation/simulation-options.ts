@@ -1,7 +1,7 @@
 // The public types that describe a simulation.
 import type { RunViewer } from '../../../dashboard/server/replay/run-viewer.ts'
 import type { Duration } from '../../../src/base/duration.ts'
-import type { FaultKind } from '../faults/fault-kinds.ts'
+import type { FaultKind, MaintenanceKind } from '../faults/fault-kinds.ts'
 import type { ScenarioEvent } from '../report.ts'
 import type { AppCommand, Scenario } from '../scenario.ts'
 
@@ -53,10 +53,10 @@ export interface SimulationOptions {
   readonly sample?: number
   /** The number of processes, up to 64. Default: one for each core, or one with `dependencies`. */
   readonly jobs?: number
-  /** Injects only these kinds of fault. Default: all that a simulation has. */
-  readonly kinds?: readonly FaultKind[]
+  /** Injects only these kinds of fault. Default: all that a simulation has, except maintenance. */
+  readonly kinds?: readonly (FaultKind | MaintenanceKind)[]
   /** Leaves out these kinds. */
-  readonly skip?: readonly FaultKind[]
+  readonly skip?: readonly (FaultKind | MaintenanceKind)[]
   /** Adds the kind `duplicate-input`. Default false. */
   readonly duplicateInput?: boolean
   /** Gives aborted records to a `read_uncommitted` consumer too. Default false. */

@@ -45,6 +45,8 @@ export interface Firing extends Stage, Occurrence {
   readonly history: Recorder
   readonly number: number
   readonly log: (text: string, isUndo?: boolean) => void
+  /** Reports that the fault did not apply after all. The reason completes "because ...". */
+  readonly miss: (reason: string) => void
 }
 
 export interface Injection {

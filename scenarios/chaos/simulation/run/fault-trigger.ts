@@ -1,6 +1,6 @@
 import { present } from '../../../../src/base/assert.ts'
 import { FAULT_KINDS } from '../../faults/fault-kinds.ts'
-import { isActive, type Fired } from '../../history/fault-record.ts'
+import { isActive, type FaultOutcome, type Fired } from '../../history/fault-record.ts'
 import type { Recorder } from '../../history/recorder.ts'
 import type { Point } from '../effect.ts'
 import { FAULT_TABLE, type FaultName } from '../fault-table.ts'
@@ -66,9 +66,20 @@ export class FaultTrigger {
     const record = present(history.faults[number - 1], 'the fault')
 
     const log = (text: string, isUndo = false): void => this.#options.log(text, number, isUndo)
-    const injection = FAULT_TABLE[name].inject({ ...stage, ...occurrence, history, number, log })
+    let missed: FaultOutcome | undefined
+    const miss = (reason: string): void => void (missed = { state: 'missed', reason })
+
+    const injection = FAULT_TABLE[name].inject({
+      ...stage,
+      ...occurrence,
+      history,
+      number,
+      log,
+      miss,
+    })
     const { description, run } = injection
-    const broker = failsBroker(name) ? (occurrence.point.broker ?? null) : null
+    const hasBroker = failsBroker(name) && FAULT_TABLE[name].maintenance?.targets !== 'cluster'
+    const broker = hasBroker ? (occurrence.point.broker ?? null) : null
     const fired: Fired = {
       state: 'fired',
       firedMs: clock.nowMs(),
@@ -84,7 +95,7 @@ export class FaultTrigger {
 
     const ended = (run?.() ?? clock.sleep(ROUND_TRIP_MS)).then(() => {
       this.#active.delete(injection)
-      history.setOutcome(record, { ...fired, endedMs: clock.nowMs() })
+      history.setOutcome(record, missed ?? { ...fired, endedMs: clock.nowMs() })
     })
     this.#active.set(injection, { name, ended })
     driver.spawn(ended)
@@ -94,5 +105,6 @@ export class FaultTrigger {
 }
 
 function failsBroker(name: FaultName): boolean {
-  return name === 'cut' || FAULT_KINDS[FAULT_TABLE[name].kind]?.class === 'broker'
+  const { kind, maintenance } = FAULT_TABLE[name]
+  return name === 'cut' || maintenance !== undefined || FAULT_KINDS[kind]?.class === 'broker'
 }

@@ -9,6 +9,7 @@ import type {
 import type { NodePorts } from '../../../../src/ports/ports.ts'
 import type { Runtime, SourceLine } from '../../../sandbox/runtime.ts'
 import { activeController } from '../../../simulator/cluster/cluster-metadata.ts'
+import { STABLE_BOOTSTRAP } from '../../../simulator/cluster/sim-addresses.ts'
 import type { Scenario } from '../../scenario.ts'
 import { createSplitter, type Protocol } from '../outside/protocols.ts'
 import type { BrokerTap } from './broker-tap.ts'
@@ -52,6 +53,8 @@ export class ServiceNetwork {
   readonly #routes = new Map<string, Route>()
   readonly #hosts = new Set([LOCALHOST])
   #firstBroker: Route | undefined
+  /** For the brokers that maintenance has added or moved. */
+  #findBroker: (address: Address) => Route | undefined = () => undefined
   #hasFixedBrokers = false
   #channels = 0
 
@@ -62,25 +65,32 @@ export class ServiceNetwork {
 
   /** With a port or a host, the brokers also have the addresses that they would have in real time. */
   addBrokers(
-    { cluster, addresses }: SimulatedKafka,
+    { cluster, addresses, isMaintained, movesBrokers }: SimulatedKafka,
     { port, advertisedHost }: Scenario['cluster'] = {},
   ): void {
     const nameOf = (id: string): string =>
       activeController(cluster)?.image.topicsById.get(id)?.name ?? id
+    // After a move, an address may lead to another broker.
+    const idAt = (address: Address): number =>
+      cluster.planned(cluster.addresses.route(address).host).nodeId
+    const routeTo = (address: Address): Route => ({
+      connect: ({ network }, handler) => network.connect(address, handler),
+      createSplitter: () => createKafkaSplitter(idAt(address), nameOf),
+    })
+
     this.#hasFixedBrokers = (port ?? advertisedHost) !== undefined
+    if (movesBrokers) this.#add(STABLE_BOOTSTRAP, routeTo(STABLE_BOOTSTRAP))
+    if (isMaintained)
+      this.#findBroker = (address) => (cluster.has(address.host) ? routeTo(address) : undefined)
 
     for (const [index, address] of addresses.entries()) {
-      const route: Route = {
-        connect: ({ network }, handler) => network.connect(address, handler),
-        createSplitter: () => createKafkaSplitter(index + 1, nameOf),
-      }
-
-      this.#add(address, route)
-      this.#firstBroker ??= route
+      const bootstrap = routeTo(movesBrokers ? STABLE_BOOTSTRAP : address)
+      this.#add(address, routeTo(address))
+      this.#firstBroker ??= bootstrap
       if (!this.#hasFixedBrokers) continue
 
       for (const host of [LOCALHOST, advertisedHost ?? LOCALHOST]) {
-        this.#add({ host, port: (port ?? CLIENT_PORT) + index }, route)
+        this.#add({ host, port: (port ?? CLIENT_PORT) + index }, bootstrap)
       }
     }
   }
@@ -92,6 +102,7 @@ export class ServiceNetwork {
   /** A connection to an unknown address opens too, because its first bytes show what the service expects. */
   canReach(sender: Incarnation, address: Parameters<Runtime['canReach']>[0]): boolean {
     const { host, port, mustExist = false } = address
+    if (this.#findBroker({ host, port: port ?? CLIENT_PORT }) !== undefined) return true
     if (port === undefined) return this.#hosts.has(normalize(host))
 
     const isOwn = isLocalHost(host) && sender.listening.has(port)
@@ -102,7 +113,7 @@ export class ServiceNetwork {
   mount(sender: Incarnation, ports: NodePorts, onStray: OnStray): Network {
     return {
       connect: (address, handler) => {
-        const known = this.#routes.get(keyOf(address))
+        const known = this.#routes.get(keyOf(address)) ?? this.#findBroker(address)
         if (known === undefined && isLocalHost(address.host) && sender.listening.has(address.port))
           return ports.network.connect({ host: LOCALHOST, port: address.port }, handler)
 

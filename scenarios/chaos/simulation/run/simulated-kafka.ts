@@ -14,8 +14,14 @@ import { Admin, Producer, type Properties } from '../../../../src/client/index.t
 import { ClusterAdmin } from '../../../simulator/cluster/cluster-admin.ts'
 import { healthProblem } from '../../../simulator/cluster/cluster-health.ts'
 import { SimCluster } from '../../../simulator/cluster/sim-cluster.ts'
-import { simFaultCluster } from '../../../simulator/cluster/sim-fault-cluster.ts'
-import type { FaultCluster } from '../../../../platform/faults/cluster.ts'
+import {
+  simFaultCluster,
+  SIMULATED_CAPABILITIES,
+} from '../../../simulator/cluster/sim-fault-cluster.ts'
+import { STABLE_BOOTSTRAP } from '../../../simulator/cluster/sim-addresses.ts'
+import type { Capability, FaultCluster } from '../../../../platform/faults/cluster.ts'
+import type { FaultDefinition } from '../../../../platform/faults/definition.ts'
+import { RACK_AWARE } from '../../faults/maintenance-cluster.ts'
 import type { GroupReading } from '../../history/reading.ts'
 import type { InputCluster } from '../../input/input-cluster.ts'
 import type { InputRecord } from '../../input/input-records.ts'
@@ -31,6 +37,8 @@ import { SASL_PORT, saslVariables, withSaslListener } from './sasl-listener.ts'
 import { SimulatedFetches } from './simulated-fetches.ts'
 
 const CONTROLLER = 'c1'
+/** The rack of the first broker, which is the one that fails. */
+const CLIENT_RACK = 'r1'
 const RECOVERY_MS = 300_000
 /** A rebalance that goes on at this time of a run counts as a lack of progress. */
 const REBALANCES_END_MS = 360_000
@@ -64,6 +72,11 @@ export interface KafkaSettings {
   readonly security: CheckedSecurity | null
 }
 
+/** A move does not change the address of the SASL listener. */
+export function listCapabilities({ security }: KafkaSettings): readonly Capability[] {
+  return SIMULATED_CAPABILITIES.filter((each) => each !== 'addresses' || security === null)
+}
+
 /** The brokers of one run, with a controller that no fault affects. */
 export class SimulatedKafka implements InputCluster {
   readonly cluster: SimCluster
@@ -71,6 +84,10 @@ export class SimulatedKafka implements InputCluster {
   readonly fetches: SimulatedFetches
   /** The listeners for the service. */
   readonly addresses: readonly Address[]
+  /** Whether the run has maintenance, which can add brokers and move them. */
+  readonly isMaintained: boolean
+  /** If so, every client bootstraps from `STABLE_BOOTSTRAP`. */
+  readonly movesBrokers: boolean
   /** The time that `awaitRebalances` has waited in all. */
   rebalancingMs = 0
   readonly #registry: RealRegistry | null
@@ -80,14 +97,26 @@ export class SimulatedKafka implements InputCluster {
   #producer: Producer | undefined
   #faults: FaultCluster | undefined
 
-  constructor(driver: Driver, settings: KafkaSettings, registry: RealRegistry | null) {
-    const properties = { ...PROPERTIES, ...settings.properties }
+  constructor(
+    driver: Driver,
+    settings: KafkaSettings,
+    registry: RealRegistry | null,
+    maintenance: readonly FaultDefinition[],
+  ) {
+    const hasRacks = maintenance.some(({ witness }) => witness === 'follower-fetch')
+    const selector = hasRacks && { 'replica.selector.class': RACK_AWARE }
+    const properties = { ...PROPERTIES, ...selector, ...settings.properties }
+    this.isMaintained = maintenance.length > 0
+    this.movesBrokers =
+      settings.security === null && maintenance.some(({ needs }) => needs.includes('addresses'))
+
     this.#driver = driver
     this.#settings = settings
     this.cluster = new SimCluster(driver.world, {
       layout: 'separate',
       brokers: settings.brokers,
       controllers: 1,
+      ...(hasRacks && { racks: settings.brokers }),
       properties,
     })
     this.reader = new ClusterReader(this.cluster)
@@ -102,7 +131,8 @@ export class SimulatedKafka implements InputCluster {
   get env(): Readonly<Record<string, string>> {
     const { security } = this.#settings
     return {
-      ...bootstrapVariables(formatServers(this.addresses)),
+      ...bootstrapVariables(formatServers(this.movesBrokers ? [STABLE_BOOTSTRAP] : this.addresses)),
+      KAFKA_CLIENT_RACK: CLIENT_RACK,
       ...(security && saslVariables(security)),
     }
   }
@@ -114,7 +144,8 @@ export class SimulatedKafka implements InputCluster {
   /** The cluster as the definitions of faults see it. */
   get faults(): FaultCluster {
     return (this.#faults ??= simFaultCluster(this.cluster, {
-      admin: new ClusterAdmin(this.#driver.ports, this.cluster.bootstrap),
+      admin: new ClusterAdmin(this.#driver.ports, this.#bootstrap),
+      hasStableBootstrap: this.movesBrokers,
     }))
   }
 
@@ -129,6 +160,8 @@ export class SimulatedKafka implements InputCluster {
       ...(isBroker &&
         security && { properties: withSaslListener(options.properties, name, security) }),
     })
+
+    if (this.isMaintained) cluster.onStop(({ nodeId }) => this.fence(nodeId))
 
     cluster.start()
     this.#runUntil(() => cluster.nodes.every(({ name }) => cluster.isReady(name)))
@@ -238,9 +271,13 @@ export class SimulatedKafka implements InputCluster {
     return Promise.all(producerRecords(topic, records).map((record) => producer.send(record)))
   }
 
+  get #bootstrap(): readonly Address[] {
+    return this.movesBrokers ? [STABLE_BOOTSTRAP] : this.cluster.bootstrap
+  }
+
   get #connection(): Properties {
     return {
-      'bootstrap.servers': formatServers(this.cluster.bootstrap),
+      'bootstrap.servers': formatServers(this.#bootstrap),
       'client.id': OWN_CLIENT_ID,
     }
   }

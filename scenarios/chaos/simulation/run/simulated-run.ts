@@ -124,7 +124,8 @@ export class SimulatedRun {
       clock,
       numberFaults(plan.faults.map(({ name }) => FAULT_TABLE[name].like)),
     )
-    const kafka = new SimulatedKafka(driver, subject.kafka, registry)
+    const maintenance = plan.faults.flatMap(({ name }) => FAULT_TABLE[name].maintenance ?? [])
+    const kafka = new SimulatedKafka(driver, subject.kafka, registry, maintenance)
     const traffic = new Traffic(clock, history.events)
     this.#driver = driver
     this.#history = history

@@ -1,5 +1,6 @@
 // Adds up the runs of a search, and decides whether they have tested enough for a pass.
-import { APPLICATION_KINDS } from '../../faults/fault-kinds.ts'
+import { APPLICATION_KINDS, MAINTENANCE_KINDS } from '../../faults/fault-kinds.ts'
+import { NO_MAINTENANCE } from '../../faults/production-faults.ts'
 import type { KindReport, SearchReport } from '../../report.ts'
 import { comparisonsOf, dependencyNames } from '../../scenario-fields.ts'
 import { allowHint } from '../../verdict/coverage.ts'
@@ -31,12 +32,18 @@ export class SearchTally {
   /** The number of repeats that the quick mode leaves out; otherwise null. */
   readonly #omitted: number | null
   readonly #tried = new Set<Single>()
+  /** The tried faults that did not apply, each with its reason. */
+  readonly #missed = new Map<Single, string>()
+  readonly #hasMaintenance: boolean
 
   /** `listing` is the run without faults. */
   constructor(subject: Subject, selection: Selection, listing: Trial) {
     this.#subject = subject
     this.#listing = listing
-    this.#exclusions = Map.groupBy(APPLICATION_KINDS.toSorted(), (kind) =>
+    this.#hasMaintenance = MAINTENANCE_KINDS.some((kind) => selection.kinds.has(kind))
+
+    const kinds = [...APPLICATION_KINDS, ...(this.#hasMaintenance ? MAINTENANCE_KINDS : [])]
+    this.#exclusions = Map.groupBy(kinds.sort(), (kind) =>
       findExclusion(kind, selection, subject, listing),
     )
     this.names = namesOf((kind) => this.#exclusions.get(null)?.includes(kind) === true).filter(
@@ -53,11 +60,14 @@ export class SearchTally {
   }
 
   /** `single` is undefined for a pair. A fault counts only if it fired where it was meant to. */
-  add({ judgement, rules, hits }: Trial, single?: Single): void {
+  add({ judgement, rules, hits, faults }: Trial, single?: Single): void {
     const [first, second] = hits
     this.runs += 1
     if (second !== undefined) this.pairs += 1
     if (single && first && signatureOf(first) === signatureOf(single.point)) this.#tried.add(single)
+
+    const outcome = faults[0]?.outcome
+    if (single && outcome?.state === 'missed') this.#missed.set(single, outcome.reason)
 
     if (judgement.conclusion.verdict !== 'pass') return
 
@@ -86,8 +96,11 @@ export class SearchTally {
 
     return [...byKind]
       .map(([kind, all]) => {
-        const fired = all.filter((single) => this.#tried.has(single)).length
-        return { kind, fired, missed: fired > 0 ? null : 'the sweep ended first' }
+        const fired = all.filter((each) => this.#tried.has(each) && !this.#missed.has(each)).length
+        const [reason = 'the sweep ended first'] = all.flatMap(
+          (each) => this.#missed.get(each) ?? [],
+        )
+        return { kind, fired, missed: fired > 0 ? null : reason }
       })
       .sort((a, b) => a.kind.localeCompare(b.kind))
   }
@@ -101,6 +114,7 @@ export class SearchTally {
     return [
       ...this.#describeOmitted(),
       ...excluded,
+      ...(this.#hasMaintenance ? [] : [NO_MAINTENANCE]),
       ...(hasLocalPause ? [LOCAL_PAUSE] : []),
       ...listUnreached(this.#subject, lesson, this.#listing),
       describeWeakerKinds(this.names),
@@ -122,6 +136,8 @@ export class SearchTally {
     if (!this.#listing.isSampleDelivered)
       return 'the service wrote some outputs of the sample only after further input, so no fault could affect them; raise --sample'
     if (length === 0) return 'none of the selected faults applies to an effect of the service'
+    if (this.#missed.size === length)
+      return `none of the selected faults applied, because ${[...new Set(this.#missed.values())].join(', and ')}`
 
     if (this.#tried.size < length) {
       return this.runs < length

@@ -1,12 +1,20 @@
 // Chooses the schedules of a search from the effects of a run without faults.
 import { ConfigError } from '../../../../src/base/errors.ts'
 import type { Random } from '../../../../src/ports/random.ts'
-import { APPLICATION_KINDS, FAULT_KINDS } from '../../faults/fault-kinds.ts'
-import { kindsNamed, pick } from '../../faults/random-faults.ts'
+import { APPLICATION_KINDS, FAULT_KINDS, MAINTENANCE_KINDS } from '../../faults/fault-kinds.ts'
+import { resolveKinds } from '../../faults/production-faults.ts'
+import { pick } from '../../faults/random-faults.ts'
 import { commandOf } from '../../scenario-fields.ts'
 import { signatureOf, type Point } from '../effect.ts'
-import { FAULT_NAMES, FAULT_TABLE, SIMULATED_KINDS, type FaultName } from '../fault-table.ts'
+import {
+  FAULT_NAMES,
+  FAULT_TABLE,
+  findMaintenanceObstacle,
+  SIMULATED_KINDS,
+  type FaultName,
+} from '../fault-table.ts'
 import type { PlannedFault, RunPlan } from '../run-plan.ts'
+import { listCapabilities } from '../run/simulated-kafka.ts'
 import type { SimulationOptions } from '../simulation-options.ts'
 import type { Subject } from '../subject.ts'
 import type { Trial } from './session.ts'
@@ -46,19 +54,22 @@ export function selectKinds({
   transactionalInput,
   quick = false,
 }: SimulationOptions): Selection {
-  const resolve = (name: string): readonly string[] => kindsNamed(name, APPLICATION_KINDS)
+  const resolve = (name: string): readonly string[] => resolveKinds(name, APPLICATION_KINDS)
   const lacking = named?.find(
     (name) => !SIMULATED_KINDS.some((kind) => resolve(name).includes(kind)),
   )
   if (lacking !== undefined) {
+    const reason = MAINTENANCE_KINDS.includes(lacking)
+      ? `, because ${findMaintenanceObstacle(lacking)}`
+      : ''
     throw new NotSimulatedError(
-      `the fault "${lacking}" requires a run in real time; a simulation has ${SIMULATED_KINDS.join(', ')}`,
+      `the fault "${lacking}" requires a run in real time${reason}; a simulation has ${SIMULATED_KINDS.join(', ')}`,
     )
   }
 
-  const kinds = new Set(
-    named?.flatMap(resolve) ?? SIMULATED_KINDS.filter((kind) => kind !== 'duplicate-input'),
-  )
+  const isDefault = (kind: string): boolean =>
+    kind !== 'duplicate-input' && !MAINTENANCE_KINDS.includes(kind)
+  const kinds = new Set(named?.flatMap(resolve) ?? SIMULATED_KINDS.filter(isDefault))
   if (duplicateInput === true) kinds.add('duplicate-input')
   for (const kind of skip.flatMap(resolve)) kinds.delete(kind)
 
@@ -80,7 +91,11 @@ export function findExclusion(
   { scenario, kafka }: Subject,
   listing: Trial,
 ): string | null {
-  if (!SIMULATED_KINDS.some((each) => each === kind)) return 'that requires a run in real time'
+  const isRehearsed = kinds.has(kind) && MAINTENANCE_KINDS.includes(kind)
+  const obstacle = isRehearsed ? findMaintenanceObstacle(kind, listCapabilities(kafka)) : null
+  if (obstacle !== null) return obstacle
+
+  if (!SIMULATED_KINDS.includes(kind)) return 'that requires a run in real time'
   if (!kinds.has(kind)) return 'that was not selected'
 
   const needsInput = FAULT_KINDS[kind]?.class === 'input' || kind === 'rebalance'

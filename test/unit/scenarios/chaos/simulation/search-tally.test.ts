@@ -10,7 +10,7 @@ const FETCH = { number: 1, kind: 'request', api: 'Fetch', summary: 'Fetch', isWr
 const PRODUCE = { number: 2, kind: 'request', api: 'Produce', summary: 'Produce', isWrite: true }
 
 function subjectOf(scenario = {}, minIsr = 2) {
-  const kafka = { properties: { 'min.insync.replicas': minIsr } }
+  const kafka = { properties: { 'min.insync.replicas': minIsr }, security: null }
   return {
     scenario: { app: ['node'], input: 'orders', expect: [], ...scenario },
     kafka,
@@ -31,6 +31,7 @@ function trialOf(more = {}) {
     points: [FETCH, PRODUCE],
     isSampleDelivered: true,
     observed: {},
+    faults: [],
     judgement,
     rules,
     ...more,
@@ -89,6 +90,10 @@ it.each<
   ['scale', { scenario: { app: { command: ['node'], instances: 1 } } }, false],
   ['rebalance', { scenario: { input: undefined } }, false],
   ['http-error', {}, false],
+  ['new-address', {}, false],
+  ['new-address', { options: { kinds: ['maintenance'] } }, true],
+  ['new-address', { options: { kinds: ['maintenance'], skip: ['new-address'] } }, false],
+  ['recreate-topic', { options: { kinds: ['maintenance'] } }, false],
   ['min-isr', {}, true],
   ['min-isr', { minIsr: 1 }, false],
   ['duplicate-input', {}, false],
