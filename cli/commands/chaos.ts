@@ -255,9 +255,10 @@ function composeOptions(): readonly Option[] {
 function faultOptions(): readonly Option[] {
   const untested = [...FAULT_CLASSES, 'commits', 'unmatched']
   return [
-    new Option('--faults <kinds>', 'inject only these kinds of fault (default: all)').argParser(
-      addNames,
-    ),
+    new Option(
+      '--faults <kinds>',
+      'inject only these kinds of fault; "maintenance" rehearses planned work on the cluster (default: all others)',
+    ).argParser(addNames),
     new Option('--skip-faults <kinds>', 'omit these kinds of fault').argParser(addNames),
     new Option(
       '--outage <time>',
@@ -340,17 +341,17 @@ function addHeader(
 
 function help(): string {
   const kinds = FAULT_CLASSES.flatMap((name) => [
-    `  ${name}`,
+    name === 'maintenance' ? `  ${name} (only if --faults names it or its kinds)` : `  ${name}`,
     ...Object.entries(FAULT_KINDS)
       .filter(([, kind]) => kind.class === name)
-      .filter(([kind]) => APPLICATION_KINDS.includes(kind))
+      .filter(([kind]) => name === 'maintenance' || APPLICATION_KINDS.includes(kind))
       .map(([kind, { effect }]) => `    ${kind.padEnd(20)} ${effect}`),
   ])
   return `
 Kinds of fault, by class:
 ${kinds.join('\n')}
 
-Kinds of fault with --connector:
+Kinds of fault with --connector, besides maintenance:
 ${CONNECTOR_KINDS.map((kind) => `    ${kind.padEnd(20)} ${FAULT_KINDS[kind]?.effect}`).join('\n')}
 
 ${VARIABLES_HELP}
@@ -360,6 +361,7 @@ The exit code is 0 for a pass, 1 for a violation, and 2 for a setup error or an 
 Examples:
   kafkette chaos --input orders -- node app.js
   kafkette chaos --simulate --input orders -- node app.js
+  kafkette chaos --input orders --faults maintenance -- node app.js
   kafkette chaos --input orders --output invoices --expect exactly-once --runs 10 -- python app.py
   kafkette chaos --input orders --output invoices --records orders.jsonl --match json:id -- npm start
   kafkette chaos --input orders --sink-sql 'SELECT id FROM ledger' --database sqlite:app.db -- ./app

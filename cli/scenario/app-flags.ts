@@ -33,7 +33,8 @@ export const VARIABLES_HELP = `The application gets KAFKA_BOOTSTRAP_SERVERS, and
   KAFKA_CLIENT_PROPERTIES_FILE (for Java), SCHEMA_REGISTRY_BASIC_AUTH_USER_INFO,
   SCHEMA_REGISTRY_SSL_CA_LOCATION, SCHEMA_REGISTRY_SSL_CERTIFICATE_LOCATION,
   SCHEMA_REGISTRY_SSL_KEY_LOCATION
-Each instance has its number in INSTANCE and, with a workload, a free port in PORT.`
+Each instance has its number in INSTANCE and, with a workload, a free port in PORT.
+KAFKA_CLIENT_RACK has the value for client.rack, which the fault rack-failure requires.`
 
 export function inputOptions(): readonly Option[] {
   return [

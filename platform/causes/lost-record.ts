@@ -1,6 +1,7 @@
 // Why an input record has no output.
 import { entriesOf, fetchesOf, isSamePartition } from '../history/entries.ts'
 import type { Events, RecordPosition } from '../history/entries.ts'
+import { Generations } from '../history/generations.ts'
 import { hasDefect } from './library-defects.ts'
 import { isAcknowledged, isFatal, type RecordRequests, type RecordRule } from './record-rule.ts'
 import type { Condition } from './rule.ts'
@@ -52,6 +53,7 @@ const isDirectWrite: When = (loss) => isSink(loss) && !wasSent(loss)
 const wasAccepted: When = ({ input }) => input.partition < 0
 const isPartOfFailure: When = (loss) => loss.isPartOfFailure === true
 const wasReset: When = ({ reset }) => reset !== undefined
+const hasReusedOffset: When = ({ events, input }) => new Generations(events).isReused(input)
 const wasFetched: When = ({ fetches }) => fetches.length > 0
 const wasSent: When = ({ produces }) => produces.length > 0
 const wasCommitted: When = ({ commits }) => commits.length > 0
@@ -206,6 +208,8 @@ const SOURCE_AHEAD = 'source-offset-ahead'
 const SOURCE_ACK = 'source-ack-before-write'
 
 export const LOST_RECORD: readonly RecordRule<Loss>[] = [
+  { cause: 'stale-offset', needs: [hasReusedOffset], refutedBy: [wasReset, wasFetched, wasSent] },
+
   // The worker sends and commits for a task, so the task's bugs are in what it tells the worker.
   { cause: 'offset-reset', needs: [isSinkTask, wasReset] },
   { cause: IGNORED, or: [UNFLUSHED], needs: [isSinkTask, wasFetched, hadOutage] },

@@ -56,6 +56,10 @@ export type Cause =
   | 'task-failed'
   | 'fetch-loop'
   | 'dual-write'
+  | 'stale-address'
+  | 'stale-topic-id'
+  | 'stale-epoch'
+  | 'stale-offset'
   | 'unknown'
 
 /** The causes that fit the evidence, starting with the most likely. */

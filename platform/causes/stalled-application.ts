@@ -4,6 +4,13 @@ import type { Events, RecordPosition } from '../history/entries.ts'
 import { hasDefect, HAZARDS } from './library-defects.ts'
 import { isFatal, type Cause } from './record-rule.ts'
 import type { Condition, Rule } from './rule.ts'
+import {
+  findStaleAddress,
+  findStaleEpoch,
+  findStaleOffset,
+  findStaleTopicId,
+  type Staleness,
+} from './stale-metadata.ts'
 import type { StallPattern } from './lagging-consumer.ts'
 
 /** A client recovers from these errors by itself, by refreshing its metadata. */
@@ -48,6 +55,10 @@ export interface Stall {
   readonly hasUndecodable: boolean
   /** The names of the faults that have fired. */
   readonly faults: readonly string[]
+  /** When the newest process started. */
+  readonly startedMs?: number
+  /** A request that has not been repeated since then has stopped. */
+  readonly recentMs?: number
 }
 
 type When = Condition<Stall>
@@ -99,6 +110,11 @@ export interface StallRule extends Rule<Stall, Cause> {
   readonly pointsAtLibrary?: true
   readonly defect?: 'kafkajs-heartbeat-hang'
   readonly remedy?: string
+  readonly findStale?: (stall: Stall) => Staleness | null
+}
+
+function stale(cause: Cause, findStale: (stall: Stall) => Staleness | null): StallRule {
+  return { cause, needs: [(stall) => findStale(stall) !== null], findStale }
 }
 
 export const STALLED_APPLICATION: readonly StallRule[] = [
@@ -110,6 +126,10 @@ export const STALLED_APPLICATION: readonly StallRule[] = [
     remedy:
       'The requests match a defect of kafkajs 2.2.4: if a connection closes during a Heartbeat request, the consumer can hang without a CRASH event. Exit the process when its HEARTBEAT events stop.',
   },
+  { ...stale('stale-topic-id', findStaleTopicId), pointsAtLibrary: true },
+  { ...stale('stale-epoch', findStaleEpoch), pointsAtLibrary: true },
+  stale('stale-offset', findStaleOffset),
+  stale('stale-address', findStaleAddress),
   { cause: 'consumer-stopped', needs: [isSilent] },
   { cause: 'consumer-stopped', needs: [stoppedAtFatalError] },
   { cause: 'undecodable-input', needs: [hasUndecodable, mayHoldRecord], refutedBy: [hadFault] },

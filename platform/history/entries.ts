@@ -29,6 +29,7 @@ export interface Outcome {
 export interface FetchEntry extends PartitionEntry {
   readonly kind: 'fetch'
   readonly clientId?: string | null
+  readonly broker?: number
   readonly from: number
   readonly to: number
   readonly isReadCommitted: boolean
@@ -108,6 +109,8 @@ export interface ClientEntry {
   readonly api: 'ApiVersions' | 'Metadata'
   readonly requestVersion: number
   readonly software: { readonly name: string; readonly version: string } | null
+  /** When it last sent such a request. Like a `LastRequestEntry`, this changes in place. */
+  lastMs: number
 }
 
 /** The first request of an API version for which a broker closed the connection. */
@@ -138,8 +141,11 @@ export interface LastRequestEntry {
   /** Null, with partition -1, if the request has no partitions. */
   readonly topic: string | null
   readonly partition: number
-  /** The offset of a Fetch request. */
+  /** The offset, the leader epoch and the topic ID of a Fetch request. */
   offset: number | null
+  leaderEpoch?: number
+  topicId?: string | undefined
+  broker: number
   lastMs: number
   /** The error of the last response, or `NONE`, and how many responses in a row had it at this offset. */
   result: string | null

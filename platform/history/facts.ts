@@ -15,7 +15,11 @@ export type Fetcher = 'consumer' | 'follower' | 'quorum'
 /** A request's facts, and all that is needed to interpret its response. */
 export interface InterpretedRequest extends Sender {
   readonly api: string
-  readonly topics: readonly { readonly name: string; readonly partitions: readonly number[] }[]
+  readonly topics: readonly {
+    readonly name: string
+    readonly id?: string
+    readonly partitions: readonly number[]
+  }[]
   /** Null unless it asks for records. */
   readonly fetcher: Fetcher | null
   /** A share group's isolation level is a group config, which is taken to be read_committed. */

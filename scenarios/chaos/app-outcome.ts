@@ -4,7 +4,7 @@ import type { Outcome } from '../../dashboard/model/recording.ts'
 import { present } from '../../src/base/assert.ts'
 import type { Observation } from './verdict/baseline-model.ts'
 import { distinctClients } from './history/clients.ts'
-import { listOmittedKinds } from './faults/production-faults.ts'
+import { listOmittedKinds, listOmittedMaintenance } from './faults/production-faults.ts'
 import { reportOf, type FaultRecord } from './history/fault-record.ts'
 import type { InputPlan } from './input/input-records.ts'
 import type { Figures, ObservedUse, RunReport, Violation } from './report.ts'
@@ -58,7 +58,11 @@ export function reportResults(
   const { rules, figures } = present(results[0], 'the first result')
   const judgements = results.map(({ judgement }) => judgement)
   const { conclusion, tallies, checks, warnings, ...rest } = combine(judgements, faults, rules)
-  const untested = [...rest.untested, ...listOmittedKinds(scenario, seed, faults)]
+  const untested = [
+    ...rest.untested,
+    ...listOmittedKinds(scenario, seed, faults),
+    ...listOmittedMaintenance(scenario, faults),
+  ]
 
   // A reason may quote the application's output.
   const redactor = createRedactor(scenario)

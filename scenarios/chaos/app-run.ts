@@ -14,6 +14,7 @@ import type { Baseline } from './baseline.ts'
 import { runCustomCheck } from './custom-check.ts'
 import { RunEnvironment } from './environment.ts'
 import { runSetupCommand, type HookContext } from './external/hook-command.ts'
+import { clientRackOf, type UpgradeStart } from './faults/maintenance-cluster.ts'
 import { Schedule } from './faults/schedule.ts'
 import { checkFigures } from './figures.ts'
 import { formatMs } from './format-ms.ts'
@@ -50,6 +51,7 @@ export interface AppRunOptions {
   readonly baseline?: Baseline | 'learning'
   /** By default, the records are generated for as long as faults remain. */
   readonly plan?: Partial<InputPlan>
+  readonly upgradeStart?: UpgradeStart
   /** Ends the run once it is known which inputs have outputs, without a verdict. */
   readonly isProbe?: boolean
   readonly signal?: AbortSignal
@@ -116,11 +118,16 @@ class AppRun {
   }
 
   async run(): Promise<RunResult> {
-    const { seed, signal, viewer, scenario } = this.#options
+    const { seed, signal, viewer, scenario, upgradeStart } = this.#options
     const history = this.#history
     let reason: unknown
     try {
-      await this.#environment.start(seed, this.#clock.signal, (event) => this.#onEvent(event))
+      await this.#environment.start(
+        seed,
+        this.#clock.signal,
+        (event) => this.#onEvent(event),
+        upgradeStart,
+      )
       if (history.faults.some(({ fault }) => needsOf(fault).includes('connections'))) {
         this.#environment.clients.watch(this.#environment.cluster, this.#environment.appIds)
       }
@@ -360,6 +367,7 @@ class AppRun {
       env: {
         ...cluster.env,
         ...this.#security.env,
+        KAFKA_CLIENT_RACK: clientRackOf(scenario.cluster),
         KAFKETTE_FIRST_ID: `${this.#plan.firstId ?? 1}`,
       },
       timeoutMs: this.#timeoutMs,

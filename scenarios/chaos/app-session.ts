@@ -252,7 +252,7 @@ export class AppSession {
   }
 
   #flowOf(source: Source): Flow {
-    const { scenario, environment, timeoutMs, traffic, log } = this.#options
+    const { scenario, environment, timeoutMs, traffic, history, log } = this.#options
     const { app, outputs, progress, rules, feed, workload } = this
     const input = inputOf(scenario)
     const parts = { ...this.#options, app, outputs, progress, rules, feed, source }
@@ -272,7 +272,11 @@ export class AppSession {
     const catchUp = new CatchUp({
       ...parts,
       isFinite: rules.input === 'finite',
-      silenceMs: scenario.timeout === undefined ? SILENCE_MS : timeoutMs,
+      // A client that is looking for brokers which have moved is silent too.
+      get silenceMs() {
+        const hasMoves = history.events.some(({ kind }) => kind === 'moved')
+        return scenario.timeout === undefined && !hasMoves ? SILENCE_MS : timeoutMs
+      },
       lastFetchMs: () => traffic.lastFetchMs,
       onWaiting: (text) => log(text, { kind: 'waiting' }),
     })

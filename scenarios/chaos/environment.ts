@@ -15,6 +15,7 @@ import {
 import { ConfigError } from '../../src/base/errors.ts'
 import { topicPartitionKey } from '../../src/base/topic-partition.ts'
 import { ClientWatch } from './faults/client-watch.ts'
+import { clientRackOf, withMaintenance, type UpgradeStart } from './faults/maintenance-cluster.ts'
 import { SASL_SESSION_MS, wrapSeed } from './limits.ts'
 import { type RecordContent } from '../../platform/history/entries.ts'
 import { loadSchemas } from './watch/record-decoding.ts'
@@ -98,9 +99,10 @@ export class RunEnvironment {
     seed: number,
     signal: AbortSignal,
     onEvent: (event: RecordedEvent) => void,
+    upgradeStart?: UpgradeStart,
   ): Promise<void> {
     const scenario = this.#scenario
-    const main = mainOptions(scenario)
+    const main = withMaintenance(mainOptions(scenario), this.#faults, upgradeStart)
     // Kafka cannot change this setting for a listener that is running.
     const expiresSessions =
       hasSasl(scenario) && this.#faults.some(({ fault }) => fault === 'reauthentication')
@@ -333,6 +335,7 @@ function workerOptions(scenario: Scenario): StartClusterOptions['connect'] {
     properties: {
       ...session,
       ...(isClassic && Object.fromEntries(ofConsumers)),
+      'consumer.client.rack': clientRackOf(scenario.cluster),
       'offset.flush.interval.ms': COMMIT_INTERVAL_MS,
       ...given.properties,
     },

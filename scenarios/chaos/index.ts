@@ -12,7 +12,7 @@ export { connectorFaults, type ConnectorFaultOptions } from './faults/connector-
 export { connectorScenario, type ConnectorScenarioOptions } from './connect/connector-scenario.ts'
 export { composeSettings, type ComposeOptions } from './compose/compose-settings.ts'
 export type { ComposeSettings } from './compose/adopt-project.ts'
-export type { FaultKind } from './faults/fault-kinds.ts'
+export type { FaultKind, MaintenanceKind } from './faults/fault-kinds.ts'
 export { randomFaults, type RandomFaultKind } from './faults/random-faults.ts'
 export { readRecordsFile } from './input/records-file.ts'
 export { formatReport } from './report-text.ts'

@@ -19,6 +19,7 @@ import { runPastAccepted } from './run-past-accepted.ts'
 import { divideFaults, isSelfContained, mergeFaults, runParts } from './run-parts.ts'
 import { learnBaseline, type Baseline, type BaselineRun } from './baseline.ts'
 import { EarlierState } from './earlier-state.ts'
+import { choosesRelease, UPGRADE_STARTS } from './faults/maintenance-cluster.ts'
 import { judgeFailures } from './verdict/negative-control.ts'
 import { MAX_PARTS, MAX_RUNS, MAX_SEED } from './limits.ts'
 import { formatGroup, formatReport } from './report-text.ts'
@@ -223,10 +224,18 @@ interface Subject {
   /** The first IDs of its runs so far. */
   readonly usedIds: number[]
   readonly state: EarlierState
+  /** How many of the releases from which an upgrade can start are too old for the application. */
+  tooOld: number
 }
 
 function subjectOf(scenario: Scenario): Subject {
-  return { scenario, baseline: undefined, usedIds: [], state: new EarlierState(scenario) }
+  return {
+    scenario,
+    baseline: undefined,
+    usedIds: [],
+    state: new EarlierState(scenario),
+    tooOld: 0,
+  }
 }
 
 /** Runs the faults with these numbers, or all of them, on new clusters. */
@@ -269,7 +278,7 @@ async function runFaults(
   const count = divideFaults(faults, clusters ?? (isIndependent ? MAX_PARTS : 1)).length
 
   viewer?.begin(`${name} (seed ${seed}${selection})`)
-  let { outcome } = await runOnce(subject, options, count)
+  let outcome = await runOnSupportedRelease(subject, options, count)
   if (baseline === undefined) return outcome
 
   if (outcome.verdict === 'error' && count > 1 && clusters === undefined) {
@@ -277,21 +286,50 @@ async function runFaults(
       'The application may be unable to run several times at once; continuing on one cluster'
     onProgress?.({ kind: 'log', text, atMs: null })
     subject.baseline = { ...baseline, isStateless: false }
-    outcome = (await runOnce(subject, options, 1)).outcome
+    subject.tooOld = 0
+    outcome = await runOnSupportedRelease(subject, options, 1)
   }
   return { ...outcome, baseline: baseline.models.map(({ summary }) => summary) }
 }
 
 type SubjectRunOptions = Omit<AppRunOptions, 'scenario' | 'clock' | 'earlierIds'>
 
+/** An application may need a newer release than that from which an upgrade starts. */
+async function runOnSupportedRelease(
+  subject: Subject,
+  options: SubjectRunOptions,
+  clusters: number,
+): Promise<RunOutcome> {
+  for (; ; subject.tooOld += 1) {
+    const release = UPGRADE_STARTS[subject.tooOld] ?? null
+    const { outcome } = await runOnce(subject, options, clusters)
+
+    const failedAtStart =
+      outcome.verdict === 'error' && outcome.faults.every((it) => it.firedMs === null)
+    const faults = options.faults.map(({ fault }) => fault)
+    if (!failedAtStart || release === null || !choosesRelease(subject.scenario.cluster, faults)) {
+      return outcome
+    }
+
+    const text = `The application did not work with Kafka ${release}; starting with a newer release`
+    options.onProgress?.({ kind: 'log', text, atMs: null })
+  }
+}
+
 async function runOnClusters(
-  { scenario, usedIds }: Subject,
+  { scenario, usedIds, tooOld }: Subject,
   options: SubjectRunOptions,
   clusters: number,
 ): Promise<readonly RunResult[]> {
   const earlierIds = usedIds.filter((id) => id !== options.plan?.firstId)
   const results = await runParts(
-    { ...options, scenario, earlierIds, clock: new NodeClock() },
+    {
+      ...options,
+      scenario,
+      earlierIds,
+      upgradeStart: UPGRADE_STARTS[tooOld],
+      clock: new NodeClock(),
+    },
     clusters,
   )
   usedIds.push(...results.flatMap(({ plan }) => plan.firstId ?? []))

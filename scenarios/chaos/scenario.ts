@@ -111,6 +111,7 @@ export type FaultClass =
   | 'input'
   | 'registry'
   | 'dependency'
+  | 'maintenance'
 
 /** The runner sets the other options of `startCluster`. */
 export type ClusterOptions = Omit<StartClusterOptions, 'seed' | 'signal' | 'requestLog' | 'trace'>

@@ -1,6 +1,6 @@
 import { assert } from '../../../src/base/assert.ts'
 import { topicPartitionKey } from '../../../src/base/topic-partition.ts'
-import type { JournalEntry, RequestEntry, TopicEntry } from '../entries.ts'
+import type { ClientEntry, JournalEntry, RequestEntry, TopicEntry } from '../entries.ts'
 import type { InterpretedRequest, NodeFact, RequestFact, ResponseFact } from '../facts.ts'
 import { Generations } from '../generations.ts'
 import { StartPositions } from '../start-positions.ts'
@@ -40,7 +40,7 @@ export class Journal {
   readonly latest: LatestRequests = new LatestRequests((entry) => this.#add(entry))
   readonly #options: JournalOptions
   readonly #generations: Generations
-  readonly #clients = new Set<string>()
+  readonly #clients = new Map<string, ClientEntry>()
   readonly #uses = new Set<string>()
   readonly #starts = new StartPositions()
   #bytes = 0
@@ -51,7 +51,6 @@ export class Journal {
   }
 
   addRequest(arrival: Arrival, request: InterpretedRequest): OpenRequest {
-    const { clientId } = arrival
     const isSetup = this.#noteClient(arrival, request)
     this.#noteResets(request, arrival.atMs)
     const latest = isSetup ? [] : this.latest.onRequest(arrival, request)
@@ -67,7 +66,7 @@ export class Journal {
       respond: (facts, atMs) => settle(writes, facts, atMs),
       deliver: (facts, atMs) => {
         this.latest.onResponse(latest, facts)
-        for (const fact of facts) this.#noteDelivery(fact, clientId, atMs)
+        for (const fact of facts) this.#noteDelivery(fact, arrival, atMs)
 
         for (const entry of writes.filter((each) => each !== null)) {
           assert(entry.respondedMs !== undefined, 'a delivery follows its response')
@@ -98,10 +97,21 @@ export class Journal {
     const named = facts.find((fact) => fact.kind === 'identifying')
     const software = named === undefined ? null : { name: named.name, version: named.version }
     const key = `${clientId} ${api} ${version} ${software?.name} ${software?.version}`
-    if (this.#clients.has(key) || this.#clients.size >= MAX_CLIENT_ENTRIES) return true
+    const known = this.#clients.get(key)
+    if (known !== undefined && !this.latest.isFrozen) known.lastMs = atMs
+    if (known !== undefined || this.#clients.size >= MAX_CLIENT_ENTRIES) return true
 
-    this.#clients.add(key)
-    this.#add({ kind: 'client', atMs, clientId, api, requestVersion: version, software })
+    const entry: ClientEntry = {
+      kind: 'client',
+      atMs,
+      lastMs: atMs,
+      clientId,
+      api,
+      requestVersion: version,
+      software,
+    }
+    this.#clients.set(key, entry)
+    this.#add(entry)
     return true
   }
 
@@ -131,7 +141,7 @@ export class Journal {
     }
   }
 
-  #noteDelivery(fact: ResponseFact, clientId: string | null, atMs: number): void {
+  #noteDelivery(fact: ResponseFact, { clientId, broker }: Arrival, atMs: number): void {
     if (fact.kind === 'located') {
       // All requests are from one application, whose last lookup counts.
       const key = topicPartitionKey(fact.topic, fact.partition)
@@ -140,7 +150,7 @@ export class Journal {
       const { topic, partition, isReadCommitted, isShare } = fact
       const from = this.#generations.qualify({ topic, partition, offset: fact.from })
       const to = this.#generations.qualify({ topic, partition, offset: fact.to })
-      const reader = { clientId, isReadCommitted, isShare }
+      const reader = { clientId, broker, isReadCommitted, isShare }
       this.#add({ kind: 'fetch', atMs, topic, partition, from, to, ...reader })
     }
   }

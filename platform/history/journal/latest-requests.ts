@@ -13,7 +13,7 @@ export interface Arrival {
   readonly site?: string
 }
 
-type Place = Pick<LastRequestEntry, 'topic' | 'partition' | 'offset'>
+type Place = Pick<LastRequestEntry, 'topic' | 'partition' | 'offset' | 'leaderEpoch' | 'topicId'>
 
 /** Each client's latest request of each API for each partition, which shows what it is stuck on. */
 export class LatestRequests {
@@ -34,8 +34,12 @@ export class LatestRequests {
       const entry = this.#entryOf(arrival, request, place)
       if (entry === null) return []
 
-      if (entry.offset !== place.offset) Object.assign(entry, place, { result: null, count: 0 })
-      return Object.assign(entry, { lastMs: arrival.atMs, isPending: true })
+      if (entry.offset !== place.offset) Object.assign(entry, { result: null, count: 0 })
+      return Object.assign(entry, place, {
+        broker: arrival.broker,
+        lastMs: arrival.atMs,
+        isPending: true,
+      })
     })
   }
 
@@ -57,7 +61,7 @@ export class LatestRequests {
   }
 
   #entryOf(
-    { clientId, atMs }: Arrival,
+    { clientId, broker, atMs }: Arrival,
     { api, group }: InterpretedRequest,
     place: Place,
   ): LastRequestEntry | null {
@@ -65,7 +69,7 @@ export class LatestRequests {
     const known = this.#entries.get(key)
     if (known !== undefined || this.#entries.size >= MAX_ENTRIES) return known ?? null
 
-    const state = { atMs, lastMs: atMs, result: null, count: 0, isPending: true }
+    const state = { broker, atMs, lastMs: atMs, result: null, count: 0, isPending: true }
     const entry = { kind: 'last-request', api, clientId, group, ...place, ...state } as const
     this.#entries.set(key, entry)
     this.#onAdded(entry)
@@ -77,7 +81,10 @@ function placesOf({ api, topics, facts }: InterpretedRequest): readonly Place[] 
   if (api === 'Fetch') {
     return facts
       .filter((fact) => fact.kind === 'fetching')
-      .map(({ topic, partition, offset }) => ({ topic, partition, offset }))
+      .map(({ topic, partition, offset, leaderEpoch }) => {
+        const topicId = topics.find(({ name }) => name === topic)?.id
+        return { topic, partition, offset, leaderEpoch, topicId }
+      })
   }
 
   // These requests list only the partitions that have changed.

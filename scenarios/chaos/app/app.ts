@@ -31,7 +31,7 @@ export class AppExitError extends KafketteError {
 /** An application in a child process, which can be started again after it has ended. */
 export class CommandApp {
   readonly #command: AppCommand
-  readonly #options: AppOptions
+  #options: AppOptions
   #process: AppProcess | null = null
   #isEnding = false
 
@@ -56,6 +56,11 @@ export class CommandApp {
 
   get isRunning(): boolean {
     return this.#process?.isClosed === false && !this.#isEnding
+  }
+
+  /** It takes effect at the next start. */
+  updateEnv(changes: AppOptions['env']): void {
+    this.#options = { ...this.#options, env: { ...this.#options.env, ...changes } }
   }
 
   start(): void {

@@ -42,6 +42,8 @@ export interface Application {
   findSilent?(sinceMs: number, isFetching: boolean): string | undefined
   /** Ends every process and starts it again. Returns false if one is down or has a fault. */
   restart(how: Restart): Promise<boolean>
+  /** Gives the next processes the current login of the cluster's first user. */
+  renewLogin?(): Promise<void>
   /** Stops for good, by force after `graceMs`. Safe to call twice. */
   stop(graceMs: number): Promise<void>
   /** Removes what `prepare` has created. */

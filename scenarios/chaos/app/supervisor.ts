@@ -18,6 +18,7 @@ import {
 import type { ProcessEntry } from '../history/evidence.ts'
 import { Instance } from './instance.ts'
 import { InstanceTracker } from './instance-tracker.ts'
+import { securityEnvironment, type SecurityEnvironment } from './security-env.ts'
 import { quote } from '../record-id.ts'
 import { formatMs } from '../format-ms.ts'
 import { commandOf, hasKinds, isInline } from '../scenario-fields.ts'
@@ -58,6 +59,7 @@ export class Supervisor implements Application {
   readonly #options: ApplicationOptions
   readonly #functionLife = { startedMs: 0, crashesInARow: 0 }
   #env: Readonly<Record<string, string>> = {}
+  readonly #logins: SecurityEnvironment[] = []
   #hangs = 0
   #function: FunctionApp | null = null
   #lastToExit: Instance | undefined
@@ -86,6 +88,18 @@ export class Supervisor implements Application {
     const { cluster } = environment
     this.#function = new FunctionApp(scenario.app, { cluster, run, env, onOutput, onExit })
     this.#launch(null)
+  }
+
+  /** The earlier files stay, because the scenario's hooks have their paths too. */
+  async renewLogin(): Promise<void> {
+    const login = await securityEnvironment(this.#options.environment.cluster)
+    this.#logins.push(login)
+    this.#env = { ...this.#env, ...login.env }
+    for (const { app } of this.instances) app.updateEnv(login.env)
+  }
+
+  async cleanUp(): Promise<void> {
+    for (const login of this.#logins) login.remove()
   }
 
   async awaitSteady(): Promise<void> {

@@ -2,8 +2,10 @@
 import type { ConnectorSettings } from '../../../fixture/index.ts'
 import { ConfigError } from '../../../src/base/errors.ts'
 import { connectorFaults } from '../faults/connector-faults.ts'
+import { findMaintenance } from '../faults/maintenance-schedule.ts'
 import { isGenerated } from '../input/input-records.ts'
 import type { Comparison, Expectation, Input, Scenario, Sink } from '../scenario.ts'
+import { scheduleOf } from '../validate-faults.ts'
 import { defineScenario } from '../validate.ts'
 import { isSink } from '../scenario-fields.ts'
 import { isBundled, planConnector, trimmed, type ConnectorPlan } from './connector-plan.ts'
@@ -90,7 +92,7 @@ export async function connectorScenario(options: ConnectorScenarioOptions): Prom
     Object.values(settings).some((value) => REGISTRY_CONVERTER.test(value.trim())),
   )
   const fields = Object.entries(options).filter(([name]) => !OWN_OPTIONS.has(name))
-  return defineScenario({
+  const scenario = defineScenario({
     name: plans.map(({ name }) => name).join(', '),
     ...withoutUndefined(Object.fromEntries(fields)),
     cluster: {
@@ -113,6 +115,11 @@ export async function connectorScenario(options: ConnectorScenarioOptions): Prom
     faults: options.faults ?? connectorFaults(),
     expect: expectationsOf(plans, pipeline, options, scratch),
   })
+
+  // The faults of workers need only one broker.
+  const hasMaintenance = scheduleOf(scenario, 1).some(({ fault }) => findMaintenance(fault))
+  if (!hasMaintenance) return scenario
+  return { ...scenario, cluster: { ...scenario.cluster, brokers: options.cluster?.brokers } }
 }
 
 /** The source comes first. */

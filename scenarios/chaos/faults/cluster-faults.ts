@@ -38,6 +38,7 @@ import type { FaultTiming, NetworkFault, ProcessFault, Scenario } from '../scena
 import type { FaultDefinition, Injectors } from './definitions/definition.ts'
 import { NO_EVICTION } from './definitions/processes.ts'
 import { DEFAULT_MS, durationMs, type BrokerLog, type Firing } from './firing.ts'
+import { defaultTopicOf, runMaintenance } from './maintenance.ts'
 import { NO_SIGSTOP } from './platform-limits.ts'
 import { leaveUnreplicated } from './unreplicated-records.ts'
 
@@ -190,9 +191,9 @@ export async function injectShared(
   injectors: Injectors,
 ): Promise<string | null> {
   const { options, cluster, busyBrokers } = injectors
-  const { environment, clock, timeoutMs, feed } = options
+  const { environment, clock, timeoutMs } = options
   const isForTopic = FAULTS[requestOf(fault).kind].targets === 'topic'
-  const request = requestOf(fault, isForTopic ? feed?.topic : firing.held?.broker)
+  const request = requestOf(fault, isForTopic ? defaultTopicOf(options) : firing.held?.broker)
 
   const [targets] = await toPromise(resolveFault(cluster, request))
   if (targets === undefined) return `no broker matched ${JSON.stringify(fault.target ?? -1)}`
@@ -204,7 +205,11 @@ export async function injectShared(
   if (taken !== undefined) return `another fault was affecting broker ${taken}`
 
   for (const id of ids) busyBrokers.add(id)
-  const missed = await applyAndUndo(fault, request, targets, firing, injectors)
+  const apply = (observer?: FaultObserver): Promise<string | null> =>
+    applyAndUndo(fault, request, targets, { ...firing, observer }, injectors)
+  const missed = await (FAULTS[request.kind].isMaintenance
+    ? runMaintenance(request, firing, options, apply)
+    : apply())
   for (const id of ids) busyBrokers.delete(id)
 
   // The next fault must not hit a cluster that is still short of a replica.
@@ -216,7 +221,7 @@ async function applyAndUndo(
   fault: SharedFault,
   request: FaultRequest,
   targets: readonly string[],
-  { held, log: logText }: Firing,
+  { held, log: logText, observer: own }: Firing & { readonly observer?: FaultObserver },
   { options, cluster, busyBrokers }: Injectors,
 ): Promise<string | null> {
   const { environment, clock } = options
@@ -231,14 +236,13 @@ async function applyAndUndo(
 
   let isLogged = request.kind in PROCESS_TEXTS
   const observer: FaultObserver = {
-    report: (text) => {
+    report: (text, change) => {
       isLogged = true
-      return resultOf(logText('injected', text, id))
+      return own?.report(text, change) ?? resultOf(logText('injected', text, id))
     },
-    settle: () => resultOf(undefined),
+    settle: () => own?.settle() ?? resultOf(undefined),
   }
   if (isLogged) log('injected', describeSteps(fault, request)[0])
-  if (FAULTS[request.kind].isMaintenance) held?.release()
 
   const effect = await toPromise(applyFault(cluster, request, targets, observer))
   for (const block of blocks ?? []) block.remove()
@@ -264,6 +268,7 @@ async function applyAndUndo(
     await clock.until(TAKEOVER_LIMIT_MS, () => environment.isStable())
   else await clock.sleep(durationMs(fault, request.kind === 'cut' ? CUT_MS : DEFAULT_MS))
 
+  await toPromise(observer.settle())
   log('undone', describeSteps(fault, request, effect)[1])
   await toPromise(effect.undo())
   return null

@@ -4,16 +4,17 @@ import { checkOptionNames } from '../../../src/base/option-checks.ts'
 import { SimRandom } from '../../../src/sim/sim-random.ts'
 import { isSink, connectorsOf, dependencyNames, SINK_URL } from '../scenario-fields.ts'
 import type { DependencyFault, FaultGenerator, FaultTiming, ScheduledFault } from '../scenario.ts'
-import { CONNECTOR_KINDS, type FaultKind } from './fault-kinds.ts'
-import { selectFaults } from './production-faults.ts'
+import { CONNECTOR_KINDS, type FaultKind, type MaintenanceKind } from './fault-kinds.ts'
+import { rehearsalOf } from './maintenance-schedule.ts'
+import { resolveKinds, selectFaults } from './production-faults.ts'
 import type { Entry, Step } from './schedule-2.ts'
-import { kindsNamed, pick, shuffle } from './random-faults.ts'
+import { pick, shuffle } from './random-faults.ts'
 
 export interface ConnectorFaultOptions {
-  /** Injects only these kinds. Default: every kind that the scenario supports. */
-  readonly kinds?: readonly FaultKind[]
+  /** Injects only these kinds. Default: every kind that the scenario supports, except maintenance. */
+  readonly kinds?: readonly (FaultKind | MaintenanceKind)[]
   /** Leaves out these kinds. */
-  readonly skip?: readonly FaultKind[]
+  readonly skip?: readonly (FaultKind | MaintenanceKind)[]
   /** How long an external system refuses connections, unless a task fails. Default 2 s. */
   readonly outage?: Duration
 }
@@ -27,7 +28,7 @@ const MAX_NTH = 4
  */
 export function connectorFaults(options: ConnectorFaultOptions = {}): FaultGenerator {
   checkOptionNames('of connectorFaults', options, ['kinds', 'skip', 'outage'])
-  const resolve = (name: string): readonly string[] => kindsNamed(name, CONNECTOR_KINDS)
+  const resolve = (name: string): readonly string[] => resolveKinds(name, CONNECTOR_KINDS)
   const kinds = new Set(options.kinds?.flatMap(resolve) ?? CONNECTOR_KINDS)
   for (const kind of options.skip?.flatMap(resolve) ?? []) kinds.delete(kind)
   return (seed, scenario) => {
@@ -81,6 +82,6 @@ export function connectorFaults(options: ConnectorFaultOptions = {}): FaultGener
       [['worker-kill', isLoneSink && { fault: 'kill-if-ahead' }]],
       ...shuffle(random, entries).map((entry) => [entry]),
     ]
-    return selectFaults(steps, kinds)
+    return [...selectFaults(steps, kinds), ...rehearsalOf(kinds, seed)]
   }
 }

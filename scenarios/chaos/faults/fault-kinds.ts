@@ -1,3 +1,4 @@
+import * as cluster from '../../../platform/faults/table.ts'
 import type { Codec, FaultClass } from '../scenario.ts'
 
 export const FAULT_CLASSES = [
@@ -8,6 +9,7 @@ export const FAULT_CLASSES = [
   'input',
   'registry',
   'dependency',
+  'maintenance',
 ] as const satisfies readonly FaultClass[]
 
 /** In the order of their IDs in a batch, which start at 1. */
@@ -66,6 +68,19 @@ const WORKER_KINDS = {
   'task-restart': ['application', 'A Connect task is restarted through the REST API.'],
 } as const satisfies Record<string, readonly [FaultClass, string]>
 
+const MAINTENANCE: Readonly<Record<string, readonly [FaultClass, string]>> = Object.fromEntries(
+  cluster.FAULT_KINDS.filter((kind) => cluster.FAULTS[kind].isMaintenance).map((kind) => [
+    cluster.faultName(kind),
+    ['maintenance', cluster.FAULTS[kind].effect],
+  ]),
+)
+
+/** The class `maintenance`, or the name of one of its faults, such as `new-address`. */
+export type MaintenanceKind = 'maintenance' | cluster.FaultName
+
+/** No schedule has these unless they are named. */
+export const MAINTENANCE_KINDS: readonly string[] = Object.keys(MAINTENANCE)
+
 export type FaultKind = keyof typeof KINDS | keyof typeof THIRD_KINDS | keyof typeof WORKER_KINDS
 
 /** The kinds of fault that `productionFaults` has. */
@@ -85,10 +100,9 @@ export const CONNECTOR_KINDS: readonly string[] = [
 export const FAULT_KINDS: Readonly<
   Record<string, { readonly class: FaultClass; readonly effect: string }>
 > = Object.fromEntries(
-  Object.entries({ ...KINDS, ...THIRD_KINDS, ...WORKER_KINDS }).map(([kind, [group, effect]]) => [
-    kind,
-    { class: group, effect },
-  ]),
+  Object.entries({ ...KINDS, ...THIRD_KINDS, ...WORKER_KINDS, ...MAINTENANCE }).map(
+    ([kind, [group, effect]]) => [kind, { class: group, effect }],
+  ),
 )
 
 /** Each option that describes the producers of the input, with the kind that uses it. */

@@ -2,8 +2,17 @@ import type { Duration } from '../../../src/base/duration.ts'
 import { ConfigError } from '../../../src/base/errors.ts'
 import { checkOptionNames } from '../../../src/base/option-checks.ts'
 import { SimRandom } from '../../../src/sim/sim-random.ts'
+import { connectorAppOf, hasKinds } from '../scenario-fields.ts'
 import type { Codec, FaultGenerator, Scenario, ScheduledFault } from '../scenario.ts'
-import { APPLICATION_KINDS, DECLARATIONS, NEWER_KINDS, type FaultKind } from './fault-kinds.ts'
+import {
+  APPLICATION_KINDS,
+  DECLARATIONS,
+  MAINTENANCE_KINDS,
+  NEWER_KINDS,
+  type FaultKind,
+  type MaintenanceKind,
+} from './fault-kinds.ts'
+import { rehearsalOf } from './maintenance-schedule.ts'
 import { kindsNamed } from './random-faults.ts'
 import { secondSchedule, shapeOf, type Step } from './schedule-2.ts'
 import { thirdSchedule } from './schedule-3.ts'
@@ -11,10 +20,10 @@ import { thirdSchedule } from './schedule-3.ts'
 export interface ProductionFaultOptions {
   /** The version of the schedule. 3 also varies the input, and is that of `kafkette chaos`. Default 2. */
   readonly schedule?: 2 | 3
-  /** Injects only these kinds. Default: every kind that the scenario supports. */
-  readonly kinds?: readonly FaultKind[]
+  /** Injects only these kinds. Default: every kind that the scenario supports, except maintenance. */
+  readonly kinds?: readonly (FaultKind | MaintenanceKind)[]
   /** Leaves out these kinds. */
-  readonly skip?: readonly FaultKind[]
+  readonly skip?: readonly (FaultKind | MaintenanceKind)[]
   /** Adds the kind `duplicate-input`, which only an idempotent application survives. Default false. */
   readonly duplicateInput?: boolean
   /** How long an outage lasts unless the application exits. Default 11 s. */
@@ -30,6 +39,9 @@ export interface ProductionFaultOptions {
 
 /** Outlasts the default retries of kafkajs and sarama, and two default auto-commit intervals. */
 export const OUTAGE = '11s'
+
+export const NO_MAINTENANCE =
+  'maintenance, such as new broker addresses or an upgrade, because that requires --faults maintenance'
 
 /** The kinds that each generator of schedule 3 was asked for. */
 const selections = new WeakMap<object, ReadonlySet<string>>()
@@ -49,7 +61,7 @@ export function productionFaults(options: ProductionFaultOptions = {}): FaultGen
     'transactionalInput',
     'inputCompression',
   ])
-  const resolve = (name: string): readonly string[] => kindsNamed(name, APPLICATION_KINDS)
+  const resolve = (name: string): readonly string[] => resolveKinds(name, APPLICATION_KINDS)
   const named = new Set(options.kinds?.flatMap(resolve))
   const skipped = new Set(options.skip?.flatMap(resolve))
 
@@ -67,11 +79,32 @@ export function productionFaults(options: ProductionFaultOptions = {}): FaultGen
       options.schedule === 3
         ? thirdSchedule(shape, scenario, declared)
         : secondSchedule(shape, scenario)
-    return selectFaults(steps, kinds)
+    return [...selectFaults(steps, kinds), ...rehearsalOf(kinds, seed)]
   }
 
   if (options.schedule === 3) selections.set(generate, kinds)
   return generate
+}
+
+/** Like `kindsNamed`, for a schedule that can also rehearse maintenance. */
+export function resolveKinds(name: string, own: readonly string[]): readonly string[] {
+  if (name === 'maintenance') return MAINTENANCE_KINDS
+  return kindsNamed(name, [...own, 'maintenance', ...MAINTENANCE_KINDS])
+}
+
+/** Names the maintenance faults that a run of `kafkette chaos` lacks. */
+export function listOmittedMaintenance(
+  scenario: Scenario,
+  faults: readonly { readonly fault: ScheduledFault }[],
+): readonly string[] {
+  const isChaos = selections.has(scenario.faults) || connectorAppOf(scenario) !== null
+  if (!isChaos || !hasKinds(faults)) return []
+
+  const omitted = MAINTENANCE_KINDS.filter(
+    (kind) => !faults.some(({ fault }) => fault.fault === kind),
+  )
+  if (omitted.length === MAINTENANCE_KINDS.length) return [NO_MAINTENANCE]
+  return omitted.length === 0 ? [] : [`${omitted.sort().join(', ')}, because that was not selected`]
 }
 
 /** Names the kinds of schedule 3 that a run with these faults lacks, in one sentence for each reason. */
@@ -124,7 +157,7 @@ function checkVersion(
     )
   }
 
-  const newer = NEWER_KINDS.find((kind) => named.has(kind))
+  const newer = [...NEWER_KINDS, ...MAINTENANCE_KINDS].find((kind) => named.has(kind))
   if (schedule === 2 && newer !== undefined)
     throw new ConfigError(`the kind of fault "${newer}" requires schedule 3`)
 

@@ -63,10 +63,12 @@ export function findMissedFault(faults: readonly FaultRecord[]): string | null {
 
 /** Each required fault needs a witness, and so does one fault of each kind that applies. */
 function findIdle(faults: readonly FaultRecord[], { app }: Pick<Rules, 'app'>): string | null {
-  // The schedule for connectors has only the kinds that apply to them.
-  const kinds = [...byKind(faults).values()].filter(
-    (all) => app === 'connectors' || all.some(hasFired),
-  )
+  // Apart from maintenance, the schedule for connectors has only the kinds that apply to them.
+  const mustFire = (kind: string): boolean =>
+    app === 'connectors' && FAULT_KINDS[kind]?.class !== 'maintenance'
+  const kinds = [...byKind(faults)]
+    .filter(([kind, all]) => mustFire(kind) || all.some(hasFired))
+    .map(([, all]) => all)
   const required = faults.filter(({ fault }) => fault.optional !== true).map((each) => [each])
   const groups = [...required, ...kinds, faults.filter(hasFired)]
 

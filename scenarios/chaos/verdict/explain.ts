@@ -257,6 +257,7 @@ class Explanation {
     }
     const mayBeFiltered =
       violation.cause !== 'offset-reset' &&
+      violation.cause !== 'stale-offset' &&
       violation.cause !== 'dual-write' &&
       !this.#stage.index.wasSent(record.id) &&
       target.model?.hasSeen?.(record.id) !== true &&

@@ -75,6 +75,14 @@ export const REMEDIES: Readonly<Record<Cause, string | null>> = {
     'The client keeps fetching offsets that hold no input record, such as a gap that compaction has left. It must continue after the last offset of the batch. Try a later release, or another client.',
   'dual-write':
     'A request failed between two writes, and only the first one remained. Store the event in an outbox table, in the same transaction as the row, and publish it from there. If such rows are deliberately pending, exclude them from the sink, as in --sink-sql "SELECT id FROM orders WHERE status <> \'pending\'". If your callers retry, pass --workload-retries.',
+  'stale-address':
+    'A client must request metadata again when it cannot reach a broker, and from the bootstrap servers when it can reach none. If yours does not, exit when sends or polls keep failing, so that the process is restarted.',
+  'stale-topic-id':
+    'A re-created topic has a new ID, and the client must take it from the metadata. Try a later release, or restart the clients whenever you re-create a topic.',
+  'stale-epoch':
+    'The leader epochs of a re-created topic start at 0, and the client must accept them when the topic ID changes. Try a later release, or restart the clients whenever you re-create a topic.',
+  'stale-offset':
+    'The consumer kept an offset from before its records were destroyed, although later records have the same offsets. Reset any offsets that you store yourself, and use a client that detects truncation with leader epochs (KIP-320).',
   unknown: null,
 }
 

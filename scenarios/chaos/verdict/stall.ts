@@ -14,12 +14,10 @@ import type {
 import { plainViolation } from './explain.ts'
 import { findLaggingPartitions } from './lagging-partitions.ts'
 import { quote } from '../record-id.ts'
+import { REMEDIES } from './remedies.ts'
 import type { Run } from './rules.ts'
 import { fits } from '../../../platform/causes/rule.ts'
-import {
-  STALLED_APPLICATION,
-  type StallRule,
-} from '../../../platform/causes/stalled-application.ts'
+import { STALLED_APPLICATION, type Stall } from '../../../platform/causes/stalled-application.ts'
 import { LAG_PATTERNS } from '../../../platform/causes/lagging-consumer.ts'
 import { foldOutput } from '../app/fold-output.ts'
 
@@ -76,11 +74,15 @@ export function explainStall(run: Run, timeout: TimeoutEntry, stall: StallReport
       ? `The application made no progress for ${formatMs(quietMs)}, although the cluster was healthy and input remained`
       : `${silent} is still running, but has stopped consuming: it made no progress for ${formatMs(quietMs)}, and sends no heartbeats`
 
-  const rules = findRules(run, stall, silent)
-  const { cause, defect, remedy } = rules[0] ?? {}
+  const subject = subjectOf(run, stall, timeout)
+  const rules = STALLED_APPLICATION.filter((rule) => fits(rule, subject))
+  const { cause = 'unknown', defect, findStale } = rules[0] ?? {}
+  const stale = findStale?.(subject)
+  const remedy = stale?.setting ? `Use ${stale.setting}. ${REMEDIES[cause]}` : rules[0]?.remedy
+
   const pointsAtLibrary = rules.some((rule) => rule.pointsAtLibrary)
   const blame = pointsAtLibrary ? [blameLibrary(run.events)] : []
-  const summary = describeStall(text, stall, [...blame, ...details])
+  const summary = describeStall(text, stall, [...(stale ? [stale.text] : []), ...blame, ...details])
   return {
     ...plainViolation('stalled', summary, lastStepOf(run, timeout), cause),
     ...(pointsAtLibrary && { pointsAtLibrary }),
@@ -95,7 +97,8 @@ export function explainCrashLoop(run: Run, entry: CrashLoopEntry, stall: StallRe
   // The trace of a failed task says more than its offsets.
   const summary =
     run.app === 'connectors' ? [title, ...details].join('\n') : describeStall(title, stall, details)
-  const cause = findRules(run, stall, null)[0]?.cause
+  const subject = subjectOf(run, stall, entry)
+  const cause = STALLED_APPLICATION.find((rule) => fits(rule, subject))?.cause
   return plainViolation('crashed', summary, lastStepOf(run, entry), cause)
 }
 
@@ -111,11 +114,19 @@ function lastStepOf(run: Run, end: TimeoutEntry | CrashLoopEntry): Run {
   return { ...run, faults, events: before.filter(({ atMs }) => atMs >= sinceMs) }
 }
 
-function findRules(run: Run, { partitions }: StallReport, silent: string | null): StallRule[] {
+function subjectOf(
+  run: Run,
+  { partitions }: StallReport,
+  end: TimeoutEntry | CrashLoopEntry,
+): Stall {
   const inputs = [...run.contents.inputs, ...run.contents.extras.map(({ item }) => item)]
   const faults = run.faults.filter(hasFired).map(({ fault }) => String(fault.fault))
-  const stall = { ...run, partitions, silent, inputs, faults }
-  return STALLED_APPLICATION.filter((rule) => fits(rule, stall))
+  const starts = eventsOf(run, 'process').filter(({ change }) => change === 'started')
+  const startedMs = starts.findLast(({ atMs }) => atMs < end.atMs)?.atMs
+
+  const stall = { ...run, partitions, inputs, faults, startedMs }
+  if (end.kind === 'crash-loop') return { ...stall, silent: null, recentMs: startedMs }
+  return { ...stall, silent: end.silent, recentMs: end.atMs - end.quietMs / 2 }
 }
 
 function describePartition(lagging: LaggingPartition): readonly string[] {

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest'
+import { Generations } from '../../../../platform/history/generations.ts'
 import { eventsOf } from '../../../../scenarios/chaos/history/history.ts'
 import {
   ABORTED_RECORD,
@@ -115,12 +116,19 @@ describe('a loss', () => {
   const KAFKAJS = { ...WAITS, siblings: [recordOf([send(1, { clientId: 'kafkajs' })])] }
   const FATAL = send(0, { error: 'INVALID_RECORD' })
   const UNSENT = [FETCH, COMMIT]
+  const truncations = new Map([[0, { from: 5, to: 0 }]])
+  const DESTRUCTION = { kind: 'destruction', atMs: 0, topic: 'in', truncations }
+  const REUSED = {
+    input: { ...IN, offset: new Generations([DESTRUCTION]).qualify({ ...IN, offset: 0 }) },
+  }
   const UNACKNOWLEDGED = [FETCH, IN_FLIGHT, COMMIT]
   const SENT_LATE = [FETCH, COMMIT, IN_FLIGHT]
   const EARLY = 'commit-before-processing'
   const QUEUED = `unawaited-send or ${EARLY}`
 
   const GENERAL: Case<Loss>[] = [
+    ['a reused offset', 'stale-offset', [DESTRUCTION], REUSED],
+    ['a reused offset after a reset', 'offset-reset', [DESTRUCTION, RESET], REUSED],
     ['a reset before any send', 'offset-reset', [FETCH, RESET]],
     ['a reset after an acknowledgement', 'weak-acks', [send(0, { acks: 1 }), RESET]],
     ['a reset during a transaction', 'offset-reset', [send(0, IN_TRANSACTION), RESET]],

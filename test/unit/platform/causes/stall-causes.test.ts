@@ -68,7 +68,22 @@ describe('a stalled application', () => {
     ...more,
   })
 
+  const rejected = (result: string, more: object[] = [{ kind: 'destruction', topic: 'in' }]) => ({
+    events: [...more, { ...FETCHING, kind: 'last-request', lastMs: 0, result }],
+  })
+  const move = { kind: 'moved', atMs: 1, broker: 1 }
+  const unreachable = [{ ...FETCHING, kind: 'last-request', lastMs: 0, broker: 1 }, move]
+
   const CASES: [string, string, object][] = [
+    ['an unknown topic ID', 'stale-topic-id in its library', rejected('UNKNOWN_TOPIC_ID')],
+    ['an unknown epoch', 'stale-epoch in its library', rejected('UNKNOWN_LEADER_EPOCH')],
+    ['an unknown epoch without maintenance', 'nothing', rejected('UNKNOWN_LEADER_EPOCH', [])],
+    ['an offset beyond the new log', 'stale-offset', rejected('OFFSET_OUT_OF_RANGE')],
+    [
+      'no request since a move',
+      'stale-address',
+      { silent: 'app', events: unreachable, recentMs: 2 },
+    ],
     ['a pending heartbeat', 'consumer-stopped in kafkajs', { silent: 'app', events: [heartbeat] }],
     ['no requests', 'consumer-stopped', { silent: 'app' }],
     [

@@ -1,0 +1,34 @@
+// The rehearsal of `--faults maintenance`. It follows from the definitions of the cluster's faults.
+import type { FaultDefinition } from '../../../platform/faults/definition.ts'
+import { FAULTS, kindOfName } from '../../../platform/faults/table.ts'
+import type { ScheduledFault } from '../scenario.ts'
+import { MAINTENANCE_KINDS } from './fault-kinds.ts'
+
+/** With one more for each upgrade, which is the longest fault and starts on an older release. */
+const SHARED_PARTS = 4
+const MAX_INDEX = 1000
+
+/** Undefined unless it is the name of a maintenance fault. */
+export function findMaintenance(name: unknown): FaultDefinition | undefined {
+  const kind = kindOfName(name)
+  return kind !== undefined && FAULTS[kind].isMaintenance === true ? FAULTS[kind] : undefined
+}
+
+/** Every variant of the maintenance faults among these kinds. */
+export function rehearsalOf(kinds: ReadonlySet<string>, seed: number): readonly ScheduledFault[] {
+  const target = `any-broker(${seed % MAX_INDEX})`
+  let shared = 0
+  let upgrades = 0
+
+  return MAINTENANCE_KINDS.filter((kind) => kinds.has(kind)).flatMap((kind) => {
+    const { needs = [], targets, variants = [undefined] } = findMaintenance(kind) ?? {}
+
+    return variants.map((params) => {
+      const part = needs.includes('releases')
+        ? SHARED_PARTS + (upgrades += 1)
+        : (shared++ % SHARED_PARTS) + 1
+      const own = { ...(params && { params }), ...(targets === 'one-node' && { target }) }
+      return { fault: kind, kind, part, optional: true, ...own } as ScheduledFault
+    })
+  })
+}

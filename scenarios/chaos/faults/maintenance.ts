@@ -1,0 +1,91 @@
+// Runs a maintenance fault against an application, if the run can judge its effect.
+import { findMissingOption } from '../../../fixture/internal.ts'
+import type { FaultObserver } from '../../../platform/faults/definition.ts'
+import { listPartitions } from '../../../platform/faults/client-admin.ts'
+import { faultTopic, type FaultRequest } from '../../../platform/faults/inject.ts'
+import { FAULTS } from '../../../platform/faults/table.ts'
+import { isSamePartition } from '../../../platform/history/entries.ts'
+import { eventsOf } from '../history/history.ts'
+import { commandOf, isInline } from '../scenario-fields.ts'
+import type { Firing, InjectorOptions } from './firing.ts'
+import { MaintenanceObserver } from './maintenance-observer.ts'
+import { findDestructionObstacle } from './topic-destruction.ts'
+
+export const NO_FOLLOWER_FETCH =
+  'no consumer fetched from a follower; set client.rack to the value of KAFKA_CLIENT_RACK'
+/** A consumer is sent to a follower by a response of the leader, which may take several fetches. */
+const FOLLOWER_FETCH_MS = 3000
+
+/** The topic that a maintenance fault destroys by default: the input, or else an output. */
+export function defaultTopicOf(options: InjectorOptions): string | undefined {
+  const { feed, traffic, outputs } = options
+  const written = [...traffic.written]
+    .filter((topic) => outputs.targets.some((target) => target.covers(topic)))
+    .sort()
+
+  const usable = written.find((topic) => findDestructionObstacle(options, topic) === null)
+  return feed?.topic ?? usable ?? written[0]
+}
+
+/** Resolves when `apply` has, with null or with the reason why the fault did not apply. */
+export async function runMaintenance(
+  request: FaultRequest,
+  firing: Firing,
+  options: InjectorOptions,
+  apply: (observer: FaultObserver) => Promise<string | null>,
+): Promise<string | null> {
+  firing.held?.release()
+  const obstacle = await findObstacle(request, options)
+  if (obstacle !== null) return obstacle
+
+  const observer = new MaintenanceObserver(options, firing)
+  try {
+    return await apply(observer)
+  } finally {
+    observer.close()
+  }
+}
+
+async function findObstacle(
+  request: FaultRequest,
+  options: InjectorOptions,
+): Promise<string | null> {
+  const { needs, targets, witness } = FAULTS[request.kind]
+  const { scenario, environment, clock } = options
+
+  if (needs.includes('passwords')) {
+    const mechanism = environment.cluster.clientConfig('confluent')['sasl.mechanism']
+    if (commandOf(scenario) === null) return 'only a command can be restarted with a new password'
+    if (!mechanism?.startsWith('SCRAM'))
+      return 'it requires --user and --set sasl.enabled.mechanisms=SCRAM-SHA-512'
+  }
+
+  for (const capability of needs) {
+    const option = findMissingOption(environment.cluster, capability)
+    if (option !== null) return `it requires ${capability === 'certificates' ? '--tls' : option}`
+  }
+
+  if (witness === 'follower-fetch' && isInline(scenario)) {
+    const sinceMs = clock.nowMs()
+    await options.source?.burst(1)
+    const isSeen = await clock.until(FOLLOWER_FETCH_MS, () => hasFollowerFetch(options, sinceMs))
+    if (!isSeen) return NO_FOLLOWER_FETCH
+  }
+
+  if (targets !== 'topic') return null
+
+  const topic = faultTopic(request)
+  return topic === '' ? 'the application used no topic' : findDestructionObstacle(options, topic)
+}
+
+async function hasFollowerFetch(
+  { environment, history }: InjectorOptions,
+  sinceMs: number,
+): Promise<boolean> {
+  const fetches = eventsOf(history, 'fetch').filter(({ atMs }) => atMs >= sinceMs)
+  const partitions = await listPartitions(environment.cluster.admin)
+
+  return fetches.some((fetch) =>
+    partitions.some((each) => isSamePartition(each, fetch) && each.leader !== fetch.broker),
+  )
+}

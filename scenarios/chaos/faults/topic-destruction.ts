@@ -1,0 +1,127 @@
+// Keeps the evidence of a run valid while maintenance destroys the records of a topic.
+import { KafketteError } from '../../../src/base/errors.ts'
+import { topicPartitionKey } from '../../../src/base/topic-partition.ts'
+import { findOffsets } from '../../../src/client/admin/log-offsets.ts'
+import { OffsetSpec } from '../../../src/client/consumer/offset-lookup.ts'
+import { findTopicRoles } from '../history/topic-use.ts'
+import type { InputLog } from '../input/input-log.ts'
+import { quote, type Item } from '../record-id.ts'
+import { connectorAppOf, isInline } from '../scenario-fields.ts'
+import { BURST_RECORDS, type InjectorOptions } from './firing.ts'
+import { rotateLeaders } from './replica-sizes.ts'
+
+/** How long the log stays shorter than the consumers' positions, if they have not noticed that. */
+const NOTICE_MS = 15_000
+
+export interface Destruction {
+  /** Call this when the topic accepts records again. */
+  conclude(): Promise<void>
+  /** Lets the input continue. Safe to call twice. */
+  release(): void
+}
+
+/** The reason why the runner could not tell destroyed records from lost ones, or null. */
+export function findDestructionObstacle(options: InjectorOptions, topic: string): string | null {
+  const { scenario, outputs, history, feed } = options
+  if (outputs.targets.some(({ isFinal }) => isFinal)) {
+    return 'an aggregate may need the destroyed records'
+  }
+  if (topic === feed?.topic || outputs.targets.length === 0) return null
+  if (!isInline(scenario)) return 'it requires isolation "inline" for a topic that is not the input'
+
+  // Each connector of a pipeline is compared on its own.
+  const isIntermediate = findTopicRoles(history).readBack.has(topic) && !connectorAppOf(scenario)
+  return isIntermediate ? `the application reads ${quote(topic)} back` : null
+}
+
+/** Resolves when the history has a reading of the topic, and the feed has stopped writing to it. */
+export async function prepareDestruction(
+  options: InjectorOptions,
+  topic: string,
+  awaitCatchUp: () => Promise<void>,
+): Promise<Destruction> {
+  const { environment, source, completion, history, clock, feed } = options
+
+  // A topic in production has had other leaders, so its clients know epochs that a new one lacks.
+  await rotateLeaders(environment.cluster, [topic])
+  await source?.burst(BURST_RECORDS)
+  await awaitCatchUp()
+
+  if ((await completion?.check(true)) === false) {
+    clock.abort(new KafketteError('STOPPED', 'the next step would destroy evidence of a violation'))
+    clock.signal.throwIfAborted()
+  }
+
+  if (topic === feed?.topic) {
+    const { promise: held, resolve: onHeld, reject } = Promise.withResolvers<InputLog>()
+    const { promise: released, resolve: release } = Promise.withResolvers<void>()
+    feed.withLog((log) => Promise.resolve(onHeld(log)).then(() => released)).catch(reject)
+    return prepareInput(options, await held, release)
+  }
+
+  return {
+    conclude: async () => history.add({ kind: 'destruction', topic, truncations: new Map() }),
+    release: () => undefined,
+  }
+}
+
+async function prepareInput(
+  options: InjectorOptions,
+  log: InputLog,
+  releaseFeed: () => void,
+): Promise<Destruction> {
+  const { history, traffic, feed } = options
+  const before = await findEnds(options, log)
+  // A consumer that resets to the latest offset must find a record there to skip.
+  const resumeLookups = traffic.stall('ListOffsets')
+
+  const release = (): void => {
+    resumeLookups('all')
+    releaseFeed()
+  }
+
+  const conclude = async (): Promise<void> => {
+    const after = await findEnds(options, log)
+    const truncations = new Map(
+      after.map((to, partition) => [partition, { from: before[partition] ?? 0, to }]),
+    )
+    history.add({ kind: 'destruction', topic: log.topic, truncations })
+
+    const firstEvent = history.events.length
+    const items = await log.append(feed?.allow(log.records.partitions) ?? 0)
+    resumeLookups('all')
+    await awaitNotice(options, items, firstEvent)
+    release()
+  }
+
+  return { conclude, release }
+}
+
+/**
+ * A client without topic IDs and leader epochs notices the destruction only because its position is
+ * out of range. The short log of a run would otherwise grow past that position within seconds.
+ */
+async function awaitNotice(
+  { scenario, clock, history, timeoutMs }: InjectorOptions,
+  items: readonly Item[],
+  firstEvent: number,
+): Promise<void> {
+  const hasResumed = ({ topic, partition }: Item): boolean =>
+    history.events
+      .slice(firstEvent)
+      .filter((entry) => entry.kind === 'fetch' || entry.kind === 'reset')
+      .some((entry) => entry.topic === topic && entry.partition === partition)
+
+  if (!isInline(scenario)) return
+  await clock.until(Math.min(NOTICE_MS, timeoutMs), () => items.every(hasResumed))
+}
+
+/** By partition. A new leader responds only when its high watermark is valid (KIP-207). */
+async function findEnds(
+  { environment }: InjectorOptions,
+  { topic, records }: InputLog,
+): Promise<readonly number[]> {
+  const all = Array.from({ length: records.partitions }, (_, partition) => ({ topic, partition }))
+  const ends = await findOffsets(environment.cluster.admin.records, all, OffsetSpec.LATEST)
+  return all.map(({ partition }) => ends.get(topicPartitionKey(topic, partition)) ?? 0)
+}
