@@ -39,7 +39,8 @@ export function withMaintenance(
   upgradeStart: UpgradeStart = UPGRADE_STARTS[0],
 ): StartClusterOptions {
   const definitions = faults.flatMap(({ fault }) => findMaintenance(fault) ?? [])
-  const movesBrokers = definitions.some(({ needs }) => needs.includes('addresses'))
+  // An application may have a fixed port as its bootstrap address.
+  const movesBrokers = !options.port && definitions.some(({ needs }) => needs.includes('addresses'))
   const readsFollowers = definitions.some(({ witness }) => witness === 'follower-fetch')
   const startsOlder = upgradeStart !== null && choosesRelease(options, faults)
 

@@ -1,18 +1,24 @@
 // Runs a maintenance fault against an application, if the run can judge its effect.
 import { findMissingOption } from '../../../fixture/internal.ts'
+import type { Capability } from '../../../platform/faults/cluster.ts'
 import type { FaultObserver } from '../../../platform/faults/definition.ts'
 import { listPartitions } from '../../../platform/faults/client-admin.ts'
 import { faultTopic, type FaultRequest } from '../../../platform/faults/inject.ts'
 import { FAULTS } from '../../../platform/faults/table.ts'
-import { isSamePartition } from '../../../platform/history/entries.ts'
+import { isSamePartition, type FetchEntry } from '../../../platform/history/entries.ts'
 import { eventsOf } from '../history/history.ts'
 import { commandOf, isInline } from '../scenario-fields.ts'
-import type { Firing, InjectorOptions } from './firing.ts'
+import { BURST_RECORDS, type Firing, type InjectorOptions } from './firing.ts'
 import { MaintenanceObserver } from './maintenance-observer.ts'
+import { demote, saveLeaders } from './replica-sizes.ts'
 import { findDestructionObstacle } from './topic-destruction.ts'
 
 export const NO_FOLLOWER_FETCH =
   'no consumer fetched from a follower; set client.rack to the value of KAFKA_CLIENT_RACK'
+const FLAGS: Partial<Record<Capability, string>> = {
+  certificates: '--tls',
+  addresses: 'a stable bootstrap address, which --port rules out',
+}
 /** A consumer is sent to a follower by a response of the leader, which may take several fetches. */
 const FOLLOWER_FETCH_MS = 3000
 
@@ -51,7 +57,7 @@ async function findObstacle(
   options: InjectorOptions,
 ): Promise<string | null> {
   const { needs, targets, witness } = FAULTS[request.kind]
-  const { scenario, environment, clock } = options
+  const { scenario, environment } = options
 
   if (needs.includes('passwords')) {
     const mechanism = environment.cluster.clientConfig('confluent')['sasl.mechanism']
@@ -62,14 +68,11 @@ async function findObstacle(
 
   for (const capability of needs) {
     const option = findMissingOption(environment.cluster, capability)
-    if (option !== null) return `it requires ${capability === 'certificates' ? '--tls' : option}`
+    if (option !== null) return `it requires ${FLAGS[capability] ?? option}`
   }
 
-  if (witness === 'follower-fetch' && isInline(scenario)) {
-    const sinceMs = clock.nowMs()
-    await options.source?.burst(1)
-    const isSeen = await clock.until(FOLLOWER_FETCH_MS, () => hasFollowerFetch(options, sinceMs))
-    if (!isSeen) return NO_FOLLOWER_FETCH
+  if (witness === 'follower-fetch' && isInline(scenario) && !(await awaitFollowerFetch(options))) {
+    return NO_FOLLOWER_FETCH
   }
 
   if (targets !== 'topic') return null
@@ -78,14 +81,24 @@ async function findObstacle(
   return topic === '' ? 'the application used no topic' : findDestructionObstacle(options, topic)
 }
 
-async function hasFollowerFetch(
-  { environment, history }: InjectorOptions,
-  sinceMs: number,
-): Promise<boolean> {
-  const fetches = eventsOf(history, 'fetch').filter(({ atMs }) => atMs >= sinceMs)
-  const partitions = await listPartitions(environment.cluster.admin)
+/** The application is in the rack of the first broker, which therefore must not be the leader. */
+async function awaitFollowerFetch(options: InjectorOptions): Promise<boolean> {
+  const { environment, history, clock, catchUp, timeoutMs } = options
+  const { cluster } = environment
+  const restoreLeaders = await saveLeaders(cluster)
+  await demote(cluster, cluster.brokers[0]?.id ?? -1)
+  await catchUp?.waitAtMost(timeoutMs)
 
-  return fetches.some((fetch) =>
-    partitions.some((each) => isSamePartition(each, fetch) && each.leader !== fetch.broker),
-  )
+  const sinceMs = clock.nowMs()
+  const partitions = await listPartitions(cluster.admin)
+  const isFromFollower = (fetch: FetchEntry): boolean =>
+    fetch.atMs >= sinceMs &&
+    partitions.some((each) => isSamePartition(each, fetch) && each.leader !== fetch.broker)
+
+  await options.source?.burst(BURST_RECORDS)
+  if (await clock.until(FOLLOWER_FETCH_MS, () => eventsOf(history, 'fetch').some(isFromFollower)))
+    return true
+
+  await restoreLeaders()
+  return false
 }

@@ -3,6 +3,7 @@ import { KafketteError } from '../../../src/base/errors.ts'
 import { topicPartitionKey } from '../../../src/base/topic-partition.ts'
 import { findOffsets } from '../../../src/client/admin/log-offsets.ts'
 import { OffsetSpec } from '../../../src/client/consumer/offset-lookup.ts'
+import { eventsOf } from '../history/history.ts'
 import { findTopicRoles } from '../history/topic-use.ts'
 import type { InputLog } from '../input/input-log.ts'
 import { quote, type Item } from '../record-id.ts'
@@ -12,6 +13,8 @@ import { rotateLeaders } from './replica-sizes.ts'
 
 /** How long the log stays shorter than the consumers' positions, if they have not noticed that. */
 const NOTICE_MS = 15_000
+const NO_EPOCHS =
+  'The consumer sends no leader epochs (KIP-320), so it skips records if a truncated log grows past its position before it fetches again'
 
 export interface Destruction {
   /** Call this when the topic accepts records again. */
@@ -86,6 +89,9 @@ async function prepareInput(
       after.map((to, partition) => [partition, { from: before[partition] ?? 0, to }]),
     )
     history.add({ kind: 'destruction', topic: log.topic, truncations })
+    if (after.some((end) => end > 0) && lacksLeaderEpochs(options, log)) {
+      history.add({ kind: 'warning', message: NO_EPOCHS })
+    }
 
     const firstEvent = history.events.length
     const items = await log.append(feed?.allow(log.records.partitions) ?? 0)
@@ -114,6 +120,13 @@ async function awaitNotice(
 
   if (!isInline(scenario)) return
   await clock.until(Math.min(NOTICE_MS, timeoutMs), () => items.every(hasResumed))
+}
+
+function lacksLeaderEpochs({ history }: InjectorOptions, { topic }: InputLog): boolean {
+  const fetches = eventsOf(history, 'last-request').filter(
+    (each) => each.api === 'Fetch' && each.topic === topic,
+  )
+  return fetches.length > 0 && fetches.every(({ leaderEpoch = -1 }) => leaderEpoch < 0)
 }
 
 /** By partition. A new leader responds only when its high watermark is valid (KIP-207). */

@@ -51,6 +51,7 @@ it("gives a cluster only what its faults need, and keeps the user's own options"
 
   expect(optionsFor('recreate-topic')).toEqual({})
   expect(optionsFor('new-address')).toEqual({ stableBootstrap: true })
+  expect(optionsFor('new-address', { port: 9092 })).toEqual({ port: 9092 })
   expect(optionsFor('rolling-upgrade')).toEqual({ protocol: '3.9' })
   expect(optionsFor('rolling-upgrade', { protocol: '4.1' })).toEqual({ protocol: '4.1' })
   expect(optionsFor('rack-failure', { racks: ['a', 'b'] })).toEqual({
