@@ -96,7 +96,7 @@ export type MachineFault = {
      * fault of a topic it is the name, by default that of the input.
      */
     readonly target?: string | number
-  } & (Record<never, never> extends ClusterFaultParams[Name]
+  } & (Record<string, never> extends ClusterFaultParams[Name]
       ? { readonly params?: ClusterFaultParams[Name] }
       : { readonly params: ClusterFaultParams[Name] })
 }[Exclude<keyof ClusterFaultParams, ProcessFault['fault'] | 'cut'>]
