@@ -159,6 +159,12 @@ export class ClusterClients {
         `Offset ${offset} of ${topic}-${partition} is out of range on ${this.name}, so reading continues at the ${resetTo} offset. The records were deleted, or the topic was truncated or recreated`,
       )
     }
+    if (kind === 'client.log-truncated') {
+      const { topic, partition, resumeAt } = fields as EventFields[typeof kind]
+      warn(
+        `${topic}-${partition} was truncated on ${this.name}, so reading continues at offset ${resumeAt}`,
+      )
+    }
     if (kind !== 'client.connected' && kind !== 'client.disconnected') return
     const { client, broker, lane, address, why } = fields as EventFields['client.disconnected']
     const connection = `${client} ${broker} ${lane}`

@@ -10,6 +10,7 @@ import type {
   ListOffsetsResult,
 } from '../../../src/client/consumer/offset-lookup.ts'
 import {
+  setPosition,
   SubscriptionState,
   type AssignedPartition,
 } from '../../../src/client/consumer/subscription-state.ts'
@@ -38,15 +39,22 @@ export class PartitionReader {
   readonly #fetcher: Fetcher
   #needsFetch = false
 
-  /** `onOutOfRange` must seek or fail the instance. Until then, the partition is not fetched. */
+  /**
+   * `onOutOfRange` must seek or fail the instance. Until then, the partition is not fetched. If the
+   * log was truncated, it also gets the first offset that differs from the fetched records.
+   */
   constructor(
     context: InstanceContext,
     prefix: ClientPrefix,
-    onOutOfRange: (partition: AssignedPartition, offset: number) => void,
+    onOutOfRange: (partition: AssignedPartition, offset: number, truncatedTo?: number) => void,
   ) {
     const { config } = parseClientConfig('consumer', context.clientProperties(prefix))
     const settings = { ...fetcherSettingsOf(config), partialWaitMs: PARTIAL_FETCH_WAIT_MS }
     const onError = (error: Error): void => context.fail(error)
+    const onInvalid = (partition: AssignedPartition, truncatedTo?: number): void => {
+      partition.isPaused = true
+      onOutOfRange(partition, present(partition.position, 'the position of a fetch'), truncatedTo)
+    }
     this.#context = context
     this.isolation = settings.isolation
     this.cluster = new Cluster(config, context.ports)
@@ -62,10 +70,8 @@ export class PartitionReader {
       settings,
       metrics: new FetchMetrics(),
       onProgress: () => this.#onProgress(),
-      onOutOfRange: (partition) => {
-        partition.isPaused = true
-        onOutOfRange(partition, present(partition.position, 'the position of a fetch'))
-      },
+      onOutOfRange: (partition) => onInvalid(partition),
+      onTruncated: onInvalid,
       onError,
     })
   }
@@ -79,7 +85,7 @@ export class PartitionReader {
   }
 
   seek(partition: AssignedPartition, offset: number): void {
-    partition.position = offset
+    setPosition(partition, offset)
     partition.isPaused = false
     this.#onProgress()
   }

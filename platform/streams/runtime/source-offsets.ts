@@ -37,6 +37,7 @@ export async function resetOutOfRange(
   reader: PartitionReader,
   partition: AssignedPartition,
   offset: number,
+  truncatedTo?: number,
 ): Promise<void> {
   const policy = resetPolicyOf(context, reader, partition)
   const problem = `Offset ${offset} of ${keyOf(partition)} is out of range`
@@ -44,6 +45,11 @@ export async function resetOutOfRange(
     const message = `${problem}, and the offset reset policy is "none"`
     throw new StreamsError('OFFSET_OUT_OF_RANGE', message)
   }
+  if (truncatedTo !== undefined) {
+    context.reporter.warn(`${keyOf(partition)} was truncated; continuing at offset ${truncatedTo}`)
+    return reader.seek(partition, truncatedTo)
+  }
+
   const next = (await reader.listOffsets([partition], policy))(partition)
   context.reporter.warn(`${problem}; continuing at the ${policy} offset, ${next}`)
   reader.seek(partition, next)

@@ -78,8 +78,11 @@ export class StreamLoop {
     this.#onRunningChange = onRunningChange
     this.#purgeAtMs = monotonicMs() + config.integer('repartition.purge.interval.ms')
     this.#admin = new TopicAdmin(context)
-    this.#reader = new PartitionReader(context, 'main.consumer.', (partition, offset) =>
-      this.#inBackground(resetOutOfRange(context, this.#reader, partition, offset)),
+    this.#reader = new PartitionReader(
+      context,
+      'main.consumer.',
+      (partition, offset, truncatedTo) =>
+        this.#inBackground(resetOutOfRange(context, this.#reader, partition, offset, truncatedTo)),
     )
     this.#reader.updater.onUpdate(() => this.#checkTopics())
     this.#group = new StreamsGroup(context, this.#reader.cluster, this.#admin.channel.cluster)

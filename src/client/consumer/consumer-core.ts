@@ -21,10 +21,12 @@ import {
   type ListOffsetsResult,
   type OffsetQuery,
 } from './offset-lookup.ts'
+import { isOfDeletedTopic } from './position-validation.ts'
 import type { RebalanceHooks } from './rebalance-steps.ts'
 import { ReconcilingConsumerGroup } from './reconciling-consumer-group.ts'
 import { closeDeadline, withRetries } from '../retry.ts'
 import {
+  setPosition,
   SubscriptionState,
   type AssignedPartition,
   type ResetPolicy,
@@ -150,8 +152,7 @@ export class ConsumerCore {
   /** Throws NOT_ASSIGNED if the partition is not assigned. */
   seek(partition: TopicPartition, offset: Offset): void {
     const state = this.subscription.require(partition)
-    state.position = offset
-    state.positionEpoch = -1
+    setPosition(state, offset)
     state.resetTo = null
     this.#afterSeek(state)
   }
@@ -160,7 +161,7 @@ export class ConsumerCore {
   seekTo(where: Exclude<ResetPolicy, 'none'>, partitions: readonly TopicPartition[]): void {
     for (const partition of partitions) {
       const state = this.subscription.require(partition)
-      state.position = null
+      setPosition(state, null)
       state.resetTo = where
       this.#afterSeek(state)
     }
@@ -198,7 +199,10 @@ export class ConsumerCore {
 
   /** Returns the current positions as offsets to commit. */
   consumed(): readonly OffsetAndMetadata[] {
-    return this.subscription.assigned.flatMap(({ topic, partition, position, positionEpoch }) =>
+    const { metadata } = this.cluster
+    const current = this.subscription.assigned.filter((each) => !isOfDeletedTopic(metadata, each))
+
+    return current.flatMap(({ topic, partition, position, positionEpoch }) =>
       position === null ? [] : [{ topic, partition, offset: position, leaderEpoch: positionEpoch }],
     )
   }
@@ -404,6 +408,7 @@ export class ConsumerCore {
       settings: fetcherSettingsOf(config),
       onProgress: () => this.#step(),
       onOutOfRange: (state, error) => this.#positions.onOutOfRange(state, error),
+      onTruncated: (state, offset, epoch) => this.#positions.onTruncated(state, offset, epoch),
       onError: (error) => this.#onError(error),
     })
   }

@@ -1,12 +1,19 @@
 import { KafketteError } from '../../base/errors.ts'
-import { topicPartitionKey } from '../../base/topic-partition.ts'
+import type { LeaderEpoch, Offset } from '../../base/ids.ts'
+import { keyOf, topicPartitionKey } from '../../base/topic-partition.ts'
+import { ErrorCode } from '../../wire/error-codes.ts'
 import type { Cluster } from '../network/cluster.ts'
 import type { GroupOffsets, OffsetAndMetadata } from './group-offsets.ts'
-import { isRetriableForMember, type KafkaError } from '../kafka-error.ts'
+import { isRetriableForMember, KafkaError } from '../kafka-error.ts'
 import type { MetadataUpdater } from '../network/metadata-updater.ts'
 import { lookUpOffsets, OffsetSpec, type IsolationLevel } from './offset-lookup.ts'
 import { withRetries, type Cancellable } from '../retry.ts'
-import type { AssignedPartition, ResetPolicy, SubscriptionState } from './subscription-state.ts'
+import {
+  setPosition,
+  type AssignedPartition,
+  type ResetPolicy,
+  type SubscriptionState,
+} from './subscription-state.ts'
 
 export interface ConsumerPositionsOptions {
   readonly cluster: Cluster
@@ -57,8 +64,21 @@ export class ConsumerPositions {
       offset: state.position,
       resetTo: resetPolicy,
     })
-    state.position = null
+    setPosition(state, null)
     state.resetTo = resetPolicy
+  }
+
+  /** Continues at the first offset that differs, unless `auto.offset.reset` is `none` (KIP-320). */
+  onTruncated(state: AssignedPartition, resumeAt: Offset, epoch: LeaderEpoch): void {
+    const { resetPolicy, cluster, onError } = this.#options
+    const { topic, partition, position: offset } = state
+    if (resetPolicy === 'none') {
+      const problem = `${keyOf(state)} was truncated to offset ${resumeAt}, and the position is ${offset}`
+      return onError(new KafkaError(ErrorCode.OFFSET_OUT_OF_RANGE, problem))
+    }
+
+    cluster.emit('client.log-truncated', { topic, partition, offset, resumeAt })
+    setPosition(state, resumeAt, epoch)
   }
 
   /** Cancels the pending lookup, after a seek or on close. */
@@ -94,8 +114,7 @@ export class ConsumerPositions {
       this.#reset(state)
       return
     }
-    state.position = found.offset
-    state.positionEpoch = found.leaderEpoch ?? -1
+    setPosition(state, found.offset, found.leaderEpoch ?? -1)
     const { cluster, updater } = this.#options
     const { topic, partition, positionEpoch } = state
     if (cluster.metadata.updateLastSeenEpoch(topic, partition, positionEpoch)) {
@@ -142,8 +161,7 @@ export class ConsumerPositions {
         for (const result of results) {
           const state = byKey.get(topicPartitionKey(result.topic, result.partition))
           if (state === undefined || !isStillNeeded(state)) continue
-          state.position = result.offset
-          state.positionEpoch = result.leaderEpoch
+          setPosition(state, result.offset, result.leaderEpoch)
           state.resetTo = null
         }
         this.#options.onProgress()

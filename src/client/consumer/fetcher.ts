@@ -1,7 +1,7 @@
 import type { Config } from '../../base/config-def.ts'
 import { ConnectionError } from '../../base/errors.ts'
 import { getOrInsert } from '../../base/get-or-insert.ts'
-import type { BrokerId } from '../../base/ids.ts'
+import type { BrokerId, LeaderEpoch, Offset } from '../../base/ids.ts'
 import { topicPartitionKey } from '../../base/topic-partition.ts'
 import { ZERO_UUID } from '../../base/uuid.ts'
 import type { Timer } from '../../ports/clock.ts'
@@ -21,11 +21,13 @@ import { FetchedData } from './fetched-data.ts'
 import { isRetriableError, KafkaError, needsMetadata } from '../kafka-error.ts'
 import type { MetadataUpdater } from '../network/metadata-updater.ts'
 import type { IsolationLevel } from './offset-lookup.ts'
+import { currentLogOf, isOfDeletedTopic, needsValidation } from './position-validation.ts'
 import { backoffMs } from '../retry.ts'
-import type { AssignedPartition, SubscriptionState } from './subscription-state.ts'
+import type { AssignedPartition, LeaderLog, SubscriptionState } from './subscription-state.ts'
 
 /** Fetch uses topic IDs from v13. */
 const LAST_VERSION_WITH_NAMES = 12
+const FIRST_VERSION_WITH_LAST_EPOCH = 12
 
 export interface FetcherSettings {
   readonly isolation: IsolationLevel
@@ -74,6 +76,11 @@ export interface FetcherOptions {
   /** Called when a response arrives or a retry is due. The owner then calls `take` and `send`. */
   readonly onProgress: () => void
   readonly onOutOfRange: (state: AssignedPartition, error: KafkaError) => void
+  /**
+   * Called when the leader's log differs from the fetched records, from `offset` on. Without it,
+   * positions are validated neither after an election nor when their topic has been re-created.
+   */
+  readonly onTruncated?: (state: AssignedPartition, offset: Offset, epoch: LeaderEpoch) => void
   readonly onError: (error: Error) => void
   /** Sees every attempt before the fetcher handles it, even if the position has since changed. */
   readonly observer?: (attempt: FetchAttempt) => void
@@ -84,6 +91,9 @@ interface FetchPosition {
   readonly offset: number
   /** The preferred read replica that the request goes to, or null for the leader. */
   readonly follower: BrokerId | null
+  readonly log: LeaderLog
+  /** The epoch of the record before `offset` if the leader must validate it, or else -1. */
+  readonly lastFetchedEpoch: LeaderEpoch
 }
 
 /**
@@ -93,6 +103,7 @@ interface FetchPosition {
  */
 export class Fetcher {
   readonly #options: FetcherOptions
+  readonly #validates: boolean
   readonly #busy = new Set<BrokerId>()
   readonly #sessions = new Map<BrokerId, FetchSessionClient>()
   readonly #throttledUntilMs = new Map<BrokerId, number>()
@@ -104,6 +115,7 @@ export class Fetcher {
 
   constructor(options: FetcherOptions) {
     this.#options = options
+    this.#validates = options.onTruncated !== undefined
   }
 
   get requestsInFlight(): number {
@@ -135,6 +147,8 @@ export class Fetcher {
     if (this.#isClosed) return
     const positions = new Map<BrokerId, FetchPosition[]>()
     const withBuffers = new Set<BrokerId>()
+    const recreated: AssignedPartition[] = []
+    const { metadata } = this.#options.cluster
     const nowMs = this.#nowMs()
     let isStale = false
     let wakeAtMs = Infinity
@@ -144,7 +158,19 @@ export class Fetcher {
         withBuffers.add(state.preferredReplica?.id ?? this.#leaderOf(state))
         continue
       }
+      if (this.#validates && isOfDeletedTopic(metadata, state)) {
+        recreated.push(state)
+        continue
+      }
+
+      const log = currentLogOf(metadata, state)
+      const lastFetchedEpoch =
+        this.#validates && needsValidation(state, log) ? state.positionEpoch : -1
+      // A follower that lacks the record may only be lagging.
+      if (lastFetchedEpoch >= 0) state.preferredReplica = null
+
       const leader = this.#selectReadReplica(state, nowMs)
+      const follower = state.preferredReplica?.id ?? null
       if (leader < 0 || !this.#options.cluster.canReach(leader)) isStale = true
       else if (!this.#busy.has(leader)) {
         const notBeforeMs = Math.max(state.fetchAfterMs, this.#throttledUntilMs.get(leader) ?? 0)
@@ -152,7 +178,7 @@ export class Fetcher {
         else
           positions.set(leader, [
             ...(positions.get(leader) ?? []),
-            { state, offset: state.position, follower: state.preferredReplica?.id ?? null },
+            { state, offset: state.position, follower, log, lastFetchedEpoch },
           ])
       }
     }
@@ -170,6 +196,12 @@ export class Fetcher {
       wakeAtMs = Math.min(wakeAtMs, nowMs + this.#options.cluster.retryBackoff.baseMs)
     }
     if (wakeAtMs < Infinity) this.#wakeAt(wakeAtMs - nowMs)
+
+    for (const state of recreated) {
+      const problem = `topic "${state.topic}" was re-created before offset ${state.position} was fetched`
+      this.#options.onOutOfRange(state, new KafkaError(ErrorCode.OFFSET_OUT_OF_RANGE, problem))
+    }
+    if (recreated.length > 0) this.#wakeAt(0)
   }
 
   /** Drops a partition's buffered data, for example after a seek. */
@@ -221,7 +253,7 @@ export class Fetcher {
       api: fetchApi,
       timeoutMs: Math.max(cluster.requestTimeoutMs, settings.maxWaitMs + 1000),
       limits: hasIds ? {} : { max: LAST_VERSION_WITH_NAMES },
-      body: () => this.#body(session, positions, maxWaitMs),
+      body: (version: number) => this.#body(session, positions, maxWaitMs, version),
     }
     cluster.request(leader, 'fetch', call, (error, response) => {
       this.#busy.delete(leader)
@@ -242,24 +274,33 @@ export class Fetcher {
     session: FetchSessionClient,
     positions: readonly FetchPosition[],
     maxWaitMs: number,
+    version: number,
   ): Input<FetchRequest> {
     const { settings, cluster } = this.#options
-    const targets = positions.map(({ state: { topic, partition }, offset }) => ({
-      topic,
-      topicId: this.#topicId(topic),
-      partition,
-      currentLeaderEpoch: cluster.metadata.partition(topic, partition)?.leaderEpoch ?? -1,
-      fetchOffset: offset,
-      lastFetchedEpoch: -1,
-      logStartOffset: -1,
-      partitionMaxBytes: settings.partitionMaxBytes,
-    }))
+    const canValidate = version >= FIRST_VERSION_WITH_LAST_EPOCH
+    const isValidating = canValidate && positions.some((each) => each.lastFetchedEpoch >= 0)
+
+    const targets = positions.map(({ state, offset, log, lastFetchedEpoch }) => {
+      // The metadata may have changed during the connection's setup, without a validation.
+      const { topicId, leaderEpoch } = this.#validates ? log : currentLogOf(cluster.metadata, state)
+      return {
+        topic: state.topic,
+        topicId,
+        partition: state.partition,
+        currentLeaderEpoch: leaderEpoch,
+        fetchOffset: offset,
+        lastFetchedEpoch: canValidate ? lastFetchedEpoch : -1,
+        logStartOffset: -1,
+        partitionMaxBytes: settings.partitionMaxBytes,
+      }
+    })
     return {
       maxWaitMs,
       minBytes: settings.minBytes,
       maxBytes: settings.maxBytes,
       isolationLevel: settings.isolation === 'read_committed' ? 1 : 0,
-      rackId: settings.rackId,
+      // With a rack, the leader would name a preferred read replica instead of validating.
+      rackId: isValidating ? '' : settings.rackId,
       ...session.next(targets),
     }
   }
@@ -302,10 +343,11 @@ export class Fetcher {
       if (!isCurrent) continue
       if (result === undefined) {
         // An incremental response omits unchanged partitions.
-        if (isIncremental) state.fetchFailures = 0
+        if (isIncremental) onAccepted(position)
         else this.#backOff(state)
-      } else if (result.errorCode === ErrorCode.NONE) this.#onData(state, offset, result)
-      else this.#onPartitionError(leader, state, result)
+      } else if (result.errorCode !== ErrorCode.NONE) this.#onPartitionError(leader, state, result)
+      else if (result.divergingEpoch.epoch >= 0) this.#onDiverging(position, result)
+      else this.#onData(position, result)
     }
   }
 
@@ -322,9 +364,18 @@ export class Fetcher {
     return results
   }
 
-  #onData(state: AssignedPartition, offset: number, result: PartitionData): void {
+  #onDiverging({ state, offset }: FetchPosition, { divergingEpoch }: PartitionData): void {
+    const { epoch, endOffset } = divergingEpoch
+
+    // A position from ListOffsets may have an epoch in which nothing was written.
+    if (endOffset >= offset) state.positionEpoch = epoch
+    else this.#options.onTruncated?.(state, endOffset, epoch)
+  }
+
+  #onData(position: FetchPosition, result: PartitionData): void {
     const { settings } = this.#options
-    state.fetchFailures = 0
+    const { state, offset } = position
+    onAccepted(position)
     state.highWatermark = result.highWatermark
     // Older brokers report no last stable offset unless it can differ for this consumer.
     state.lastStableOffset =
@@ -432,6 +483,11 @@ export class Fetcher {
   #nowMs(): number {
     return this.#options.cluster.ports.clock.monoMs()
   }
+}
+
+function onAccepted({ state, log }: FetchPosition): void {
+  state.fetchFailures = 0
+  state.validIn = log
 }
 
 function attemptOf(

@@ -1,6 +1,7 @@
 import { ConfigError, KafketteError } from '../../base/errors.ts'
 import type { BrokerId, LeaderEpoch, Offset } from '../../base/ids.ts'
 import { topicPartitionKey, type TopicPartition } from '../../base/topic-partition.ts'
+import type { Uuid } from '../../base/uuid.ts'
 
 /** The client matches a `pattern`, whereas the broker matches an RE2 `regex` (KIP-848). */
 export type SubscriptionMode =
@@ -12,12 +13,20 @@ export type SubscriptionMode =
 
 export type ResetPolicy = 'earliest' | 'latest' | 'none'
 
+/** The log that a partition's leader has during one epoch. */
+export interface LeaderLog {
+  readonly topicId: Uuid
+  readonly leaderEpoch: LeaderEpoch
+}
+
 /** The state of an assigned partition. It is not reused after a revocation. */
 export interface AssignedPartition extends TopicPartition {
   /** The next offset to return to the application, or null if not yet known. */
   position: Offset | null
   /** The leader epoch of the record before the position, or -1 if unknown. */
   positionEpoch: LeaderEpoch
+  /** The log in which the position is known to be valid, or null before its first fetch. */
+  validIn: LeaderLog | null
   /** How to initialize a missing position. If null, the committed offset is tried first. */
   resetTo: Exclude<ResetPolicy, 'none'> | null
   isPaused: boolean
@@ -84,12 +93,24 @@ export class SubscriptionState {
   }
 }
 
+/** Sets a position that does not follow from the records that were fetched before. */
+export function setPosition(
+  state: AssignedPartition,
+  position: Offset | null,
+  epoch: LeaderEpoch = -1,
+): void {
+  state.position = position
+  state.positionEpoch = epoch
+  state.validIn = null
+}
+
 function newPartition(topic: string, partition: number): AssignedPartition {
   return {
     topic,
     partition,
     position: null,
     positionEpoch: -1,
+    validIn: null,
     resetTo: null,
     isPaused: false,
     highWatermark: -1,

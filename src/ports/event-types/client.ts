@@ -33,6 +33,13 @@ export interface ClientEvents {
     offset: number | null
     resetTo: 'earliest' | 'latest'
   }
+  /** The leader's log lacks records before the consumer's position, so the consumer goes back. */
+  'client.log-truncated': Client & {
+    topic: string
+    partition: number
+    offset: number | null
+    resumeAt: number
+  }
   /** An automatic offset commit failed. */
   'client.auto-commit-failed': Client & { why: string }
   /** The idempotent producer incremented its epoch. */

@@ -93,9 +93,9 @@ export class ScriptedCluster {
   }
 
   /** Assigns leaders round-robin. */
-  createTopic(name: string, partitionCount: number): void {
+  createTopic(name: string, partitionCount: number, idSeed = name): void {
     const ids = [...this.brokers.keys()]
-    const random = this.world.random(`topic ${name}`)
+    const random = this.world.random(`topic ${idSeed}`)
     this.topics.set(name, {
       id: randomUuid((count) => random.bytes(count)),
       partitions: Array.from({ length: partitionCount }, (_, index) => ({
@@ -106,6 +106,11 @@ export class ScriptedCluster {
         aborted: [],
       })),
     })
+  }
+
+  recreateTopic(name: string): void {
+    const { id, partitions } = this.topics.get(name)!
+    this.createTopic(name, partitions.length, id)
   }
 
   partition(topic: string, partition: number): ScriptedPartition {
@@ -276,9 +281,10 @@ export class ScriptedCluster {
     let hasData = false
     const responses = request.body.topics.map((topic) => {
       const name = this.topicNamed(topic, topic.topic)
-      const partitions = topic.partitions.map(({ partition, fetchOffset }) => {
-        const answer = this.#fetchPartition(id, name, partition, fetchOffset)
+      const partitions = topic.partitions.map(({ partition, fetchOffset, lastFetchedEpoch }) => {
+        const answer = this.#fetchPartition(id, name, partition, fetchOffset, lastFetchedEpoch)
         hasData ||= answer.errorCode !== ErrorCode.NONE || (answer.records?.length ?? 0) > 0
+        hasData ||= answer.divergingEpoch !== undefined
         return answer
       })
       return { topic: topic.topic, topicId: topic.topicId, partitions }
@@ -291,6 +297,7 @@ export class ScriptedCluster {
     topic: string,
     partitionIndex: number,
     offset: number,
+    lastFetchedEpoch: number,
   ): Input<FetchableTopicResponse['partitions'][number]> {
     const state = this.topics.get(topic)?.partitions[partitionIndex]
     const records = Buffer.alloc(0)
@@ -301,6 +308,13 @@ export class ScriptedCluster {
       return { partitionIndex, errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER, records }
     }
     const end = this.endOffset(topic, partitionIndex)
+    const later = this.headers(topic, partitionIndex).find(
+      ({ partitionLeaderEpoch }) => partitionLeaderEpoch > lastFetchedEpoch,
+    )
+    const divergingEpoch = { epoch: lastFetchedEpoch, endOffset: later?.baseOffset ?? end }
+    if (lastFetchedEpoch >= 0 && divergingEpoch.endOffset < offset) {
+      return { partitionIndex, errorCode: ErrorCode.NONE, divergingEpoch, records }
+    }
     if (offset < state.startOffset || offset > end) {
       return { partitionIndex, errorCode: ErrorCode.OFFSET_OUT_OF_RANGE, records }
     }

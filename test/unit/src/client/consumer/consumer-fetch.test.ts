@@ -152,3 +152,77 @@ describe('Consumer with a busy and an idle partition on one broker', () => {
     expect(await poll(100)).toEqual(['d'])
   })
 })
+
+describe('Consumer after its records have been destroyed', () => {
+  /** Reads "a" to "c" in epoch 0. Broker 2, which has only "a", then leads and gets new records. */
+  async function afterUncleanElection(properties: Properties, later: readonly string[]) {
+    const site = setUp(properties)
+    const { scripted, consumer, poll } = site
+    consumer.seek(T0, 0)
+    for (const value of ['a', 'b', 'c']) scripted.fill('t', 0, [value])
+    expect(await poll()).toEqual(['a', 'b', 'c'])
+
+    scripted.partition('t', 0).batches.length = 1
+    scripted.moveLeader('t', 0, FOLLOWER)
+    for (const value of later) scripted.fill('t', 0, [value])
+    return site
+  }
+
+  it.each([
+    ['earliest', ['x']],
+    ['latest', ['x']],
+    ['latest', ['x', 'y', 'z']],
+  ])('continues where the logs diverge, with the policy %s and %j', async (policy, later) => {
+    const { poll } = await afterUncleanElection({ 'auto.offset.reset': policy }, later)
+
+    expect(await poll(3000)).toEqual(later)
+  })
+
+  it('reports the truncation with the policy none, until it seeks', async () => {
+    const later = ['x', 'y', 'z']
+    const { consumer, poll } = await afterUncleanElection({ 'auto.offset.reset': 'none' }, later)
+
+    await expect(poll(3000)).rejects.toThrow('t-0 was truncated to offset 1, and the position is 3')
+    consumer.seek(T0, 2)
+    expect(await poll()).toEqual(['y', 'z'])
+  })
+
+  it('omits its rack until the new leader has validated the position', async () => {
+    const { poll, fetchesOf } = await afterUncleanElection({ 'client.rack': 'b' }, ['x'])
+
+    await poll(3000)
+    await poll()
+
+    const sent = fetchesOf(FOLLOWER).map((it) => [
+      it.rackId,
+      it.topics[0]?.partitions[0]?.lastFetchedEpoch,
+    ])
+    expect(sent.slice(0, 3)).toEqual([
+      ['', 0],
+      ['', 0],
+      ['b', -1],
+    ])
+  })
+
+  it('keeps its position after a clean election', async () => {
+    const { scripted, poll } = setUp()
+    scripted.fill('t', 0, ['a'])
+    expect(await poll()).toEqual(['a'])
+
+    scripted.moveLeader('t', 0, FOLLOWER)
+    scripted.fill('t', 0, ['b'])
+
+    expect(await poll(3000)).toEqual(['b'])
+  })
+
+  it('resets its position in a re-created topic that has grown beyond it', async () => {
+    const { scripted, poll } = setUp()
+    scripted.fill('t', 0, ['a'])
+    expect(await poll()).toEqual(['a'])
+
+    scripted.recreateTopic('t')
+    scripted.fill('t', 0, ['x', 'y'])
+
+    expect(await poll(3000)).toEqual(['x', 'y'])
+  })
+})

@@ -254,6 +254,20 @@ describe('Consumer in a group', () => {
     expect(await pollAll([a], 1000)).toEqual(['b'])
   })
 
+  it('does not commit a position in a deleted topic for the topic that replaces it', async () => {
+    const { scripted, group, open, pollAll, done } = setUp({ partitions: 1 })
+    scripted.fill('t', 0, ['a', 'b'])
+    const a = open('a')
+    expect(await pollAll([a], 300)).toEqual(['a', 'b'])
+
+    scripted.recreateTopic('t')
+    scripted.world.runFor(3000)
+    await done(a.commitSync())
+
+    expect(a.knownTopicId('t')).toBe(scripted.topics.get('t')!.id)
+    expect(group.offsets.get('t-0')).toBeUndefined()
+  })
+
   it('commits with its generation and topic IDs', async () => {
     const { scripted, open, pollAll, done } = setUp()
     scripted.fill('t', 0, ['a', 'b'])
