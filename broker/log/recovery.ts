@@ -288,16 +288,16 @@ class Recovery {
 
   /**
    * Whether a gap before the next segment means that this segment's tail was lost. Compaction
-   * leaves gaps only below a stored recovery point. Any other gap there means that the disk lost
-   * synced data, which throws so that the hole is never served. Compacted topics are exempt,
+   * leaves gaps only below `compactedTo`. Any other gap below the recovery point means that the disk
+   * lost synced data, which throws so that the hole is never served. Compacted topics are exempt,
    * because an Apache Kafka follower of a compacted leader leaves gaps between segments.
    */
   #isGap(segment: Segment, next: Offset): boolean {
     const { config, recoveryPoint, compactedTo, isCleanShutdown } = this.#options
-    if (segment.endOffset === next) return false
+    if (segment.endOffset === next || next <= compactedTo) return false
     const isCompacted = config.cleanupPolicy.includes('compact')
     if (segment.endOffset >= recoveryPoint) return !(isCompacted && isCleanShutdown)
-    if (isCompacted || next <= compactedTo) return false
+    if (isCompacted) return false
     throw new CorruptionError(
       `${segment.log.path} ends at ${segment.endOffset}, the next segment begins at ${next}, the recovery point is ${recoveryPoint}`,
     )

@@ -2,6 +2,7 @@ import type { Offset } from '../../../src/base/ids.ts'
 import type { Uuid } from '../../../src/base/uuid.ts'
 import type { Store } from '../../../src/ports/store.ts'
 import type { Partition } from '../partition.ts'
+import type { KafkaOffsets } from './kafka-checkpoints.ts'
 
 const HIGH_WATERMARK = 'hw/'
 const RECOVERY_POINT = 'recovery-point/'
@@ -9,6 +10,7 @@ const LOG_START = 'log-start/'
 const CLEANED = 'cleaned-to/'
 const COMPACTED = 'compacted-to/'
 const MOVED = 'moved-to/'
+const PREFIXES = [HIGH_WATERMARK, RECOVERY_POINT, LOG_START, CLEANED, COMPACTED, MOVED]
 
 /** The destination of a completed move between log directories. */
 export interface MovedTo {
@@ -98,6 +100,21 @@ export class Checkpoints {
       hasChanged ||= changes.includes(true)
     }
     return hasChanged
+  }
+
+  /** The partitions that have any entry. */
+  keys(): ReadonlySet<string> {
+    const keysOf = (prefix: string) =>
+      this.#store.keys(prefix).map((key) => key.slice(prefix.length))
+    return new Set(PREFIXES.flatMap(keysOf))
+  }
+
+  /** Replaces all entries of a log. Its start and first dirty offsets are then those of the files. */
+  replace(key: string, offsets: KafkaOffsets): void {
+    this.forget(key)
+    this.#put(HIGH_WATERMARK + key, offsets.highWatermark)
+    this.#put(RECOVERY_POINT + key, offsets.recoveryPoint)
+    this.#put(COMPACTED + key, offsets.compactedTo)
   }
 
   forget(key: string): void {

@@ -4,6 +4,7 @@ import type { Uuid } from '../../../src/base/uuid.ts'
 import type { Disk, DiskSpace } from '../../../src/ports/disk.ts'
 import type { EventSink } from '../../../src/ports/events.ts'
 import { isStorageFailure } from '../storage-failure.ts'
+import { readKafkaCheckpoints, type KafkaOffsets } from './kafka-checkpoints.ts'
 import { CleanerCheckpoint, LogStartCheckpoint } from './offset-checkpoint.ts'
 
 /** An entry of `log.dirs` as found at startup. */
@@ -30,6 +31,8 @@ export class LogDirectory {
   /** Null if the directory was unreadable at startup. */
   readonly id: Uuid | null
   readonly isCleanStart: boolean
+  /** The logs found at startup, if Apache Kafka was the last to use the directory. */
+  readonly kafkaLogs: ReadonlyMap<string, KafkaOffsets> | null = null
   /** A cordoned directory is avoided for new replicas (cordoned.log.dirs, KIP-1066). */
   isCordoned = false
   #files: DirectoryFiles | null = null
@@ -40,6 +43,7 @@ export class LogDirectory {
     this.isCleanStart = opened?.isCleanStart ?? false
     if (opened === null) return
     const { disk } = opened
+    this.kafkaLogs = readKafkaCheckpoints(disk, events)
     this.#files = {
       disk,
       logStarts: new LogStartCheckpoint(disk, events),

@@ -10,8 +10,9 @@ import { HostedPartitions } from '../hosted-partitions.ts'
 import type { Partition, PartitionContext } from '../partition.ts'
 import type { PeriodicTask } from '../periodic-tasks.ts'
 import type { RequestSlicer } from '../request-slicer.ts'
-import { isStorageFailure, storageFailureOf } from '../storage-failure.ts'
+import { isStorageFailure, storageFailureOf, type StorageFailure } from '../storage-failure.ts'
 import { Checkpoints } from './checkpoints.ts'
+import { removeKafkaCheckpoints } from './kafka-checkpoints.ts'
 import { LogCleaner } from './log-cleaner.ts'
 import { LogMoves, type LogMovesOptions } from './log-moves.ts'
 import { LogRemovals } from './log-removals.ts'
@@ -67,6 +68,7 @@ export class LogManager {
       hosted,
     })
     steps.onChangeImmediately((key) => this.moves.onChanged(key))
+    this.#importKafkaCheckpoints()
   }
 
   periodicTasks(): readonly PeriodicTask[] {
@@ -175,6 +177,30 @@ export class LogManager {
         this.#options.store.sync((error) => done(firstError ?? error))
       })
       work.run()
+    })
+  }
+
+  /** Apache Kafka may have truncated, compacted, moved or re-created any log that the store lists. */
+  #importKafkaCheckpoints(): void {
+    const { directories, store, steps, onDirectoryFailure } = this.#options
+    const imported = directories.online.filter(({ kafkaLogs }) => kafkaLogs !== null)
+    if (imported.length === 0) return
+
+    // The entries of a log that Kafka deleted would apply to the next log of that name.
+    for (const key of directories.hasOffline ? [] : this.#checkpoints.keys()) {
+      if (!directories.online.some(({ disk }) => disk.exists(key))) this.#checkpoints.forget(key)
+    }
+    for (const { kafkaLogs } of imported) {
+      for (const [key, offsets] of kafkaLogs ?? []) this.#checkpoints.replace(key, offsets)
+    }
+
+    store.sync((storeError) => {
+      for (const directory of imported.filter(({ isOnline }) => isOnline)) {
+        const fail = (error: StorageFailure): void =>
+          steps.run(() => onDirectoryFailure(directory, error))
+        if (storeError === null) removeKafkaCheckpoints(directory.disk, fail)
+        else fail(new DiskError('EIO', `the store could not be synced: ${storeError.message}`))
+      }
     })
   }
 

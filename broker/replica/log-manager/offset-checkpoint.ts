@@ -104,7 +104,7 @@ function isSame(left: ReadonlyMap<string, Offset>, right: ReadonlyMap<string, Of
 }
 
 /** A corrupt file is ignored, as in Kafka. */
-function readOffsetCheckpoint(
+export function readOffsetCheckpoint(
   disk: Disk,
   path: string,
   onIgnored: (reason: string) => void,

@@ -39,6 +39,8 @@ export interface StorageEvents {
   'log-directory.reported': { id: string }
   /** The log cleaner's checkpoint file was invalid and was ignored. */
   'cleaner-checkpoint.ignored': { reason: string }
+  /** Apache Kafka's file of recovery points or high watermarks was invalid and was ignored. */
+  'kafka-checkpoint.ignored': { reason: string }
   /** The log start offset checkpoint file was invalid and was ignored. */
   'log-start-checkpoint.ignored': { reason: string }
 }
