@@ -1,8 +1,21 @@
 // Finds the address, topic ID, leader epoch or offset that a client has kept after maintenance.
 import { libraryOf, settingsOf } from '../history/client-libraries.ts'
-import { entriesOf, type LastRequestEntry, type MoveEntry } from '../history/entries.ts'
-import { failsInLoop } from './lagging-consumer.ts'
-import type { Stall } from './stalled-application.ts'
+import {
+  entriesOf,
+  type Events,
+  type LastRequestEntry,
+  type MoveEntry,
+} from '../history/entries.ts'
+import { failsInLoop, type StallPattern } from './lagging-consumer.ts'
+
+export interface StalledClients {
+  readonly events: Events
+  readonly partitions: readonly { readonly pattern: StallPattern }[]
+  /** When the newest process started. */
+  readonly startedMs?: number
+  /** A request that has not been repeated since then has stopped. */
+  readonly recentMs?: number
+}
 
 /** What is stale, as a sentence, and the setting of the client's library that helps. */
 export interface Staleness {
@@ -16,27 +29,27 @@ const EPOCH_ERRORS = ['UNKNOWN_LEADER_EPOCH', 'FENCED_LEADER_EPOCH']
 const TOPIC_ID_ERRORS = ['UNKNOWN_TOPIC_ID', 'INCONSISTENT_TOPIC_ID']
 const DATA_APIS = new Set(['Fetch', 'ShareFetch', 'Produce'])
 
-export function findStaleEpoch(stall: Stall): Staleness | null {
+export function findStaleEpoch(stall: StalledClients): Staleness | null {
   return describeLoop(stall, EPOCH_ERRORS, ({ topic, partition, leaderEpoch = -1 }) => {
     const epoch = leaderEpoch < 0 ? 'an earlier leader epoch' : `leader epoch ${leaderEpoch}`
     return `${epoch} for ${topic}-${partition}`
   })
 }
 
-export function findStaleTopicId(stall: Stall): Staleness | null {
+export function findStaleTopicId(stall: StalledClients): Staleness | null {
   return describeLoop(stall, TOPIC_ID_ERRORS, ({ topicId }) =>
     topicId ? `the topic ID ${topicId}` : 'an earlier topic ID',
   )
 }
 
-export function findStaleOffset(stall: Stall): Staleness | null {
+export function findStaleOffset(stall: StalledClients): Staleness | null {
   const describe = ({ topic, partition, offset }: LastRequestEntry): string =>
     `offset ${offset} for ${topic}-${partition}`
   return describeLoop(stall, ['OFFSET_OUT_OF_RANGE'], describe, 'earliest')
 }
 
 function describeLoop(
-  { events, recentMs = 0 }: Stall,
+  { events, recentMs = 0 }: StalledClients,
   errors: readonly string[],
   describe: (request: LastRequestEntry) => string,
   setting?: 'earliest',
@@ -55,7 +68,7 @@ function describeLoop(
 }
 
 /** An idle producer has stale addresses too, so it counts only if records wait to be written. */
-export function findStaleAddress(stall: Stall): Staleness | null {
+export function findStaleAddress(stall: StalledClients): Staleness | null {
   const { events, partitions, startedMs = 0 } = stall
   const needsProducer =
     partitions.length === 0 || partitions.some(({ pattern }) => pattern === 'fetched-not-processed')
@@ -80,7 +93,7 @@ export function findStaleAddress(stall: Stall): Staleness | null {
 }
 
 /** The moves that a consumer or a producer has not learned of, if they explain why it has stopped. */
-function findMissedMoves(stall: Stall, requests: Requests): readonly MoveEntry[] {
+function findMissedMoves(stall: StalledClients, requests: Requests): readonly MoveEntry[] {
   const hasContact = isActive(stall, requests)
   const refreshedMs = findRefreshMs(stall, requests)
   const later = entriesOf(stall.events, 'moved').filter(
@@ -101,7 +114,7 @@ function findMissedMoves(stall: Stall, requests: Requests): readonly MoveEntry[]
 }
 
 /** Its last Metadata request, unless that may be from a client with the same ID that worked later. */
-function findRefreshMs({ events }: Stall, requests: Requests): number {
+function findRefreshMs({ events }: StalledClients, requests: Requests): number {
   const clientId = requests[0]?.clientId
   const lastMs = Math.max(...requests.map((each) => each.lastMs))
   const isShared = entriesOf(events, 'last-request').some(
@@ -120,6 +133,6 @@ function roleOf({ api }: LastRequestEntry): 'consumer' | 'producer' | null {
   return /Fetch|Heartbeat|Group|OffsetCommit/.test(api) ? 'consumer' : null
 }
 
-function isActive({ recentMs = 0 }: Stall, requests: Requests): boolean {
+function isActive({ recentMs = 0 }: StalledClients, requests: Requests): boolean {
   return requests.some(({ lastMs }) => lastMs >= recentMs)
 }

@@ -1,6 +1,6 @@
 // Why an application has stopped making progress, given the patterns of its lagging partitions.
 import { entriesOf, isSamePartition } from '../history/entries.ts'
-import type { Events, RecordPosition } from '../history/entries.ts'
+import type { RecordPosition } from '../history/entries.ts'
 import { hasDefect, HAZARDS } from './library-defects.ts'
 import { isFatal, type Cause } from './record-rule.ts'
 import type { Condition, Rule } from './rule.ts'
@@ -10,6 +10,7 @@ import {
   findStaleOffset,
   findStaleTopicId,
   type Staleness,
+  type StalledClients,
 } from './stale-metadata.ts'
 import type { StallPattern } from './lagging-consumer.ts'
 
@@ -45,8 +46,7 @@ export interface LastRequest {
   readonly isPending: boolean
 }
 
-export interface Stall {
-  readonly events: Events
+export interface Stall extends StalledClients {
   readonly partitions: readonly LaggingPartition[]
   /** The instance whose consumer has stopped sending requests. */
   readonly silent: string | null
@@ -55,10 +55,6 @@ export interface Stall {
   readonly hasUndecodable: boolean
   /** The names of the faults that have fired. */
   readonly faults: readonly string[]
-  /** When the newest process started. */
-  readonly startedMs?: number
-  /** A request that has not been repeated since then has stopped. */
-  readonly recentMs?: number
 }
 
 type When = Condition<Stall>

@@ -9,7 +9,10 @@ interface Position {
   readonly offset: number
 }
 
-export function relay(consuming: Properties = {}, isNew = (_: Position) => true): AppFunction {
+export function relay(
+  consuming: Properties = {},
+  isNew: (record: Position) => boolean = () => true,
+): AppFunction {
   return async ({ cluster: { bootstrapServers }, signal }) => {
     const client = createClient({ bootstrapServers, ports: realPorts() })
     const producer = client.producer({ 'linger.ms': '0' })

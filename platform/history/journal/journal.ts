@@ -118,8 +118,10 @@ export class Journal {
   #noteResets({ facts }: InterpretedRequest, atMs: number): void {
     for (const { topic, partition, offset } of facts.filter((fact) => fact.kind === 'fetching')) {
       const start = this.#starts.take(topicPartitionKey(topic, partition), offset)
-      if (start?.isReset === true && start.origin === 'latest') {
-        const qualified = this.#generations.qualify({ topic, partition, offset })
+      const qualified = this.#generations.qualify({ topic, partition, offset })
+
+      // A consumer that notices a destruction by itself resets without an error from a broker.
+      if (start?.origin === 'latest' && (start.isReset || qualified !== offset)) {
         this.#add({ kind: 'reset', atMs, topic, partition, offset: qualified })
       }
     }

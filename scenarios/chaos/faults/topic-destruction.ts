@@ -2,19 +2,33 @@
 import { KafketteError } from '../../../src/base/errors.ts'
 import { topicPartitionKey } from '../../../src/base/topic-partition.ts'
 import { findOffsets } from '../../../src/client/admin/log-offsets.ts'
+import type { Admin } from '../../../src/client/index.ts'
 import { OffsetSpec } from '../../../src/client/consumer/offset-lookup.ts'
 import { eventsOf } from '../history/history.ts'
 import { findTopicRoles } from '../history/topic-use.ts'
 import type { InputLog } from '../input/input-log.ts'
 import { quote, type Item } from '../record-id.ts'
 import { connectorAppOf, isInline } from '../scenario-fields.ts'
-import { BURST_RECORDS, type InjectorOptions } from './firing.ts'
-import { rotateLeaders } from './replica-sizes.ts'
+import type { InjectorOptions } from './firing.ts'
 
-/** How long the log stays shorter than the consumers' positions, if they have not noticed that. */
-const NOTICE_MS = 15_000
+/** After this long, the timeline says what the runner is waiting for. */
+const NOTICE_MS = 5000
 const NO_EPOCHS =
   'The consumer sends no leader epochs (KIP-320), so it skips records if a truncated log grows past its position before it fetches again'
+
+/** The parts of a run, in real time or simulated, that a destruction concerns. */
+export type WatchedRun = Pick<
+  InjectorOptions,
+  | 'scenario'
+  | 'clock'
+  | 'traffic'
+  | 'history'
+  | 'outputs'
+  | 'completion'
+  | 'feed'
+  | 'timeoutMs'
+  | 'catchUp'
+> & { readonly run: Pick<InjectorOptions['run'], 'log'> }
 
 export interface Destruction {
   /** Call this when the topic accepts records again. */
@@ -23,9 +37,21 @@ export interface Destruction {
   release(): void
 }
 
+/** The topic that a maintenance fault destroys by default: the input, or else an output. */
+export function defaultTopicOf(options: WatchedRun): string | undefined {
+  const { feed, traffic, outputs } = options
+  const written = [...traffic.written]
+    .filter((topic) => outputs.targets.some((target) => target.covers(topic)))
+    .sort()
+
+  const usable = written.find((topic) => findDestructionObstacle(options, topic) === null)
+  return feed?.topic ?? usable ?? written[0]
+}
+
 /** The reason why the runner could not tell destroyed records from lost ones, or null. */
-export function findDestructionObstacle(options: InjectorOptions, topic: string): string | null {
+export function findDestructionObstacle(options: WatchedRun, topic: string): string | null {
   const { scenario, outputs, history, feed } = options
+  if (topic === '') return 'the application used no topic'
   if (outputs.targets.some(({ isFinal }) => isFinal)) {
     return 'an aggregate may need the destroyed records'
   }
@@ -37,20 +63,19 @@ export function findDestructionObstacle(options: InjectorOptions, topic: string)
   return isIntermediate ? `the application reads ${quote(topic)} back` : null
 }
 
-/** Resolves when the history has a reading of the topic, and the feed has stopped writing to it. */
+/**
+ * Resolves when the history has a reading of the topic, and the feed has stopped writing to it.
+ * With `mayRestart`, it first finds out whether an overtaken record is lost.
+ */
 export async function prepareDestruction(
-  options: InjectorOptions,
+  options: WatchedRun,
+  admin: Pick<Admin, 'records'>,
   topic: string,
-  awaitCatchUp: () => Promise<void>,
+  mayRestart: boolean,
 ): Promise<Destruction> {
-  const { environment, source, completion, history, clock, feed } = options
+  const { completion, history, clock, feed } = options
 
-  // A topic in production has had other leaders, so its clients know epochs that a new one lacks.
-  await rotateLeaders(environment.cluster, [topic])
-  await source?.burst(BURST_RECORDS)
-  await awaitCatchUp()
-
-  if ((await completion?.check(true)) === false) {
+  if ((await completion?.check(mayRestart)) === false) {
     clock.abort(new KafketteError('STOPPED', 'the next step would destroy evidence of a violation'))
     clock.signal.throwIfAborted()
   }
@@ -59,7 +84,7 @@ export async function prepareDestruction(
     const { promise: held, resolve: onHeld, reject } = Promise.withResolvers<InputLog>()
     const { promise: released, resolve: release } = Promise.withResolvers<void>()
     feed.withLog((log) => Promise.resolve(onHeld(log)).then(() => released)).catch(reject)
-    return prepareInput(options, await held, release)
+    return prepareInput(options, admin, await held, release)
   }
 
   return {
@@ -69,12 +94,13 @@ export async function prepareDestruction(
 }
 
 async function prepareInput(
-  options: InjectorOptions,
+  options: WatchedRun,
+  admin: Pick<Admin, 'records'>,
   log: InputLog,
   releaseFeed: () => void,
 ): Promise<Destruction> {
-  const { history, traffic, feed } = options
-  const before = await findEnds(options, log)
+  const { history, traffic, feed, catchUp, completion, timeoutMs } = options
+  const before = await findEnds(admin, log)
   // A consumer that resets to the latest offset must find a record there to skip.
   const resumeLookups = traffic.stall('ListOffsets')
 
@@ -84,7 +110,7 @@ async function prepareInput(
   }
 
   const conclude = async (): Promise<void> => {
-    const after = await findEnds(options, log)
+    const after = await findEnds(admin, log)
     const truncations = new Map(
       after.map((to, partition) => [partition, { from: before[partition] ?? 0, to }]),
     )
@@ -96,8 +122,12 @@ async function prepareInput(
     const firstEvent = history.events.length
     const items = await log.append(feed?.allow(log.records.partitions) ?? 0)
     resumeLookups('all')
-    await awaitNotice(options, items, firstEvent)
+    const hasResumed = await awaitResumption(options, items, firstEvent)
     release()
+    if (hasResumed || catchUp === null) return
+
+    catchUp.stall ??= { quietMs: timeoutMs, silent: null }
+    await completion?.recordStall(timeoutMs, null)
   }
 
   return { conclude, release }
@@ -107,22 +137,28 @@ async function prepareInput(
  * A client without topic IDs and leader epochs notices the destruction only because its position is
  * out of range. The short log of a run would otherwise grow past that position within seconds.
  */
-async function awaitNotice(
-  { scenario, clock, history, timeoutMs }: InjectorOptions,
+async function awaitResumption(
+  { scenario, clock, history, run, catchUp, timeoutMs }: WatchedRun,
   items: readonly Item[],
   firstEvent: number,
-): Promise<void> {
+): Promise<boolean> {
   const hasResumed = ({ topic, partition }: Item): boolean =>
     history.events
       .slice(firstEvent)
       .filter((entry) => entry.kind === 'fetch' || entry.kind === 'reset')
       .some((entry) => entry.topic === topic && entry.partition === partition)
 
-  if (!isInline(scenario)) return
-  await clock.until(Math.min(NOTICE_MS, timeoutMs), () => items.every(hasResumed))
+  if (!isInline(scenario) || catchUp?.stall) return true
+
+  const isOver = (): boolean => items.every(hasResumed)
+  const noticeMs = Math.min(NOTICE_MS, timeoutMs)
+  if (await clock.until(noticeMs, isOver)) return true
+
+  run.log('The input waits until the consumer has found its position in the new log')
+  return clock.until(timeoutMs - noticeMs, isOver)
 }
 
-function lacksLeaderEpochs({ history }: InjectorOptions, { topic }: InputLog): boolean {
+function lacksLeaderEpochs({ history }: WatchedRun, { topic }: InputLog): boolean {
   const fetches = eventsOf(history, 'last-request').filter(
     (each) => each.api === 'Fetch' && each.topic === topic,
   )
@@ -131,10 +167,10 @@ function lacksLeaderEpochs({ history }: InjectorOptions, { topic }: InputLog): b
 
 /** By partition. A new leader responds only when its high watermark is valid (KIP-207). */
 async function findEnds(
-  { environment }: InjectorOptions,
+  admin: Pick<Admin, 'records'>,
   { topic, records }: InputLog,
 ): Promise<readonly number[]> {
   const all = Array.from({ length: records.partitions }, (_, partition) => ({ topic, partition }))
-  const ends = await findOffsets(environment.cluster.admin.records, all, OffsetSpec.LATEST)
+  const ends = await findOffsets(admin.records, all, OffsetSpec.LATEST)
   return all.map(({ partition }) => ends.get(topicPartitionKey(topic, partition)) ?? 0)
 }

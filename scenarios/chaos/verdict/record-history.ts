@@ -8,7 +8,7 @@ import {
   type RequestEntry,
   type ResetEntry,
 } from '../../../platform/history/entries.ts'
-import { logOffsetOf } from '../../../platform/history/generations.ts'
+import { generationOf, logOffsetOf } from '../../../platform/history/generations.ts'
 import type { History } from '../history/history.ts'
 import { quote, type Item } from '../record-id.ts'
 import type { RecordPosition } from '../report.ts'
@@ -136,8 +136,11 @@ export class EvidenceIndex {
   /** The reset that skipped a record between its last delivery and its commit. */
   #findReset(input: RecordPosition, fetch?: Evidence, commit?: Evidence): ResetEntry | undefined {
     const evidence = this.#evidence
+    // After a destruction, a commit of the former position can precede the reset.
+    const end = generationOf(input.offset) > 0 ? undefined : commit
+
     return evidence
-      .slice(fetch && evidence.indexOf(fetch), commit && evidence.indexOf(commit))
+      .slice(fetch && evidence.indexOf(fetch), end && evidence.indexOf(end))
       .filter((entry) => entry.kind === 'reset')
       .find((entry) => isSamePartition(entry, input) && entry.offset > input.offset)
   }

@@ -92,10 +92,11 @@ export class Reader {
 
   #qualify(group: GroupReading): GroupReading {
     const { history, feed } = this.#options
-    const offsets = new Map(group.offsets)
+    if (feed === null) return group
 
-    for (let partition = 0; feed !== null && partition < feed.partitions; partition += 1) {
-      const { topic } = feed
+    const { topic, partitions } = feed
+    const offsets = new Map(group.offsets)
+    for (let partition = 0; partition < partitions; partition += 1) {
       const key = topicPartitionKey(topic, partition)
       const offset = offsets.get(key)
       if (offset !== undefined)
