@@ -2,7 +2,13 @@ import * as v from 'valibot'
 import { FIXTURE_CAPABILITIES } from '../fixture/cluster/fault-cluster.ts'
 import { CAPABILITIES, type Capability } from '../platform/faults/cluster.ts'
 import type { FaultDefinition } from '../platform/faults/definition.ts'
-import { FAULT_KINDS, faultName, FAULTS, findMissingCapability } from '../platform/faults/table.ts'
+import {
+  FAULT_KINDS,
+  faultName,
+  FAULTS,
+  isMaintenance,
+  findMissingCapability,
+} from '../platform/faults/table.ts'
 import { SELECTORS } from '../platform/faults/target.ts'
 import { PROCESS_CAPABILITIES } from '../scenarios/catalogue/real/process-capabilities.ts'
 import { CAPABILITIES as REQUIREMENTS } from '../scenarios/chaos/faults/definitions/capabilities.ts'
@@ -130,10 +136,8 @@ schedule file may use either: ${storedKinds.join(', ')}.
 `
 }
 
-function clusterFaults(isMaintenance: boolean): string {
-  const rows = FAULT_KINDS.filter(
-    (it) => (FAULTS[it].isMaintenance ?? false) === isMaintenance,
-  ).map((kind) => {
+function clusterFaults(isPlanned: boolean): string {
+  const rows = FAULT_KINDS.filter((it) => isMaintenance(it) === isPlanned).map((kind) => {
     const { effect, targets, lasts, needs } = FAULTS[kind]
     const clusters = listClusters((all) => findMissingCapability(kind, all) === undefined)
     const name = code(faultName(kind))

@@ -1,6 +1,6 @@
 // The `admin` capability of a cluster that our admin client can reach.
 import type { Admin } from '../../src/client/index.ts'
-import { KafkaError } from '../../src/client/kafka-error.ts'
+import type { KafkaError } from '../../src/client/kafka-error.ts'
 import type { AdminRequest, Capabilities, PartitionState, TopicSpec } from './cluster.ts'
 import { fromPromise } from './steps.ts'
 
@@ -13,15 +13,6 @@ export function clientAdmin(admin: Client): Capabilities['admin'] {
     send: (request) => fromPromise(send(admin, request)),
     findTopic: (name) => fromPromise(findTopic(admin, name)),
     listPartitions: () => fromPromise(listPartitions(admin)),
-  }
-}
-
-/** A retry may find the topic that its first attempt created, and so may a client's request. */
-export async function ensureTopics(admin: Client, topics: readonly TopicSpec[]): Promise<void> {
-  try {
-    await admin.createTopics(topics)
-  } catch (error) {
-    if (!(error instanceof KafkaError) || error.code !== 'TOPIC_ALREADY_EXISTS') throw error
   }
 }
 
@@ -39,7 +30,7 @@ export async function listPartitions(admin: Client): Promise<readonly PartitionS
 async function send(admin: Client, request: AdminRequest): Promise<void> {
   switch (request.op) {
     case 'create-topic':
-      return ensureTopics(admin, [request.spec])
+      return void (await admin.createTopics([request.spec]))
     case 'delete-topic':
       return void (await admin.deleteTopics([request.topic]))
     case 'create-partitions':

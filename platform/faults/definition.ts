@@ -54,8 +54,6 @@ export interface FaultDefinition<
   readonly lasts?: true
   readonly params?: Entries
 
-  /** Whether it is planned work, which `--faults maintenance` rehearses. */
-  readonly isMaintenance?: true
   /** The parameters of each form that a rehearsal tries. Default: one form without parameters. */
   readonly variants?: readonly ParamsOf<Entries>[]
   /**

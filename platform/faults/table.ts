@@ -7,11 +7,7 @@ import * as network from './network-faults.ts'
 import * as processes from './process-faults.ts'
 import * as topic from './topic-faults.ts'
 
-/**
- * The faults of a cluster, by the kind that schedules and traces store. A rehearsal has the
- * maintenance faults in this order, and a `Rerun` line selects them by position, so add at the end.
- */
-const TABLE = {
+const FAILURES = {
   crash: processes.kill,
   'power-cut': processes.powerCut,
   'power-cut-all': processes.powerCutAll,
@@ -46,6 +42,13 @@ const TABLE = {
   'alter-topic': topic.alterTopic,
   'client-crash': processes.clientKill,
   'client-pause': processes.clientPause,
+}
+
+/**
+ * Planned work, in the order in which `--faults maintenance` rehearses it. A `Rerun` line selects by
+ * position, so add at the end.
+ */
+const MAINTENANCE = {
   'upgrade-rollback': maintenance.upgradeRollback,
   'rolling-upgrade': maintenance.rollingUpgrade,
   'replace-broker': maintenance.replaceBroker,
@@ -59,7 +62,12 @@ const TABLE = {
   'unclean-election': maintenance.uncleanElection,
 }
 
+/** The faults of a cluster, by the kind that schedules and traces store. */
+const TABLE = { ...FAILURES, ...MAINTENANCE }
+
 type Table = typeof TABLE
+
+export type MaintenanceKind = keyof typeof MAINTENANCE
 
 /** The spelling of a fault in saved schedules, JSON output and traces. */
 export type FaultKind = keyof Table
@@ -79,6 +87,10 @@ export type FaultNeeds<K extends FaultKind> = Table[K]['needs'][number]
 
 export const FAULTS: Readonly<Record<FaultKind, FaultDefinition>> = TABLE
 export const FAULT_KINDS = Object.keys(FAULTS) as readonly FaultKind[]
+
+export function isMaintenance(kind: FaultKind): boolean {
+  return kind in MAINTENANCE
+}
 
 export function faultName(kind: FaultKind): string {
   return FAULTS[kind].name ?? kind

@@ -1,7 +1,8 @@
+import { KafketteError } from '../../src/base/errors.ts'
 import { number, string } from '../../src/base/value-schema.ts'
-import type { AdminRequest, ClusterWith, Effect } from './cluster.ts'
+import type { AdminRequest, Capabilities, ClusterWith, Effect, TopicSpec } from './cluster.ts'
 import { APPLIED, defineFault, optional, required } from './definition.ts'
-import type { Steps } from './steps.ts'
+import { attempt, type Steps } from './steps.ts'
 
 export const topic = optional(string, 'the topic (default: the target)')
 
@@ -34,7 +35,6 @@ export const recreateTopic = defineFault({
   needs: ['admin'],
   targets: 'topic',
   params: { topic },
-  isMaintenance: true,
   verb: 'received requests to delete and re-create a topic',
   explain: (_params, name) => `was asked to delete and re-create topic ${name}`,
   instruct: (name) => `Delete ${name} and create it again`,
@@ -48,7 +48,7 @@ export const recreateTopic = defineFault({
       yield* admin.send({ op: 'delete-topic', topic: name })
     } finally {
       // A request that has failed may still have deleted the topic.
-      yield* admin.send({ op: 'create-topic', topic: name, spec })
+      yield* createAgain(admin, spec)
     }
 
     yield* run.report(`Topic "${name}" is created again`, { kind: 'destroyed', topic: name })
@@ -96,4 +96,23 @@ export const alterTopic = defineFault({
 function* send({ admin }: ClusterWith<'admin'>, request: AdminRequest): Steps<Effect> {
   yield* admin.send(request)
   return APPLIED
+}
+
+/** With `auto.create.topics.enable`, a client's request may create the topic first, with the defaults. */
+function* createAgain(admin: Capabilities['admin'], spec: TopicSpec): Steps {
+  const { name: topic, partitions: count } = spec
+  try {
+    return yield* admin.send({ op: 'create-topic', topic, spec })
+  } catch (error) {
+    if (!(error instanceof KafketteError) || error.code !== 'TOPIC_ALREADY_EXISTS') throw error
+  }
+
+  const found = yield* admin.findTopic(topic)
+  if (found?.partitions !== count) {
+    yield* attempt(admin.send({ op: 'create-partitions', topic, count }))
+  }
+
+  for (const [name, value] of Object.entries(spec.configs)) {
+    if (found?.configs[name] !== value) yield* admin.send({ op: 'alter-topic', topic, name, value })
+  }
 }

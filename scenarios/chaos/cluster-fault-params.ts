@@ -1,6 +1,12 @@
 // The parameters of the cluster's faults that the fixture can apply, by name. Only types import this file.
 import type { FIXTURE_CAPABILITIES } from '../../fixture/internal.ts'
-import type { FaultKind, FaultName, FaultNeeds, FaultParams } from '../../platform/faults/table.ts'
+import type {
+  FaultKind,
+  FaultName,
+  FaultNeeds,
+  FaultParams,
+  MaintenanceKind,
+} from '../../platform/faults/table.ts'
 
 type Capability = (typeof FIXTURE_CAPABILITIES)[number]
 
@@ -14,6 +20,12 @@ declare function inferParams(): {
   }
 }
 
+declare function inferMaintenance(): {
+  readonly [K in MaintenanceKind as FaultName<K>]: true
+}
+
 const params = inferParams()
+const maintenance = inferMaintenance()
 
 export type ClusterFaultParams = typeof params
+export type MaintenanceName = keyof typeof maintenance

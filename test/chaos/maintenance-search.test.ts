@@ -14,6 +14,9 @@ const IN_RACK = `const own = kafka.consumer({ groupId: 'billing', rackId: proces
   await own.subscribe({ topic: 'orders', fromBeginning: true })
   await own.run({ eachMessage: ({ message }) => producer.send(invoice(message)) })`
 
+const AT_LATEST = `await consumer.subscribe({ topic: 'orders' })
+  await consumer.run({ eachMessage: ({ message }) => producer.send(invoice(message)) })`
+
 describe('simulated maintenance', () => {
   it('passes a correct relay, and says why it lacks some faults', async () => {
     const { verdict, coverage, untested } = await service(RELAY).run({
@@ -26,10 +29,11 @@ describe('simulated maintenance', () => {
       'add-broker',
       'drain-broker',
       'new-address',
+      'recreate-topic',
       'replace-broker',
+      'unclean-election',
     ])
     expect(untested!.join('\n')).toMatch(/rolling-upgrade.*capability "releases"/)
-    expect(untested!.join('\n')).toMatch(/recreate-topic.*only a run in real time/)
   })
 
   it('finds a consumer that keeps its addresses, and repeats that run', async () => {
@@ -40,6 +44,17 @@ describe('simulated maintenance', () => {
     expect(found.violation!.summary).toContain('b1:9092 for broker 1')
     expect((await run({ replay: found.replay!.value })).replay).toEqual(found.replay)
   })
+
+  it.each(['recreate-topic', 'unclean-election'] as const)(
+    'finds a consumer that skips the first records after %s',
+    async (kind) => {
+      const { run } = service(AT_LATEST)
+      const found = await run({ kinds: [kind] })
+
+      expect(found).toMatchObject({ verdict: 'fail', violation: { kind: 'lost' } })
+      expect((await run({ replay: found.replay!.value })).replay).toEqual(found.replay)
+    },
+  )
 
   it('leads a fixed port to the moved brokers', async () => {
     const { run } = service(PINNED.replace(/brokers\.map\(.*port\)/, "['localhost:19092']"))

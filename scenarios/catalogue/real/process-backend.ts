@@ -6,12 +6,12 @@ import type { NodePorts } from '../../../src/ports/ports.ts'
 import type { Random } from '../../../src/ports/random.ts'
 import { SimRandom } from '../../../src/sim/sim-random.ts'
 import { realPorts } from '../../../fixture/launch/real-ports.ts'
-import { clientAdmin, ensureTopics } from '../../../platform/faults/client-admin.ts'
+import { clientAdmin } from '../../../platform/faults/client-admin.ts'
 import type { FaultCluster } from '../../../platform/faults/cluster.ts'
 import { applyFault, isApplied, resolveFault } from '../../../platform/faults/inject.ts'
 import { toPromise } from '../../../platform/faults/steps.ts'
 import { faultName, FAULTS } from '../../../platform/faults/table.ts'
-import { createClient, type Admin, type Client } from '../../../src/client/index.ts'
+import { createClient, KafkaError, type Admin, type Client } from '../../../src/client/index.ts'
 import { rackOf } from '../../simulator/plan/cluster-nodes.ts'
 import type { Fault } from '../../simulator/plan/fault.ts'
 import type { Plan, TopicPlan } from '../../simulator/plan/plan.ts'
@@ -130,7 +130,10 @@ export class ProcessBackend implements Backend {
 
   /** Creates the topics and waits until every partition has a leader and a full ISR. */
   async prepare(topics: readonly TopicPlan[]): Promise<void> {
-    await ensureTopics(this.#admin, topics)
+    await this.#admin.createTopics(topics).catch((error: unknown) => {
+      // A retry may find the topic that its first attempt created.
+      if (!(error instanceof KafkaError) || error.code !== 'TOPIC_ALREADY_EXISTS') throw error
+    })
     this.#isPrepared = true
     const isInMetadata = ({ name, partitions }: TopicPlan): boolean =>
       Array.from({ length: partitions }, (_, index) => `${name}-${index}`).every((key) =>

@@ -17,6 +17,7 @@ import {
   FAULT_KINDS,
   faultName,
   FAULTS,
+  isMaintenance,
   findMissingCapability,
   kindOfName,
   type FaultKind,
@@ -38,7 +39,8 @@ import type { FaultTiming, NetworkFault, ProcessFault, Scenario } from '../scena
 import type { FaultDefinition, Injectors } from './definitions/definition.ts'
 import { NO_EVICTION } from './definitions/processes.ts'
 import { DEFAULT_MS, durationMs, type BrokerLog, type Firing } from './firing.ts'
-import { defaultTopicOf, runMaintenance } from './maintenance.ts'
+import { runMaintenance } from './maintenance.ts'
+import { defaultTopicOf } from './topic-destruction.ts'
 import { NO_SIGSTOP } from './platform-limits.ts'
 import { leaveUnreplicated } from './unreplicated-records.ts'
 
@@ -103,7 +105,7 @@ export function explainMissingFault(name: unknown): string | null {
 }
 
 function defineShared(kind: FaultKind): FaultDefinition {
-  const { effect, targets, isJoint, lasts, witness, isMaintenance, params = {} } = FAULTS[kind]
+  const { effect, targets, isJoint, lasts, witness, params = {} } = FAULTS[kind]
   const isTarget = (value: unknown): boolean =>
     isBrokerTarget(value) || (isJoint === true && value === 'all')
   const broker = v.custom(
@@ -114,7 +116,7 @@ function defineShared(kind: FaultKind): FaultDefinition {
   return {
     name: faultName(kind),
     effect,
-    kinds: isMaintenance ? [faultName(kind)] : [],
+    kinds: isMaintenance(kind) ? [faultName(kind)] : [],
     needs: [],
     // The fixture's disk fails until the fault is undone.
     ...((lasts ?? witness === 'disk-operation') && { lasts: true }),
@@ -207,7 +209,7 @@ export async function injectShared(
   for (const id of ids) busyBrokers.add(id)
   const apply = (observer?: FaultObserver): Promise<string | null> =>
     applyAndUndo(fault, request, targets, { ...firing, observer }, injectors)
-  const missed = await (FAULTS[request.kind].isMaintenance
+  const missed = await (isMaintenance(request.kind)
     ? runMaintenance(request, firing, options, apply)
     : apply())
   for (const id of ids) busyBrokers.delete(id)

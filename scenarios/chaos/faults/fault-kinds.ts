@@ -1,4 +1,5 @@
 import * as cluster from '../../../platform/faults/table.ts'
+import type { MaintenanceName } from '../cluster-fault-params.ts'
 import type { Codec, FaultClass } from '../scenario.ts'
 
 export const FAULT_CLASSES = [
@@ -69,14 +70,14 @@ const WORKER_KINDS = {
 } as const satisfies Record<string, readonly [FaultClass, string]>
 
 const MAINTENANCE: Readonly<Record<string, readonly [FaultClass, string]>> = Object.fromEntries(
-  cluster.FAULT_KINDS.filter((kind) => cluster.FAULTS[kind].isMaintenance).map((kind) => [
+  cluster.FAULT_KINDS.filter(cluster.isMaintenance).map((kind) => [
     cluster.faultName(kind),
     ['maintenance', cluster.FAULTS[kind].effect],
   ]),
 )
 
 /** The class `maintenance`, or the name of one of its faults, such as `new-address`. */
-export type MaintenanceKind = 'maintenance' | cluster.FaultName
+export type MaintenanceKind = 'maintenance' | MaintenanceName
 
 /** No schedule has these unless they are named. */
 export const MAINTENANCE_KINDS: readonly string[] = Object.keys(MAINTENANCE)

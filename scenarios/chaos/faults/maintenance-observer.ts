@@ -3,7 +3,8 @@
 import { listPartitions } from '../../../platform/faults/client-admin.ts'
 import type { Change, FaultObserver } from '../../../platform/faults/definition.ts'
 import { fromPromise, type Steps } from '../../../platform/faults/steps.ts'
-import type { Firing, InjectorOptions } from './firing.ts'
+import { BURST_RECORDS, type Firing, type InjectorOptions } from './firing.ts'
+import { rotateLeaders } from './replica-sizes.ts'
 import { restartApp } from './restart-app.ts'
 import { prepareDestruction, type Destruction } from './topic-destruction.ts'
 
@@ -40,6 +41,18 @@ export class MaintenanceObserver implements FaultObserver {
     if (stall) await completion?.recordStall(stall.quietMs, stall.silent)
   }
 
+  async #prepareDestruction(topic: string): Promise<void> {
+    const { environment, source } = this.#options
+    const { cluster } = environment
+
+    // A topic in production has had other leaders, so its clients know epochs that a new one lacks.
+    await rotateLeaders(cluster, [topic])
+    await source?.burst(BURST_RECORDS)
+    await this.#awaitCatchUp()
+
+    this.#destruction = await prepareDestruction(this.#options, cluster.admin, topic, true)
+  }
+
   close(): void {
     this.#destruction?.release()
   }
@@ -48,11 +61,7 @@ export class MaintenanceObserver implements FaultObserver {
     const options = this.#options
     options.clock.signal.throwIfAborted()
 
-    if (change?.kind === 'destroying') {
-      this.#destruction = await prepareDestruction(options, change.topic, () =>
-        this.#awaitCatchUp(),
-      )
-    }
+    if (change?.kind === 'destroying') await this.#prepareDestruction(change.topic)
     if (change?.kind === 'moved') options.history.add(change)
     this.#firing.log('injected', text)
 

@@ -1,6 +1,6 @@
 // The rehearsal of `--faults maintenance`. It follows from the definitions of the cluster's faults.
 import type { FaultDefinition } from '../../../platform/faults/definition.ts'
-import { FAULTS, kindOfName } from '../../../platform/faults/table.ts'
+import { FAULTS, isMaintenance, kindOfName } from '../../../platform/faults/table.ts'
 import type { ScheduledFault } from '../scenario.ts'
 import { MAINTENANCE_KINDS } from './fault-kinds.ts'
 
@@ -11,7 +11,7 @@ const MAX_INDEX = 1000
 /** Undefined unless it is the name of a maintenance fault. */
 export function findMaintenance(name: unknown): FaultDefinition | undefined {
   const kind = kindOfName(name)
-  return kind !== undefined && FAULTS[kind].isMaintenance === true ? FAULTS[kind] : undefined
+  return kind !== undefined && isMaintenance(kind) ? FAULTS[kind] : undefined
 }
 
 /** Every variant of the maintenance faults among these kinds. */

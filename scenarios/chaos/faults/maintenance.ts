@@ -22,17 +22,6 @@ const FLAGS: Partial<Record<Capability, string>> = {
 /** A consumer is sent to a follower by a response of the leader, which may take several fetches. */
 const FOLLOWER_FETCH_MS = 3000
 
-/** The topic that a maintenance fault destroys by default: the input, or else an output. */
-export function defaultTopicOf(options: InjectorOptions): string | undefined {
-  const { feed, traffic, outputs } = options
-  const written = [...traffic.written]
-    .filter((topic) => outputs.targets.some((target) => target.covers(topic)))
-    .sort()
-
-  const usable = written.find((topic) => findDestructionObstacle(options, topic) === null)
-  return feed?.topic ?? usable ?? written[0]
-}
-
 /** Resolves when `apply` has, with null or with the reason why the fault did not apply. */
 export async function runMaintenance(
   request: FaultRequest,
@@ -75,10 +64,7 @@ async function findObstacle(
     return NO_FOLLOWER_FETCH
   }
 
-  if (targets !== 'topic') return null
-
-  const topic = faultTopic(request)
-  return topic === '' ? 'the application used no topic' : findDestructionObstacle(options, topic)
+  return targets === 'topic' ? findDestructionObstacle(options, faultTopic(request)) : null
 }
 
 /** The application is in the rack of the first broker, which therefore must not be the leader. */

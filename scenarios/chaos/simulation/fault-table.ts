@@ -102,11 +102,7 @@ export function findMaintenanceObstacle(
 ): string | null {
   const kind = present(kindOfName(name), 'the kind of the fault')
   const missing = findMissingCapability(kind, capabilities)
-  if (missing !== undefined) return describeLack(missing)
-
-  return FAULTS[kind].targets === 'topic'
-    ? 'only a run in real time tells destroyed records from lost ones'
-    : null
+  return missing === undefined ? null : describeLack(missing)
 }
 
 /** One row for each variant, such as `new-address-reused`. */

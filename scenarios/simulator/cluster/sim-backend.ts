@@ -7,7 +7,7 @@ import {
   timedObserver,
 } from '../../../platform/faults/inject.ts'
 import { launch, runSteps, type MaybeSteps, type Steps } from '../../../platform/faults/steps.ts'
-import { faultName, FAULTS } from '../../../platform/faults/table.ts'
+import { faultName, FAULTS, isMaintenance } from '../../../platform/faults/table.ts'
 import { KafketteError } from '../../../src/base/errors.ts'
 import type { Address } from '../../../src/ports/network.ts'
 import type { EventField, NodeEvent } from '../../../src/ports/events.ts'
@@ -293,7 +293,7 @@ export class SimBackend implements Backend {
 
   /** Other faults can make the cluster reject a request, or keep it from becoming healthy. */
   #run<T>(fault: Fault, steps: MaybeSteps<T>, done?: (result: T) => void): void {
-    const weight = FAULTS[fault.kind].isMaintenance === true ? 1 : 0
+    const weight = isMaintenance(fault.kind) ? 1 : 0
     this.#maintaining += weight
 
     runSteps(

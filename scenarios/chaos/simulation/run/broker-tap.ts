@@ -74,6 +74,12 @@ export class BrokerTap {
       poll.maxWaitMs = Math.max(poll.maxWaitMs, IDLE_WAIT_MS)
     }
 
+    const afterRelease = (held: unknown, proceed: () => void): void => {
+      if (held instanceof Promise)
+        void held.then(() => exchange.clock.after(0, 'tap.release', proceed))
+      else proceed()
+    }
+
     const onResponse: Respond = (response) => {
       const isLost = fate.kind === 'lose-response' || !sender.process.isAlive
       if (response === null || response === 'close')
@@ -87,14 +93,12 @@ export class BrokerTap {
         body: isOpaque ? {} : exchange.asDecoded(response),
       }
       const held = this.#traffic.onResponse(observed as ObservedResponse, isLost)
-
-      if (held instanceof Promise)
-        void held.then(() => exchange.clock.after(0, 'tap.release', () => respond(response)))
-      else respond(fate.kind === 'lose-response' ? 'close' : response)
+      const isClosed = fate.kind === 'lose-response' && !(held instanceof Promise)
+      afterRelease(held, () => respond(isClosed ? 'close' : response))
     }
 
-    void this.#traffic.onRequest(request, site)
-    if (fate.kind !== 'reject') return this.handle(exchange, onResponse)
+    const held = this.#traffic.onRequest(request, site)
+    if (fate.kind !== 'reject') return afterRelease(held, () => this.handle(exchange, onResponse))
 
     this.#rejections += 1
     const delayMs = this.#rejections > PROMPT_REJECTIONS ? LATE_REJECTION_MS : 0

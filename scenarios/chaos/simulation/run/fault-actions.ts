@@ -5,10 +5,10 @@ import { present } from '../../../../src/base/assert.ts'
 import type { ApiName } from '../../../../src/wire/request.ts'
 import { GRACE_MS } from '../../app/application.ts'
 import { MIXED, UNTESTED_OVERLAP, writeTransactions } from '../../faults/input-transactions.ts'
+import type { WatchedRun } from '../../faults/topic-destruction.ts'
 import { formatMs } from '../../format-ms.ts'
 import { eventsOf } from '../../history/history.ts'
 import type { Recorder } from '../../history/recorder.ts'
-import type { InputFeed } from '../../input/input-feed.ts'
 import type { RunClock } from '../../run-clock.ts'
 import { isLocal, type Effect } from '../effect.ts'
 import type { Occurrence } from './effect-log.ts'
@@ -37,7 +37,7 @@ export interface Stage {
   /** False if the user has declared the number of instances. */
   readonly mayAddInstance: boolean
   /** Resolves when the first input has been written. */
-  readonly fed: Promise<InputFeed | null>
+  readonly watched: Promise<WatchedRun>
   readonly hasInput: boolean
 }
 
@@ -85,10 +85,10 @@ export function rebalance(firing: Firing): Injection {
   }
 }
 
-export function duplicateInput({ fed, number }: Firing): Injection {
+export function duplicateInput({ watched, number }: Firing): Injection {
   return {
     description: 'A producer wrote input records again',
-    run: async () => (await fed)?.duplicate(number),
+    run: async () => (await watched).feed?.duplicate(number),
   }
 }
 
@@ -179,12 +179,12 @@ async function awaitWork(firing: Firing, processes: readonly Incarnation[]): Pro
 
 /** The transactions overlap if the user has declared them, or if the client has no known defect. */
 export function abortInput(firing: Firing, isDeclared: boolean): Injection {
-  const { fed, history, clock, kafka, number, log } = firing
+  const { watched, history, clock, kafka, number, log } = firing
 
   return {
     description: 'Producers wrote input in transactions, and aborted most of them',
     run: async () => {
-      const feed = await fed
+      const { feed } = await watched
       if (feed === null) return
 
       const isAffected = eventsOf(history, 'last-request').some(({ clientId }) =>

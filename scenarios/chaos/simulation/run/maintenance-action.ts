@@ -6,49 +6,90 @@ import {
   isApplied,
   type FaultRequest,
 } from '../../../../platform/faults/inject.ts'
-import { fromPromise, resultOf, toPromise } from '../../../../platform/faults/steps.ts'
+import { fromPromise, toPromise } from '../../../../platform/faults/steps.ts'
 import { FAULTS } from '../../../../platform/faults/table.ts'
 import { present } from '../../../../src/base/assert.ts'
 import { NO_FOLLOWER_FETCH } from '../../faults/maintenance.ts'
+import {
+  defaultTopicOf,
+  findDestructionObstacle,
+  prepareDestruction,
+  type Destruction,
+} from '../../faults/topic-destruction.ts'
 import { eventsOf } from '../../history/history.ts'
 import { WORK_MS, type Firing, type Injection } from './fault-actions.ts'
 
 /** How long the service works with the cluster between two steps. */
 const SETTLE_MS = 3000
+const TOPIC = "the service's topic"
+/** Enough for several records in each partition, which a truncation can destroy. */
+const DOOMED_RECORDS = 12
 
 export function rehearse(firing: Firing, fault: Omit<FaultRequest, 'target'>): Injection {
-  const { clock, kafka, history, point, text, log, miss } = firing
+  const { clock, kafka, point, text, miss } = firing
+  const { targets, witness } = FAULTS[fault.kind]
   const broker = present(point.broker, 'the broker')
   const request = { ...fault, target: kafka.cluster.machineOf(broker).name }
+  const instruction =
+    targets === 'topic'
+      ? instructFault({ ...fault, target: TOPIC }, TOPIC)
+      : instructFault(request, `broker ${broker}`)
+
+  return {
+    description: `When ${text}, maintenance began: ${instruction}`,
+    run: async () => {
+      await clock.sleep(0)
+      if (witness === 'follower-fetch') {
+        const isSeen = await clock.until(SETTLE_MS, () => hasFollowerFetch(firing), WORK_MS)
+        if (!isSeen) return miss(NO_FOLLOWER_FETCH)
+      }
+      if (targets !== 'topic') return apply(firing, request)
+
+      const run = await firing.watched
+      await clock.sleep(SETTLE_MS)
+      const target = defaultTopicOf(run) ?? ''
+      const obstacle = findDestructionObstacle(run, target)
+      return obstacle === null ? apply(firing, { ...fault, target }) : miss(obstacle)
+    },
+  }
+}
+
+async function apply(firing: Firing, request: FaultRequest): Promise<void> {
+  const { clock, kafka, history, log, miss } = firing
+  let destruction: Destruction | undefined
 
   const observer: FaultObserver = {
-    report: (step, change) => {
+    *report(step, change) {
+      if (change?.kind === 'destroying') {
+        destruction = yield* fromPromise(prepare(firing, change.topic))
+      }
       if (change?.kind === 'moved') history.add(change)
-      return resultOf(log(step))
+      log(step)
+
+      if (change?.kind === 'destroyed' && destruction) yield* fromPromise(destruction.conclude())
     },
     settle: () => fromPromise(clock.sleep(SETTLE_MS)),
   }
 
-  return {
-    description: `When ${text}, maintenance began: ${instructFault(request, `broker ${broker}`)}`,
-    run: async () => {
-      await clock.sleep(0)
-      if (FAULTS[fault.kind].witness === 'follower-fetch') {
-        const isSeen = await clock.until(SETTLE_MS, () => hasFollowerFetch(firing), WORK_MS)
-        if (!isSeen) return miss(NO_FOLLOWER_FETCH)
-      }
+  const applying = toPromise(applyFault(kafka.faults, request, [request.target], observer))
+  const effect = await applying.finally(() => destruction?.release())
+  if (!isApplied(effect)) return miss(effect.missed)
 
-      const effect = await toPromise(applyFault(kafka.faults, request, [request.target], observer))
-      if (!isApplied(effect)) return miss(effect.missed)
-
-      if (effect.undo !== undefined) {
-        await clock.sleep(SETTLE_MS)
-        log('The maintenance is undone', true)
-        await toPromise(effect.undo())
-      }
-      await kafka.awaitHealth()
-    },
+  if (effect.undo !== undefined) {
+    await clock.sleep(SETTLE_MS)
+    log('The maintenance is undone', true)
+    await toPromise(effect.undo())
   }
+  await kafka.awaitHealth()
+}
+
+async function prepare({ clock, kafka, watched }: Firing, topic: string): Promise<Destruction> {
+  const run = await watched
+  await run.feed?.burst(DOOMED_RECORDS)
+  await clock.sleep(SETTLE_MS)
+
+  // A restart could meet the next fault of the plan, which would look like a stall.
+  return prepareDestruction(run, kafka.admin, topic, false)
 }
 
 function hasFollowerFetch({ history, kafka }: Firing): boolean {

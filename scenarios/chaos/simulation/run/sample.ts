@@ -4,7 +4,8 @@ import { ASSIGNMENT_MS } from '../../app-session.ts'
 import { withOutput } from '../../app/application.ts'
 import type { Baseline } from '../../baseline.ts'
 import { formatMs } from '../../format-ms.ts'
-import { eventsOf, type History } from '../../history/history.ts'
+import { eventsOf } from '../../history/history.ts'
+import type { Recorder } from '../../history/recorder.ts'
 import { InputFeed } from '../../input/input-feed.ts'
 import type { InputPlan } from '../../input/input-records.ts'
 import { WorkloadFeed } from '../../input/workload-feed.ts'
@@ -35,7 +36,7 @@ export interface SampleOptions {
   /** One write of each signature that the baseline had. */
   readonly usualWrites: readonly Effect[]
   readonly driver: Driver
-  readonly history: History
+  readonly history: Recorder
   readonly kafka: SimulatedKafka
   readonly traffic: Traffic
   readonly effects: EffectLog
@@ -75,6 +76,7 @@ export class Sample {
       partitions,
       steps: 1,
       countBacklog: () => 0,
+      generations: this.#options.history.generations,
     })
     if (baseline === 'learning') await feed.finish()
 

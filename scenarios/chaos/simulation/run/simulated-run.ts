@@ -10,6 +10,7 @@ import type { Learned, RunResult } from '../../app-outcome.ts'
 import { patienceMsOf, rulesOf } from '../../app-session.ts'
 import { AppFailure } from '../../app/application.ts'
 import { numberFaults } from '../../faults/describe-fault.ts'
+import type { WatchedRun } from '../../faults/topic-destruction.ts'
 import { eventsOf } from '../../history/history.ts'
 import { Recorder } from '../../history/recorder.ts'
 import { InputFeed } from '../../input/input-feed.ts'
@@ -108,7 +109,7 @@ export class SimulatedRun {
   readonly #inputPlan: InputPlan
   readonly #rules: Rules
   readonly #sample: Sample
-  readonly #fed = Promise.withResolvers<InputFeed | null>()
+  readonly #watched = Promise.withResolvers<WatchedRun>()
   #source: Source | undefined
   #learned: Learned | undefined
   #unfiredTimers: readonly ServiceTimer[] = []
@@ -126,7 +127,7 @@ export class SimulatedRun {
     )
     const maintenance = plan.faults.flatMap(({ name }) => FAULT_TABLE[name].maintenance ?? [])
     const kafka = new SimulatedKafka(driver, subject.kafka, registry, maintenance)
-    const traffic = new Traffic(clock, history.events)
+    const traffic = new Traffic(clock, history.events, history.generations)
     this.#driver = driver
     this.#history = history
     this.#kafka = kafka
@@ -165,7 +166,7 @@ export class SimulatedRun {
       outageMs,
       mayAddInstance: commandOf(scenario)?.instances === undefined,
       hasInput: scenario.input !== undefined,
-      fed: this.#fed.promise,
+      watched: this.#watched.promise,
     }
     const trigger = new FaultTrigger(plan.faults, { driver, history, stage, log })
     this.#trigger = trigger
@@ -288,7 +289,15 @@ export class SimulatedRun {
       input === null ? await this.#sample.offerWorkload() : await this.#sample.feedInput(input)
     const flow = this.#flowOf(source, input)
     this.#source = source
-    this.#fed.resolve(flow.feed)
+    this.#watched.resolve({
+      ...flow,
+      scenario: subject.scenario,
+      traffic: this.#traffic,
+      outputs: this.#outputs,
+      completion: new Completion(flow),
+      catchUp: null,
+      run: { log: (text) => this.#log(text) },
+    })
     if (baseline === 'learning') return this.#learn(flow)
 
     await this.#sample.finish(flow)

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { FAULT_KINDS, FAULTS } from '../../../../platform/faults/table.ts'
+import { FAULT_KINDS, FAULTS, isMaintenance } from '../../../../platform/faults/table.ts'
 import { withMaintenance } from '../../../../scenarios/chaos/faults/maintenance-cluster.ts'
 import { listOmittedMaintenance } from '../../../../scenarios/chaos/faults/production-faults.ts'
 import { connectorFaults, productionFaults } from '../../../../scenarios/chaos/index.ts'
@@ -18,7 +18,7 @@ function scheduleOf(kinds?: MaintenanceKind[], skip?: MaintenanceKind[]) {
 
 it('rehearses every variant of every maintenance fault, for a service and for connectors', () => {
   const { all, omitted, scenario } = scheduleOf(['maintenance'])
-  const variants = FAULT_KINDS.filter((kind) => FAULTS[kind].isMaintenance).flatMap((kind) =>
+  const variants = FAULT_KINDS.filter(isMaintenance).flatMap((kind) =>
     (FAULTS[kind].variants ?? [undefined]).map((params) => [kind, params]),
   )
 
