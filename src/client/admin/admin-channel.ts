@@ -104,7 +104,8 @@ export class AdminChannel {
             this.updater.requestUpdate()
           }
           const onResponse = (error: Error | null, response: Res | null, version: number): void => {
-            if (error !== null && request.needsLiveBroker === true) this.updater.requestUpdate()
+            // The broker may have left the cluster, or moved to another address.
+            if (error !== null && typeof request.to === 'number') this.updater.requestUpdate()
             if (error !== null || response === null) return finishAttempt(error, null)
             const responseError = request.check?.(response, coordinator) ?? null
             if (hasErrorCode(responseError, 'NOT_CONTROLLER')) this.#findController()

@@ -138,9 +138,12 @@ export class Cluster {
     return !this.#isClosed && node !== undefined && this.#isUsable(this.#peer(node))
   }
 
-  /** Adds a broker named by a FindCoordinator, Produce or Fetch response. */
+  /** Adds or moves a broker named by a FindCoordinator, Produce or Fetch response. */
   addNode(node: ClusterNode): void {
-    if (!this.metadata.nodes.has(node.id)) this.metadata.addNodes([node])
+    const known = this.metadata.nodes.get(node.id)
+    if (known?.host === node.host && known.port === node.port) return
+
+    this.metadata.addNodes([{ ...node, rack: node.rack ?? known?.rack ?? null }])
   }
 
   rebootstrap(why: string): void {
