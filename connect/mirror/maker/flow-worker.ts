@@ -36,6 +36,8 @@ export interface MirrorFlow extends Flow {
   readonly herder: FlowHerder | null
   /** The names of the connectors that the flow runs. */
   readonly connectors: readonly string[]
+  /** Whether this node has replaced an earlier run's config, with which a connector starts first. */
+  readonly hasReplacedConfig: boolean
   /** Stops only this flow. */
   stop(): Promise<void>
   /** Call this after killing the flow's ports. */
@@ -53,6 +55,7 @@ export class FlowWorker implements MirrorFlow {
   readonly onMistake: MistakeHandler
   /** The plan's invalid connectors, and those that the worker has rejected. */
   readonly invalid: Map<ConnectorName, string>
+  hasReplacedConfig = false
   readonly #options: Omit<StartDistributedOptions, 'workerProperties'>
   readonly #stopping = new AbortController()
   #worker: DistributedWorker | null = null
@@ -203,6 +206,8 @@ export class FlowWorker implements MirrorFlow {
       const wanted = this.plan.connectors[name]
       if (this.plan.invalid.has(name) || isDeepStrictEqual(herder.storedConfig(name), wanted))
         return
+
+      this.hasReplacedConfig ||= herder.storedConfig(name) !== null
       try {
         if (wanted === null) await herder.remove(name)
         else await herder.put(name, wanted, { replaces: true, target: null })
