@@ -1,5 +1,5 @@
-// The scenarios that a plan cannot express, because it has one cluster and no users, quotas or
-// Streams. Each is written with `defineScenario`, and is loaded only when it runs.
+// The scenarios that a plan cannot express, because it has one cluster and no users, quotas,
+// upgrades or Streams. Each is written with `defineScenario`, and is loaded only when it runs.
 import type { PlanScenario, ProgramEntry } from './lib/scenario.ts'
 
 /** The programs that replace a plan in `real` mode. The plans' own files must load in a browser. */
@@ -47,6 +47,14 @@ const ENTRIES: readonly Omit<ProgramEntry, 'modes' | 'defaultMode'>[] = [
     summary: 'A Kafka Streams instance is killed in the middle of a window, during a commit',
     lesson: 'The changelog restores the window store, and exactly-once keeps the counts exact.',
     program: () => import('./streams/streams-instance-loss.ts'),
+  },
+  {
+    name: 'maintenance',
+    section: 'G',
+    number: 80,
+    summary: 'A relay runs through upgrades, moved and replaced brokers, and a re-created topic',
+    lesson: 'Broker addresses, topic IDs and offsets change, so a client must check them again.',
+    program: () => import('./replication/maintenance.ts'),
   },
   {
     name: 'revoked-acl',
