@@ -1,6 +1,6 @@
 // The verdicts after maintenance. test/chaos/maintenance.test.ts has the complete rehearsal.
 import { describe, it } from 'vitest'
-import type { Cluster } from '../../scenarios/chaos/index.ts'
+import type { Cluster, Scenario } from '../../scenarios/chaos/index.ts'
 import { rehearse, relay } from '../support/maintenance-relay.ts'
 
 const ONE_BROKER = { cluster: { brokers: 1 } }
@@ -13,6 +13,13 @@ describe.concurrent('after its input has been re-created', () => {
 
     expect(verdict).toBe('pass')
     expect(checks[0]?.detail).toContain(`0 missing, ${checks[0]?.destroyed} destroyed by`)
+  })
+
+  it('retention and compaction act on the new log', async ({ expect }) => {
+    const faults = [{ fault: 'recreate-topic' }, { fault: 'compaction' }, { fault: 'retention' }]
+    const run = await rehearse([], { ...ONE_BROKER, faults: faults as Scenario['faults'] })
+
+    expect(run).toMatchObject({ verdict: 'pass', error: null })
   })
 
   it('a consumer that resets to the latest offset loses records', async ({ expect }) => {

@@ -1,6 +1,7 @@
 // The faults that remove records from the input topic. Each resolves when its fault has ended, with
 // null or with the reason why it did not apply. They remove only copies that the application has never
 // seen, and inputs that it has finished, so every input still needs its output.
+import { logOffsetOf } from '../../../platform/history/generations.ts'
 import { interpretResponse } from '../../../platform/history/interpreter/responses.ts'
 import type { InputLog } from '../input/input-log.ts'
 import { quote, type Item } from '../record-id.ts'
@@ -185,7 +186,11 @@ export async function deleteThrough(
 ): Promise<void> {
   const tails = [...new Map(items.map((item) => [item.partition, item])).values()]
   const results = await environment.cluster.admin.records.delete(
-    tails.map(({ topic, partition, offset }) => ({ topic, partition, offset: offset + 1 })),
+    tails.map(({ topic, partition, offset }) => ({
+      topic,
+      partition,
+      offset: logOffsetOf(offset) + 1,
+    })),
   )
   for (const result of results.values()) if (result instanceof Error) throw result
 }
@@ -223,7 +228,9 @@ async function compactAway(
   { environment: { cluster }, clock, timeoutMs }: InjectorOptions,
   copies: readonly Item[],
 ): Promise<void> {
-  const positions = new Set(copies.map(describePosition))
+  const positions = new Set(
+    copies.map((each) => describePosition({ ...each, offset: logOffsetOf(each.offset) })),
+  )
   const partitions = [
     ...new Map(copies.map(({ topic, partition }) => [partition, { topic, partition }])).values(),
   ]
