@@ -60,6 +60,7 @@ export type Cause =
   | 'stale-topic-id'
   | 'stale-epoch'
   | 'stale-offset'
+  | 'stale-replica'
   | 'unknown'
 
 /** The causes that fit the evidence, starting with the most likely. */

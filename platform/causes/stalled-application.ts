@@ -72,6 +72,10 @@ const stoppedAtFatalError: When = (stall) =>
   having(stall, 'not-fetched', 'not-retried').length === stall.partitions.length &&
   stall.partitions.some(({ lastRequest }) => isFatal(lastRequest?.error))
 
+/** `rack-failure` applies only while a consumer fetches from a follower in that rack. */
+const lostItsFollower: When = (stall) =>
+  stall.faults.at(-1) === 'rack-failure' && having(stall, 'not-fetched').length > 0
+
 const hangsInHeartbeat: When = ({ events }) =>
   entriesOf(events, 'last-request')
     .filter(({ isPending }) => isPending)
@@ -128,6 +132,12 @@ export const STALLED_APPLICATION: readonly StallRule[] = [
   stale('stale-address', findStaleAddress),
   { cause: 'consumer-stopped', needs: [isSilent] },
   { cause: 'consumer-stopped', needs: [stoppedAtFatalError] },
+  {
+    cause: 'stale-replica',
+    needs: [lostItsFollower],
+    refutedBy: [isSilent],
+    pointsAtLibrary: true,
+  },
   { cause: 'undecodable-input', needs: [hasUndecodable, mayHoldRecord], refutedBy: [hadFault] },
   {
     cause: 'fetch-loop',

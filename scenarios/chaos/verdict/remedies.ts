@@ -83,6 +83,8 @@ export const REMEDIES: Readonly<Record<Cause, string | null>> = {
     'The leader epochs of a re-created topic start at 0, and the client must accept them when the topic ID changes. Try a later release, or restart the clients whenever you re-create a topic.',
   'stale-offset':
     'The consumer kept an offset from before its records were destroyed, although later records have the same offsets. Reset any offsets that you store yourself, and use a client that detects truncation with leader epochs (KIP-320).',
+  'stale-replica':
+    'The consumer must return to the leader when its preferred read replica is down (KIP-392). Try a later release, or remove client.rack, so that it fetches only from leaders.',
   unknown: null,
 }
 

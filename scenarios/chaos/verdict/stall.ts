@@ -69,16 +69,18 @@ export function describeStall(
 
 export function explainStall(run: Run, timeout: TimeoutEntry, stall: StallReport): Violation {
   const { quietMs, silent, details } = timeout
-  const text =
-    silent === null
-      ? `The application made no progress for ${formatMs(quietMs)}, although the cluster was healthy and input remained`
-      : `${silent} is still running, but has stopped consuming: it made no progress for ${formatMs(quietMs)}, and sends no heartbeats`
-
   const subject = subjectOf(run, stall, timeout)
   const rules = STALLED_APPLICATION.filter((rule) => fits(rule, subject))
   const { cause = 'unknown', defect, findStale } = rules[0] ?? {}
   const stale = findStale?.(subject)
   const remedy = stale?.setting ? `Use ${stale.setting}. ${REMEDIES[cause]}` : rules[0]?.remedy
+
+  const state =
+    cause === 'stale-replica' ? 'every partition had a leader' : 'the cluster was healthy'
+  const text =
+    silent === null
+      ? `The application made no progress for ${formatMs(quietMs)}, although ${state} and input remained`
+      : `${silent} is still running, but has stopped consuming: it made no progress for ${formatMs(quietMs)}, and sends no heartbeats`
 
   const pointsAtLibrary = rules.some((rule) => rule.pointsAtLibrary)
   const blame = pointsAtLibrary ? [blameLibrary(run.events)] : []

@@ -84,6 +84,21 @@ describe('a stalled application', () => {
       'stale-address',
       { silent: 'app', events: unreachable, recentMs: 2 },
     ],
+    [
+      'no fetch after a rack failure',
+      'stale-replica in its library',
+      { faults: ['rack-failure'], partitions: [{ pattern: 'not-fetched' }] },
+    ],
+    [
+      'no fetch after a later fault',
+      'nothing',
+      { faults: ['rack-failure', 'kill'], partitions: [{ pattern: 'not-fetched' }] },
+    ],
+    [
+      'no request after a rack failure',
+      'consumer-stopped',
+      { silent: 'app', faults: ['rack-failure'], partitions: [{ pattern: 'not-fetched' }] },
+    ],
     ['a pending heartbeat', 'consumer-stopped in kafkajs', { silent: 'app', events: [heartbeat] }],
     ['no requests', 'consumer-stopped', { silent: 'app' }],
     [
