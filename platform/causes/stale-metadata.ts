@@ -15,6 +15,8 @@ export interface StalledClients {
   readonly startedMs?: number
   /** A request that has not been repeated since then has stopped. */
   readonly recentMs?: number
+  /** When the stall was recorded. The maintenance continues afterwards. */
+  readonly endMs?: number
 }
 
 /** What is stale, as a sentence, and the setting of the client's library that helps. */
@@ -99,6 +101,7 @@ function findMissedMoves(stall: StalledClients, requests: Requests): readonly Mo
   const later = entriesOf(stall.events, 'moved').filter(
     ({ broker, atMs }) =>
       atMs > refreshedMs &&
+      atMs < (stall.endMs ?? Infinity) &&
       requests.every((each) => each.lastMs < atMs || (hasContact && each.broker !== broker)),
   )
 

@@ -74,7 +74,7 @@ const stoppedAtFatalError: When = (stall) =>
 
 /** `rack-failure` applies only while a consumer fetches from a follower in that rack. */
 const lostItsFollower: When = (stall) =>
-  stall.faults.at(-1) === 'rack-failure' && having(stall, 'not-fetched').length > 0
+  stall.faults.at(-1) === 'rack-failure' && having(stall, 'not-fetched', 'empty-fetches').length > 0
 
 const hangsInHeartbeat: When = ({ events }) =>
   entriesOf(events, 'last-request')

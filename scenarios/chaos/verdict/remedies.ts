@@ -84,7 +84,7 @@ export const REMEDIES: Readonly<Record<Cause, string | null>> = {
   'stale-offset':
     'The consumer kept an offset from before its records were destroyed, although later records have the same offsets. Reset any offsets that you store yourself, and use a client that detects truncation with leader epochs (KIP-320).',
   'stale-replica':
-    'The consumer must return to the leader when its preferred read replica is down (KIP-392). Try a later release, or remove client.rack, so that it fetches only from leaders.',
+    'The consumer must use the leader while its preferred read replica is down, and reach that replica again when it is back (KIP-392). Try a later release, or remove client.rack, so that it fetches only from leaders.',
   unknown: null,
 }
 

@@ -126,7 +126,7 @@ function subjectOf(
   const starts = eventsOf(run, 'process').filter(({ change }) => change === 'started')
   const startedMs = starts.findLast(({ atMs }) => atMs < end.atMs)?.atMs
 
-  const stall = { ...run, partitions, inputs, faults, startedMs }
+  const stall = { ...run, partitions, inputs, faults, startedMs, endMs: end.atMs }
   if (end.kind === 'crash-loop') return { ...stall, silent: null, recentMs: startedMs }
   return { ...stall, silent: end.silent, recentMs: end.atMs - end.quietMs / 2 }
 }

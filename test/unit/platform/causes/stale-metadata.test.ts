@@ -47,6 +47,12 @@ it('names the addresses that a client had when it lost every broker', () => {
   })
 })
 
+it('leaves out the moves that followed the stall', () => {
+  const events = [metadata(0), request('Fetch', 1), move(1), { ...move(2), atMs: 300 }]
+
+  expect(findStaleAddress({ ...stallOf(events), endMs: 200 })?.text).toMatch(/\(now new:1\)\.$/)
+})
+
 it('names the setting of a library that has one, unless the client still reaches a broker', () => {
   const events = [metadata(0, 'librdkafka'), request('Fetch', 1), move(1)]
   const connected = findStaleAddress(stallOf([...events, request('Heartbeat', 2, RECENT_MS)]))
