@@ -1,11 +1,11 @@
 // Our clients, Connect, the registry, Streams and MirrorMaker survive every maintenance fault.
-import { afterAll, beforeAll, describe, it } from 'vitest'
+import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import type { StartClusterOptions } from '../../fixture/index.ts'
 import { FAULT_KINDS, FAULTS, isMaintenance, type FaultKind } from '../../platform/faults/table.ts'
 import { Site } from '../support/survival/site.ts'
 import { coreIf } from '../support/tiers/core-tests.ts'
 
-const CORE_STEPS = ['new-address all-at-once', 'recreate-topic']
+const CORE_STEPS = new Set(['new-address all-at-once', 'recreate-topic'])
 const START_TIMEOUT_MS = 300_000
 
 const CLUSTERS = {
@@ -36,7 +36,9 @@ describe.each(Object.entries(CLUSTERS))('on %s, every component survives', (name
   for (const kind of kinds) {
     for (const params of FAULTS[kind].variants ?? [{}]) {
       const title = [kind, ...Object.values(params)].join(' ')
-      it(title, coreIf(CORE_STEPS.includes(title)), () => site!.undergo(kind, params))
+      it(`the fault ${title}`, coreIf(CORE_STEPS.has(title)), async () => {
+        await expect(site!.undergo(kind, params)).resolves.toBeUndefined()
+      })
     }
   }
 })

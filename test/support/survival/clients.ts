@@ -30,14 +30,14 @@ export function repeat(
   step: () => Promise<void> | void,
   close: Stop,
 ): Stop {
-  let isStopped = false
+  const stopping = new AbortController()
 
   const running = (async () => {
-    while (!isStopped) await Promise.all([step(), delay(LOAD_INTERVAL_MS)])
+    while (!stopping.signal.aborted) await Promise.all([step(), delay(LOAD_INTERVAL_MS)])
   })().catch((error: unknown) => ledger.fail(name, error))
 
   return async () => {
-    isStopped = true
+    stopping.abort()
     await running
     await close()
   }
@@ -124,7 +124,7 @@ export function startAdmin(context: ComponentContext): Stop {
     await admin.describeCluster()
     await admin.listOffsets([{ topic, partition: 0, timestampMs: -1 }])
     await admin.groups.offsets(name)
-    await admin.createTopics([{ name: 'absent', replicationFactor: 1 }], { validateOnly: true })
+    await admin.reassignments.list()
     written.isAcknowledged = true
   }
   return repeat(context, round, () => admin.close())

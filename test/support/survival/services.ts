@@ -76,9 +76,10 @@ export async function startRegistry(context: ComponentContext): Promise<Stop> {
 
   const register = async (): Promise<void> => {
     const written = ledger.begin(name, '_schemas')
-    const [writer, reader] = ledger.position % 2 === 0 ? servers : servers.toReversed()
+    const [writer, reader] =
+      ledger.position % 2 === 0 ? servers : ([servers[1], servers[0]] as const)
     const response = await fetch(
-      `${writer!.urls[0]}/subjects/${written.value.replace(':', '-')}/versions`,
+      `${writer.urls[0]}/subjects/${written.value.replace(':', '-')}/versions`,
       {
         method: 'POST',
         headers: { 'content-type': 'application/json' },
@@ -90,7 +91,7 @@ export async function startRegistry(context: ComponentContext): Promise<Stop> {
     if (!response.ok && response.status < 500) throw new Error(text)
     written.isAcknowledged = response.ok
 
-    const subjects = await fetch(`${reader!.urls[0]}/subjects`)
+    const subjects = await fetch(`${reader.urls[0]}/subjects`)
     for (const subject of (await subjects.json()) as string[]) receive(subject.replace('-', ':'))
   }
   const stop = async (): Promise<void> => void (await Promise.all(servers.map((it) => it.stop())))
