@@ -1,7 +1,7 @@
 import { boolean, number, oneOf } from '../../src/base/value-schema.ts'
 import type { ClusterWith, Effect } from './cluster.ts'
 import { defineFault, optional } from './definition.ts'
-import { launch, type Steps } from './steps.ts'
+import { launch, together, type Steps } from './steps.ts'
 
 const RESTART_SPREAD_MS = 1000
 
@@ -84,6 +84,19 @@ export const stop = defineFault({
   instruct: (target) => `Stop ${target}`,
   *apply(cluster, { target }) {
     return (yield* cluster.shutdown.stop(target)) ? untilRestart(cluster, target) : null
+  },
+})
+
+export const stopAll = defineFault({
+  effect: 'Shuts every node down at once, as `docker compose restart` does.',
+  needs: ['processes', 'shutdown'],
+  targets: 'cluster',
+  lasts: true,
+  verb: 'was shut down',
+  instruct: () => 'Shut down the cluster',
+  *apply({ nodes, processes, shutdown }) {
+    yield* together(nodes.map(({ name }) => shutdown.stop(name)))
+    return { undo: () => together(nodes.map(({ name }) => processes.start(name))) }
   },
 })
 

@@ -42,6 +42,7 @@ const FAILURES = {
   'alter-topic': topic.alterTopic,
   'client-crash': processes.clientKill,
   'client-pause': processes.clientPause,
+  'stop-all': processes.stopAll,
 }
 
 /**
