@@ -32,9 +32,9 @@ async function send(admin: Client, request: AdminRequest): Promise<void> {
     case 'create-topic':
       return void (await admin.createTopics([request.spec]))
     case 'delete-topic':
-      return void (await admin.deleteTopics([request.topic]))
+      return admin.deleteTopics([request.topic])
     case 'create-partitions':
-      return void (await admin.createPartitions(request.topic, request.count))
+      return admin.createPartitions(request.topic, request.count)
     case 'reassign': {
       const moves = request.moves.map(({ topic, partition, replicas }) => {
         return { topic, partition, replicas }

@@ -82,6 +82,7 @@ export interface FaultDefinition<
 /** Gives `apply` the types of the fault's parameters and capabilities. */
 export function defineFault<
   const Needs extends Capability,
+  // oxlint-disable-next-line typescript/no-generated-empty-object-type -- a fault without parameters
   const Entries extends v.ObjectEntries = Record<never, never>,
   const Name extends string = never,
 >(

@@ -19,6 +19,9 @@ import { RelayedConnection, TcpRelay } from '../../src/real/tcp-relay.ts'
 const CAPABILITIES = ['processes', 'shutdown', 'wiping', 'admin', 'addresses', 'scaling'] as const
 const VOTERS = 3
 const PROPERTIES = {
+  // As in the fixture. Some stalls need a metadata refresh after the broker has been fenced.
+  'broker.session.timeout.ms': '1500',
+  'broker.heartbeat.interval.ms': '300',
   'min.insync.replicas': '2',
   'offsets.topic.num.partitions': '3',
   'auto.create.topics.enable': 'false',

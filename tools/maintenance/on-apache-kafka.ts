@@ -125,7 +125,9 @@ async function readOutputs(): Promise<void> {
   const consumer = cluster.client.consumer({ 'auto.offset.reset': 'earliest' })
   consumer.assign(PARTITIONS.map((partition) => ({ topic: 'invoices', partition })))
 
-  while (!isOver) {
+  for (;;) {
+    if (isOver) return
+
     const records = await consumer.poll(ROUND_MS).catch(() => sleep(ROUND_MS, []))
     for (const { value } of records) arrived.add(String(value))
   }

@@ -38,8 +38,8 @@ export function capabilitiesOf(faultSupport: FaultSupport): readonly Capability[
   const all: readonly Capability[] = PROCESS_CAPABILITIES[faultSupport]
   if (process.platform !== 'win32') return all
 
-  const lacking = ['signals', 'cpu', ...(faultSupport === 'processes' ? ['shutdown'] : [])]
-  return all.filter((each) => !lacking.includes(each))
+  const lacking = new Set(['signals', 'cpu', ...(faultSupport === 'processes' ? ['shutdown'] : [])])
+  return all.filter((each) => !lacking.has(each))
 }
 
 /** Returns the plan's fault kinds that cannot be injected, in the order of `FAULT_KINDS`. */

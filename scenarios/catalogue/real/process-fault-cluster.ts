@@ -3,6 +3,7 @@ import { diskOptionsOf } from '../../../fixture/internal.ts'
 import type {
   Capabilities,
   Capability,
+  ClusterNode,
   ClusterWith,
   Effect,
 } from '../../../platform/faults/cluster.ts'
@@ -42,14 +43,7 @@ export function processFaultCluster(
   parts: ProcessParts,
 ): ClusterWith<(typeof PROCESS_CAPABILITIES.disks)[number]> {
   const { nodes, clients, supervisor, random } = parts
-  const find = (name: string): ProcessNode | undefined => nodes.find((it) => it.name === name)
-  const directoriesOf = (name: string): readonly string[] => find(name)?.directories ?? []
-
-  const whileUp = (name: string, act: (node: ProcessNode) => Undo | null): Effect | null => {
-    const node = find(name)
-    const undo = node?.isUp === true ? act(node) : null
-    return undo === null ? null : { undo }
-  }
+  const find = (name: string): ProcessNode | undefined => findNode(parts, name)
 
   function* takeDown(name: string, how: 'kill' | 'shutDown'): Steps<boolean> {
     const node = find(name)
@@ -61,19 +55,13 @@ export function processFaultCluster(
 
   return {
     ...processLinks(parts),
+    ...processDisks(parts),
+    clients: processClients(parts),
     admin: parts.admin,
 
     capabilities: parts.capabilities,
     random,
-    nodes: nodes.map(({ id, name, isVoter }) => {
-      return {
-        nodeId: id,
-        name,
-        isBroker: true,
-        isController: isVoter,
-        rack: parts.racks.get(name),
-      }
-    }),
+    nodes: listNodes(parts),
     get clientNames() {
       return [...clients.keys()]
     },
@@ -95,34 +83,45 @@ export function processFaultCluster(
     shutdown: { stop: (name) => takeDown(name, 'shutDown') },
     signals: {
       pause: (name) =>
-        whileUp(name, (node) => {
+        whileUp(parts, name, (node) => {
           if (node.isPaused) return null
 
           node.pause()
           return () => node.resume()
         }),
     },
-    cpu: { slowDown: (name, factor = SLOW_FACTOR) => whileUp(name, (it) => slowDown(it, factor)) },
+    cpu: {
+      slowDown: (name, factor = SLOW_FACTOR) => whileUp(parts, name, (it) => slowDown(it, factor)),
+    },
     power: {
       *cut(name) {
         if (!(yield* takeDown(name, 'kill'))) return false
 
         parts.emit({ node: name, kind: 'node.crashed', fields: { losesUnsynced: true } })
-        for (const fields of loseTails(directoriesOf(name), random)) {
+        for (const fields of loseTails(directoriesOf(parts, name), random)) {
           parts.emit({ node: name, kind: 'disk.lost-tail', fields })
         }
         return true
       },
     },
+  }
+}
 
-    wiping: { wipe: (name) => wipe(directoriesOf(name)) },
-    indexes: { find: (name) => () => corruptIndexes(directoriesOf(name), random) },
+function processDisks(
+  parts: ProcessParts,
+): Pick<Capabilities, 'wiping' | 'indexes' | 'corruption' | 'disks' | 'directories'> {
+  const { random } = parts
+
+  return {
+    wiping: { wipe: (name) => wipe(directoriesOf(parts, name)) },
+    indexes: { find: (name) => () => corruptIndexes(directoriesOf(parts, name), random) },
     corruption: {
-      flipBit: (name, flip) => whileUp(name, (node) => flipBit(node.directories, flip, random)),
+      flipBit: (name, flip) =>
+        whileUp(parts, name, (node) => flipBit(node.directories, flip, random)),
     },
     disks: {
       fail: (name, failure) =>
-        whileUp(name, ({ disks }) => {
+        whileUp(parts, name, ({ disks }) => {
           const options = diskOptionsOf(failure)
           return (
             (failure.kind === 'error' ? disks?.breakOnce(options) : disks?.break(options)) ?? null
@@ -131,31 +130,57 @@ export function processFaultCluster(
     },
     directories: {
       fail: (name, directory) =>
-        whileUp(name, ({ disks, directories }) => {
+        whileUp(parts, name, ({ disks, directories }) => {
           const path = directories[directory - 1]
           if (path === undefined) return null
 
           return disks?.break({ fails: 'write', directory }) ?? makeUnavailable(path)
         }),
     },
+  }
+}
 
-    clients: {
-      kill(name) {
-        const client = clients.get(name)
-        if (client?.isUp !== true) return null
+function processClients({ clients, startClient }: ProcessParts): Capabilities['clients'] {
+  return {
+    kill(name) {
+      const client = clients.get(name)
+      if (client?.isUp !== true) return null
 
-        client.crash()
-        return { undo: () => parts.startClient(name) }
-      },
-      pause(name) {
-        const client = clients.get(name)
-        if (client?.isUp !== true || client.isPaused) return null
+      client.crash()
+      return { undo: () => startClient(name) }
+    },
+    pause(name) {
+      const client = clients.get(name)
+      if (client?.isUp !== true || client.isPaused) return null
 
-        client.pause()
-        return { undo: () => void client.resume() }
-      },
+      client.pause()
+      return { undo: () => void client.resume() }
     },
   }
+}
+
+function listNodes({ nodes, racks }: ProcessParts): readonly ClusterNode[] {
+  return nodes.map(({ id, name, isVoter }) => {
+    return { nodeId: id, name, isBroker: true, isController: isVoter, rack: racks.get(name) }
+  })
+}
+
+function findNode({ nodes }: ProcessParts, name: string): ProcessNode | undefined {
+  return nodes.find((it) => it.name === name)
+}
+
+function directoriesOf(parts: ProcessParts, name: string): readonly string[] {
+  return findNode(parts, name)?.directories ?? []
+}
+
+function whileUp(
+  parts: ProcessParts,
+  name: string,
+  act: (node: ProcessNode) => Undo | null,
+): Effect | null {
+  const node = findNode(parts, name)
+  const undo = node?.isUp === true ? act(node) : null
+  return undo === null ? null : { undo }
 }
 
 /** Slows a process down by pausing it repeatedly. */

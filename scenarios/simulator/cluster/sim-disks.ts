@@ -29,18 +29,7 @@ export function simDisks(
 
   return {
     wiping: { wipe: (name) => cluster.wipe(name) },
-
-    indexes: {
-      find(name, topic, how) {
-        const directories = listLogs(diskOf(name), topic)
-        if (directories.length === 0) return null
-
-        return () => {
-          const directory = directories[random.below(directories.length)] ?? ''
-          corruptIndexes(diskOf(name), directory, how, random)
-        }
-      },
-    },
+    indexes: simIndexes(diskOf, random),
 
     corruption: {
       flipBit: (name, { where = 'any', topic = null, partition = -1, isOverBudget = false }) =>
@@ -93,6 +82,20 @@ export function simDisks(
       },
       after: (name, operations, fn) =>
         arm(name, (disk) => disk.crashAfterOperation(disk.operationsRun + operations, fn)) !== null,
+    },
+  }
+}
+
+function simIndexes(diskOf: (name: string) => SimDisk, random: SimRandom): Capabilities['indexes'] {
+  return {
+    find(name, topic, how) {
+      const directories = listLogs(diskOf(name), topic)
+      if (directories.length === 0) return null
+
+      return () => {
+        const directory = directories[random.below(directories.length)] ?? ''
+        corruptIndexes(diskOf(name), directory, how, random)
+      }
     },
   }
 }

@@ -63,13 +63,14 @@ export function simFaultCluster(cluster: SimCluster, options: SimFaultOptions): 
   const random = world.random('faults')
   const holds = new Holds(world)
   const corrupted = new CorruptionTracker(cluster, random.fork('atlas'))
-  const backups: { name: string; atMs: number; backup: ReturnType<SimNode['backup']> }[] = []
 
   const start = (name: string): Steps => resultOf(void cluster.restart(name))
 
   return {
     ...simDisks(cluster, holds, random, corrupted),
     ...simLinks(cluster, holds, listClients),
+    ...simBackups(cluster),
+    ...simClocks(cluster, holds),
     admin: simAdmin(cluster, options),
 
     capabilities: SIMULATED_CAPABILITIES.filter((it) => it !== 'addresses' || hasStableBootstrap),
@@ -104,40 +105,6 @@ export function simFaultCluster(cluster: SimCluster, options: SimFaultOptions): 
         }),
     },
 
-    backUp() {
-      for (const { name } of cluster.nodes) {
-        backups.push({ name, atMs: world.scheduler.nowMs, backup: cluster.machine(name).backup() })
-      }
-    },
-    backups: {
-      find(name, ageMs) {
-        const wantedMs = world.scheduler.nowMs - ageMs
-        const [nearest] = backups
-          .filter((each) => each.name === name)
-          .sort((a, b) => Math.abs(a.atMs - wantedMs) - Math.abs(b.atMs - wantedMs))
-        if (nearest === undefined) return null
-
-        return () => {
-          cluster.machine(name).restoreBackup(nearest.backup)
-          cluster.noteLostDisk(name)
-        }
-      },
-    },
-
-    clocks: {
-      shift(name, ms) {
-        const machine = world.node(name)
-        machine.wallOffsetMs += ms
-        return { undo: () => void (machine.wallOffsetMs -= ms) }
-      },
-    },
-    drift: {
-      setRate: (name, permille) =>
-        holds.value(`rate ${name}`, permille, USUAL_PERMILLE, (value) => {
-          world.node(name).clockRatePermille = value
-        }),
-    },
-
     clients: {
       kill(name) {
         const machine = world.node(name)
@@ -162,6 +129,51 @@ export function simFaultCluster(cluster: SimCluster, options: SimFaultOptions): 
         yield* shutDown(cluster, name)
         cluster.removeBroker(name)
       },
+    },
+  }
+}
+
+function simBackups(cluster: SimCluster): Pick<SimFaultCluster, 'backUp' | 'backups'> {
+  const { world } = cluster
+  const backups: { name: string; atMs: number; backup: ReturnType<SimNode['backup']> }[] = []
+
+  return {
+    backUp() {
+      for (const { name } of cluster.nodes) {
+        backups.push({ name, atMs: world.scheduler.nowMs, backup: cluster.machine(name).backup() })
+      }
+    },
+    backups: {
+      find(name, ageMs) {
+        const wantedMs = world.scheduler.nowMs - ageMs
+        const [nearest] = backups
+          .filter((each) => each.name === name)
+          .sort((a, b) => Math.abs(a.atMs - wantedMs) - Math.abs(b.atMs - wantedMs))
+        if (nearest === undefined) return null
+
+        return () => {
+          cluster.machine(name).restoreBackup(nearest.backup)
+          cluster.noteLostDisk(name)
+        }
+      },
+    },
+  }
+}
+
+function simClocks({ world }: SimCluster, holds: Holds): Pick<SimFaultCluster, 'clocks' | 'drift'> {
+  return {
+    clocks: {
+      shift(name, ms) {
+        const machine = world.node(name)
+        machine.wallOffsetMs += ms
+        return { undo: () => void (machine.wallOffsetMs -= ms) }
+      },
+    },
+    drift: {
+      setRate: (name, permille) =>
+        holds.value(`rate ${name}`, permille, USUAL_PERMILLE, (value) => {
+          world.node(name).clockRatePermille = value
+        }),
     },
   }
 }

@@ -80,6 +80,14 @@ async def aiokafka():
     from aiokafka import AIOKafkaConsumer, AIOKafkaProducer
     from aiokafka.errors import KafkaError
 
+    async def write(records):
+        try:
+            await asyncio.gather(*[await producer.send("invoices", r.value, r.key) for r in records])
+            return True
+        except KafkaError as error:
+            print(repr(error), flush=True)
+            return False
+
     async with (
         AIOKafkaProducer(acks="all", **python_options()) as producer,
         AIOKafkaConsumer("orders", **python_options(AIOKafkaConsumer)) as consumer,
@@ -87,7 +95,8 @@ async def aiokafka():
         while True:
             batches = await consumer.getmany(timeout_ms=100)
             records = [record for batch in batches.values() for record in batch]
-            await asyncio.gather(*[await producer.send("invoices", r.value, r.key) for r in records])
+            while not await write(records):
+                await asyncio.sleep(1)
 
             try:
                 records and await consumer.commit()
