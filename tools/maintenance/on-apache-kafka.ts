@@ -17,6 +17,7 @@ import { ApacheCluster, rackOf } from './apache-cluster.ts'
 const PARTITIONS = [0, 1, 2]
 const STALL_MS = 75_000
 const ROUND_MS = 500
+const STEADY_MS = 10
 const FINAL_CHECKS = 5
 /** Enough that a new log stays shorter than a consumer's position until the relay has stalled. */
 const EARLIER_ROUNDS = 300
@@ -73,7 +74,10 @@ async function rehearse(): Promise<string> {
     settle: () => fromPromise(check()),
   }
 
-  const target = FAULTS[kind].targets === 'topic' ? 'orders' : 'any-broker(1)'
+  const isForTopic = FAULTS[kind].targets === 'topic'
+  if (!isForTopic) writeSteadily()
+
+  const target = isForTopic ? 'orders' : 'any-broker(1)'
   const fault = { kind, target, params: JSON.parse(params) as Record<string, unknown> }
   const [targets = []] = await toPromise(resolveFault(faults, fault))
   const effect = await toPromise(applyFault(faults, fault, targets, observer))
@@ -97,6 +101,16 @@ function startRelay(): void {
     exits += 1
     setTimeout(startRelay, ROUND_MS)
   })
+}
+
+/** As in `kafkette chaos`, the relay has records in flight when a broker stops. */
+function writeSteadily(): void {
+  const producer = cluster.client.producer()
+
+  setInterval(() => {
+    const value = String((written += 1))
+    producer.send({ topic: 'orders', key: value, value }).catch(() => undefined)
+  }, STEADY_MS)
 }
 
 /** Writes records to every partition, and waits for their copies while further ones follow. */
