@@ -285,6 +285,8 @@ describe("the cluster's own faults", () => {
 
   it('report why they did not apply', async ({ expect }) => {
     const { faults } = await run({
+      cluster: { brokers: 3 },
+      topics: { orders: { partitions: 3, replicationFactor: 1 } },
       faults: [{ fault: 'replace-broker', target: 1, optional: true }],
     })
 
