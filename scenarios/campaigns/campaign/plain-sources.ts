@@ -9,6 +9,7 @@ const FOLDERS = [
   'src',
   'broker',
   'connect',
+  'platform/faults',
   'platform/history',
   'dashboard/model',
   'dashboard/frames',
