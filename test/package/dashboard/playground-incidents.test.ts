@@ -61,3 +61,16 @@ it('shows the waiting records, and says that no election is possible', async () 
     expect(await findPictureProblems(page)).toEqual([])
   })
 })
+
+it('injects a fault by name', async () => {
+  const page = await openRun({ kind: 'sandbox' }, [], 6000)
+  await button(page, 'Edit').click()
+  await button(page, 'Inject a fault').click()
+
+  const dialog = page.getByRole('dialog')
+  await dialog.getByLabel('Fault', { exact: true }).selectOption('stop-all')
+  await dialog.getByRole('button', { name: 'Inject', exact: true }).click()
+  await dialog.waitFor({ state: 'detached' })
+
+  await expect.poll(() => textOf(page.locator('body'))).toContain('The cluster was shut down')
+})
