@@ -1,4 +1,4 @@
-import { KafketteError } from '../../src/base/errors.ts'
+import { hasErrorCode } from '../../src/base/errors.ts'
 import { number, string } from '../../src/base/value-schema.ts'
 import type { AdminRequest, Capabilities, ClusterWith, Effect, TopicSpec } from './cluster.ts'
 import { APPLIED, defineFault, optional, required } from './definition.ts'
@@ -104,7 +104,7 @@ function* createAgain(admin: Capabilities['admin'], spec: TopicSpec): Steps {
   try {
     return yield* admin.send({ op: 'create-topic', topic, spec })
   } catch (error) {
-    if (!(error instanceof KafketteError) || error.code !== 'TOPIC_ALREADY_EXISTS') throw error
+    if (!hasErrorCode(error, 'TOPIC_ALREADY_EXISTS')) throw error
   }
 
   const found = yield* admin.findTopic(topic)

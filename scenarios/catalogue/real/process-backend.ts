@@ -1,4 +1,4 @@
-import { messageOf, TimeoutError } from '../../../src/base/errors.ts'
+import { hasErrorCode, messageOf, TimeoutError } from '../../../src/base/errors.ts'
 import { poll, within } from '../../../src/real/until.ts'
 import type { NodeEvent } from '../../../src/ports/events.ts'
 import type { Address } from '../../../src/ports/network.ts'
@@ -11,7 +11,7 @@ import type { FaultCluster } from '../../../platform/faults/cluster.ts'
 import { applyFault, isApplied, resolveFault } from '../../../platform/faults/inject.ts'
 import { toPromise } from '../../../platform/faults/steps.ts'
 import { faultName, FAULTS } from '../../../platform/faults/table.ts'
-import { createClient, KafkaError, type Admin, type Client } from '../../../src/client/index.ts'
+import { createClient, type Admin, type Client } from '../../../src/client/index.ts'
 import { rackOf } from '../../simulator/plan/cluster-nodes.ts'
 import type { Fault } from '../../simulator/plan/fault.ts'
 import type { Plan, TopicPlan } from '../../simulator/plan/plan.ts'
@@ -132,7 +132,7 @@ export class ProcessBackend implements Backend {
   async prepare(topics: readonly TopicPlan[]): Promise<void> {
     await this.#admin.createTopics(topics).catch((error: unknown) => {
       // A retry may find the topic that its first attempt created.
-      if (!(error instanceof KafkaError) || error.code !== 'TOPIC_ALREADY_EXISTS') throw error
+      if (!hasErrorCode(error, 'TOPIC_ALREADY_EXISTS')) throw error
     })
     this.#isPrepared = true
     const isInMetadata = ({ name, partitions }: TopicPlan): boolean =>

@@ -93,8 +93,7 @@ export class BrokerTap {
         body: isOpaque ? {} : exchange.asDecoded(response),
       }
       const held = this.#traffic.onResponse(observed as ObservedResponse, isLost)
-      const isClosed = fate.kind === 'lose-response' && !(held instanceof Promise)
-      afterRelease(held, () => respond(isClosed ? 'close' : response))
+      afterRelease(held, () => respond(fate.kind === 'lose-response' ? 'close' : response))
     }
 
     const held = this.#traffic.onRequest(request, site)
