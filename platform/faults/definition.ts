@@ -33,6 +33,17 @@ export type Outcome = Effect | { readonly missed: string } | null
 /** The outcome of a fault that leaves nothing to undo. */
 export const APPLIED: Effect = {}
 
+/** The effect of these changes; null if there are none. */
+export function undoAll(undos: readonly (() => void)[]): Effect | null {
+  if (undos.length === 0) return null
+
+  return {
+    undo: () => {
+      for (const undo of undos) undo()
+    },
+  }
+}
+
 export type ParamsOf<Entries extends v.ObjectEntries> = Infer<
   v.StrictObjectSchema<Entries, undefined>
 >

@@ -1,9 +1,9 @@
 // The capabilities of the proxies between real processes.
 import type { Capabilities, Direction, Effect, Peers } from '../../../platform/faults/cluster.ts'
-import { APPLIED } from '../../../platform/faults/definition.ts'
+import { APPLIED, undoAll } from '../../../platform/faults/definition.ts'
 import type { ClientHost } from './client-host.ts'
 import type { LinkConnection, LinkProxy } from './link-proxy.ts'
-import { isHost, type LinkMatch, type LinkTable, type Undo } from './link-table.ts'
+import { isHost, type LinkMatch, type LinkTable } from './link-table.ts'
 import type { ProcessNode } from './process-node.ts'
 
 /** The assumed one-way loopback latency, which a latency fault multiplies. */
@@ -106,14 +106,4 @@ function connectionsOf(
       peers.some((peer) => isHost(peer.name, other) && (peer.role ?? role) === role)
     return caller !== null && (joins(node, caller) || joins(caller, node))
   })
-}
-
-function undoAll(undos: readonly Undo[]): Effect | null {
-  if (undos.length === 0) return null
-
-  return {
-    undo: () => {
-      for (const undo of undos) undo()
-    },
-  }
 }

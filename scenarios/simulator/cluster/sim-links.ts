@@ -1,6 +1,6 @@
 // The capabilities of the simulated network.
-import type { Capabilities, Effect, Peers } from '../../../platform/faults/cluster.ts'
-import { APPLIED } from '../../../platform/faults/definition.ts'
+import type { Capabilities, Peers } from '../../../platform/faults/cluster.ts'
+import { APPLIED, undoAll } from '../../../platform/faults/definition.ts'
 import type { Holds } from './holds.ts'
 import type { SimCluster } from './sim-cluster.ts'
 
@@ -64,15 +64,5 @@ function listPeers(
       return nodes.filter(({ isController }) => isController).map(({ name }) => name)
     default:
       return peers
-  }
-}
-
-function undoAll(undos: readonly (() => void)[]): Effect | null {
-  if (undos.length === 0) return null
-
-  return {
-    undo: () => {
-      for (const undo of undos) undo()
-    },
   }
 }
