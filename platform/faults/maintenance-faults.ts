@@ -3,6 +3,7 @@ import { present } from '../../src/base/assert.ts'
 import { nonEmptyString, oneOf } from '../../src/base/value-schema.ts'
 import type { ClusterNode, ClusterWith, FaultCluster } from './cluster.ts'
 import { APPLIED, defineFault, optional, type FaultObserver } from './definition.ts'
+import { takeDownTogether } from './process-faults.ts'
 import { attempt, together, type Steps } from './steps.ts'
 import { topic } from './topic-faults.ts'
 import { awaitHealth, reassign, until } from './waits.ts'
@@ -201,8 +202,9 @@ export const rackFailure = defineFault({
     if (brokers.length === 0) return { missed: `no broker is in rack "${rack}"` }
 
     yield* run.report(`Rack "${rack}" fails, with ${brokers.map(titleOf).join(' and ')}`)
-    yield* together(brokers.map(({ name }) => processes.kill(name, { isSilent: true })))
-    return { undo: () => together(brokers.map(({ name }) => processes.start(name))) }
+    return yield* takeDownTogether(cluster, brokers, (name) =>
+      processes.kill(name, { isSilent: true }),
+    )
   },
 })
 

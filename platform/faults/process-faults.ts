@@ -1,6 +1,6 @@
 import { boolean, number, oneOf } from '../../src/base/value-schema.ts'
-import type { ClusterWith, Effect } from './cluster.ts'
-import { defineFault, optional } from './definition.ts'
+import type { ClusterNode, ClusterWith, Effect } from './cluster.ts'
+import { defineFault, optional, type Outcome } from './definition.ts'
 import { launch, together, type Steps } from './steps.ts'
 
 const RESTART_SPREAD_MS = 1000
@@ -94,10 +94,8 @@ export const stopAll = defineFault({
   lasts: true,
   verb: 'was shut down',
   instruct: () => 'Shut down the cluster',
-  *apply({ nodes, processes, shutdown }) {
-    yield* together(nodes.map(({ name }) => shutdown.stop(name)))
-    return { undo: () => together(nodes.map(({ name }) => processes.start(name))) }
-  },
+  apply: (cluster) =>
+    takeDownTogether(cluster, cluster.nodes, (name) => cluster.shutdown.stop(name)),
 })
 
 export const slowNode = defineFault({
@@ -134,6 +132,24 @@ export const clientPause = defineFault({
 /** The effect of a fault that has taken a node down. */
 export function untilRestart({ processes }: ClusterWith<'processes'>, node: string): Effect {
   return { undo: () => processes.start(node) }
+}
+
+/** Its undo leaves a node alone that was down before. */
+export function* takeDownTogether(
+  { processes }: ClusterWith<'processes'>,
+  nodes: readonly ClusterNode[],
+  end: (node: string) => Steps<boolean>,
+): Steps<Outcome> {
+  const ended = new Set<string>()
+  yield* together(
+    nodes.map(function* ({ name }) {
+      if (yield* end(name)) ended.add(name)
+    }),
+  )
+
+  const hit = nodes.filter(({ name }) => ended.has(name))
+  if (hit.length === 0) return { missed: 'its nodes are already down' }
+  return { undo: () => together(hit.map(({ name }) => processes.start(name))) }
 }
 
 function* takeDown(
