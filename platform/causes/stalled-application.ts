@@ -76,6 +76,9 @@ const stoppedAtFatalError: When = (stall) =>
 const lostItsFollower: When = (stall) =>
   stall.faults.at(-1) === 'rack-failure' && having(stall, 'not-fetched', 'empty-fetches').length > 0
 
+/** A consumer that waits for its handler stops fetching the other partitions too. */
+const holdsRecord: When = (stall) => having(stall, 'fetched-not-processed').length > 0
+
 const hangsInHeartbeat: When = ({ events }) =>
   entriesOf(events, 'last-request')
     .filter(({ isPending }) => isPending)
@@ -135,7 +138,7 @@ export const STALLED_APPLICATION: readonly StallRule[] = [
   {
     cause: 'stale-replica',
     needs: [lostItsFollower],
-    refutedBy: [isSilent],
+    refutedBy: [isSilent, holdsRecord],
     pointsAtLibrary: true,
   },
   { cause: 'undecodable-input', needs: [hasUndecodable, mayHoldRecord], refutedBy: [hadFault] },

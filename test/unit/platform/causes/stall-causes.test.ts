@@ -90,6 +90,14 @@ describe('a stalled application', () => {
       { faults: ['rack-failure'], partitions: [{ pattern: 'not-fetched' }] },
     ],
     [
+      'a handler that holds a record after a rack failure',
+      'nothing',
+      {
+        faults: ['rack-failure'],
+        partitions: [{ pattern: 'not-fetched' }, { pattern: 'fetched-not-processed' }],
+      },
+    ],
+    [
       'no fetch after a later fault',
       'nothing',
       { faults: ['rack-failure', 'kill'], partitions: [{ pattern: 'not-fetched' }] },
