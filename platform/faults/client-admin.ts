@@ -16,8 +16,11 @@ export function clientAdmin(admin: Client): Capabilities['admin'] {
   }
 }
 
-export async function listPartitions(admin: Client): Promise<readonly PartitionState[]> {
-  const names = (await admin.listTopics({ includeInternal: true })).map(({ name }) => name)
+export async function listPartitions(
+  admin: Client,
+  options = { includeInternal: true },
+): Promise<readonly PartitionState[]> {
+  const names = (await admin.listTopics(options)).map(({ name }) => name)
   if (names.length === 0) return []
 
   return (await admin.topics.describeByMetadata(names)).flatMap(({ name: topic, partitions }) =>

@@ -1,20 +1,14 @@
 // Moves leaderships in preparation for a fault, and compares a leader's logs with its followers' to
 // find out what an `unreplicated` kill would lose.
 import type { Cluster } from '../../../fixture/index.ts'
+import { listPartitions } from '../../../platform/faults/client-admin.ts'
+import type { PartitionState } from '../../../platform/faults/cluster.ts'
 import { topicPartitionKey } from '../../../src/base/topic-partition.ts'
 
 /** The log sizes of one partition, in bytes. */
 export interface ReplicaSizes {
   readonly leader: number
   readonly followers: readonly number[]
-}
-
-interface Partition {
-  readonly topic: string
-  readonly partition: number
-  readonly leader: number
-  readonly replicas: readonly number[]
-  readonly isr: readonly number[]
 }
 
 /** Gives a broker back the non-internal partitions that it lost in an earlier failover. */
@@ -24,7 +18,7 @@ export function restoreLeaderships(cluster: Cluster, id: number): Promise<void> 
 
 /** Whether a broker is the first replica of a non-internal partition with a responsive follower. */
 export async function isPreferredLeader(cluster: Cluster, id: number): Promise<boolean> {
-  return (await listPartitions(cluster)).some(
+  return (await listUserPartitions(cluster)).some(
     ({ replicas: [first, ...followers] }) =>
       first === id && followers.some((each) => cluster.broker(each).isResponsive),
   )
@@ -32,8 +26,11 @@ export async function isPreferredLeader(cluster: Cluster, id: number): Promise<b
 
 /** Notes the leaders of the non-internal partitions, and returns a function that restores them. */
 export async function saveLeaders(cluster: Cluster): Promise<() => Promise<void>> {
-  const keyOf = ({ topic, partition }: Partition): string => topicPartitionKey(topic, partition)
-  const saved = new Map((await listPartitions(cluster)).map((each) => [keyOf(each), each.leader]))
+  const keyOf = ({ topic, partition }: PartitionState): string =>
+    topicPartitionKey(topic, partition)
+  const saved = new Map(
+    (await listUserPartitions(cluster)).map((each) => [keyOf(each), each.leader]),
+  )
   return () => moveLeaders(cluster, (each) => saved.get(keyOf(each)))
 }
 
@@ -55,9 +52,9 @@ export function rotateLeaders(cluster: Cluster, topics: readonly string[]): Prom
 /** Ignores a choice that is not in the ISR. */
 async function moveLeaders(
   cluster: Cluster,
-  choose: (partition: Partition) => number | undefined,
+  choose: (partition: PartitionState) => number | undefined,
 ): Promise<void> {
-  for (const each of await listPartitions(cluster)) {
+  for (const each of await listUserPartitions(cluster)) {
     const { topic, partition, leader, isr } = each
     const wanted = choose(each) ?? leader
     if (wanted !== leader && isr.includes(wanted))
@@ -65,11 +62,8 @@ async function moveLeaders(
   }
 }
 
-async function listPartitions({ admin }: Cluster): Promise<readonly Partition[]> {
-  const names = (await admin.listTopics()).map(({ name }) => name)
-  return (await admin.topics.describeByMetadata(names)).flatMap(({ name, partitions }) =>
-    partitions.map((each) => ({ ...each, topic: name })),
-  )
+function listUserPartitions({ admin }: Cluster): Promise<readonly PartitionState[]> {
+  return listPartitions(admin, { includeInternal: false })
 }
 
 /** The responsive brokers that replicate a non-internal partition from this one. */
@@ -77,7 +71,7 @@ export async function listFollowers(
   cluster: Cluster,
   leaderId: number,
 ): Promise<readonly number[]> {
-  const led = (await listPartitions(cluster)).filter(({ leader }) => leader === leaderId)
+  const led = (await listUserPartitions(cluster)).filter(({ leader }) => leader === leaderId)
   const replicas = new Set(led.flatMap((each) => each.replicas))
   return cluster.brokers
     .filter(({ id, isResponsive }) => id !== leaderId && isResponsive && replicas.has(id))
@@ -90,7 +84,7 @@ export async function readReplicaSizes(
   leaderId: number,
 ): Promise<ReadonlyMap<string, ReplicaSizes>> {
   const { admin, brokers } = cluster
-  const led = (await listPartitions(cluster)).filter(({ leader }) => leader === leaderId)
+  const led = (await listUserPartitions(cluster)).filter(({ leader }) => leader === leaderId)
   const sizesOn = async (id: number): Promise<ReadonlyMap<string, number>> => {
     const replicas = (await admin.logDirs.describe(id, led)).flatMap((each) => each.replicas)
     return new Map(
