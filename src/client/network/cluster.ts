@@ -21,13 +21,13 @@ export type Target = BrokerId | 'any' | 'controller'
  */
 export type Lane = 'main' | 'coordinator' | 'fetch'
 
-const FAILURES_BEFORE_REBOOTSTRAP = 3
-
 /** The connection state of one broker at one address. */
 interface Peer {
   readonly node: ClusterNode
   readonly channels: Map<Lane, BrokerChannel>
   failures: number
+  /** Whether a connection to it has failed since the client was last in contact with any broker. */
+  isUnreachable: boolean
   /** The end of the reconnect backoff. */
   retryAtMs: number
   /** Why the last connection failed to authenticate. Requests get it during the backoff. */
@@ -215,7 +215,7 @@ export class Cluster {
       return this.#peer(controller)
     }
     const isAllowed = this.config.string('metadata.recovery.strategy').toLowerCase() !== 'none'
-    const isLost = isAllowed && [...nodes.values()].every((node) => keepsFailing(this.#peer(node)))
+    const isLost = isAllowed && [...nodes.values()].every((node) => isGone(this.#peer(node)))
     const best = isLost ? null : this.#leastLoaded([...nodes.values()])
     if (best !== null) return best
     if (nodes.size > 0) {
@@ -237,7 +237,7 @@ export class Cluster {
     return errors.find((error) => error !== null) ?? null
   }
 
-  /** Prefers the least busy connected broker, then a connecting one, then a random one. */
+  /** Prefers the least busy connected broker, then a connecting one, then one that has not failed. */
   #leastLoaded(nodes: readonly ClusterNode[]): Peer | null {
     const usable = nodes.map((node) => this.#peer(node)).filter((peer) => this.#isUsable(peer))
     if (usable.length === 0) return null
@@ -246,7 +246,9 @@ export class Cluster {
       return connected.reduce((a, b) => (loadOf(b) < loadOf(a) ? b : a))
     }
     const opening = usable.find((peer) => peer.channels.has('main'))
-    return opening ?? present(usable[this.ports.random.below(usable.length)], 'a usable broker')
+    const untried = usable.filter((peer) => !peer.isUnreachable)
+    const pool = untried.length > 0 ? untried : usable
+    return opening ?? present(pool[this.ports.random.below(pool.length)], 'a usable broker')
   }
 
   #isUsable(peer: Peer): boolean {
@@ -260,6 +262,7 @@ export class Cluster {
       node,
       channels: new Map(),
       failures: 0,
+      isUnreachable: false,
       retryAtMs: 0,
       authenticationError: null,
     }
@@ -282,13 +285,19 @@ export class Cluster {
       requestTimeoutMs: this.requestTimeoutMs,
       onReady: () => {
         peer.failures = 0
+        this.#onContact()
         this.#onVersions(id, present(channel.versions, 'the versions of a ready channel'))
         this.emit('client.connected', { broker: id, address: `${host}:${port}`, lane })
       },
-      onClosed: (error) => this.#onClosed(peer, lane, error, channel.securityHint),
+      onClosed: (error) => this.#onClosed(peer, lane, error, channel),
     })
     peer.channels.set(lane, channel)
     return channel
+  }
+
+  /** A broker that failed before this may have returned. */
+  #onContact(): void {
+    for (const peer of this.#peers.values()) peer.isUnreachable = false
   }
 
   #onVersions(id: BrokerId, versions: ApiVersions): void {
@@ -297,7 +306,8 @@ export class Cluster {
     if (versions.featuresEpoch >= known) this.#features = versions
   }
 
-  #onClosed(peer: Peer, lane: Lane, error: Error | null, hint: string | null): void {
+  #onClosed(peer: Peer, lane: Lane, error: Error | null, channel: BrokerChannel): void {
+    const hint = channel.securityHint
     peer.channels.delete(lane)
     const { id, host, port } = peer.node
     const why = error === null ? null : error.message
@@ -312,6 +322,10 @@ export class Cluster {
     this.emit('client.disconnected', { ...connection, why, code: socketCodeOf(error) })
     this.#isHintRepeated = hint === this.#lastHint
     this.#lastHint = hint
+
+    if (channel.versions !== null || peer.authenticationError !== null) this.#onContact()
+    else peer.isUnreachable = error !== null
+
     if (error === null) return
     peer.failures += 1
     const delayMs = backoffMs(peer.failures, this.#reconnect, this.ports.random)
@@ -327,8 +341,8 @@ export class Cluster {
  * A caller's own backoff can outlast the reconnect backoff, so that some broker always seems usable,
  * although all of them have moved to other addresses.
  */
-function keepsFailing({ failures, channels }: Peer): boolean {
-  return failures >= FAILURES_BEFORE_REBOOTSTRAP && channels.size === 0
+function isGone({ isUnreachable, channels }: Peer): boolean {
+  return isUnreachable && channels.size === 0
 }
 
 function loadOf(peer: Peer): number {

@@ -3,9 +3,19 @@ import { parseClientConfig, type Properties } from '../../../../../src/client/cl
 import { parseAddresses } from '../../../../../src/client/client-ports.ts'
 import { Cluster, type Target } from '../../../../../src/client/network/cluster.ts'
 import { MetadataUpdater } from '../../../../../src/client/network/metadata-updater.ts'
+import { ErrorCode } from '../../../../../src/wire/error-codes.ts'
 import { metadataApi } from '../../../../../src/wire/messages/03-metadata.ts'
 import { heartbeatApi } from '../../../../../src/wire/messages/12-heartbeat.ts'
+import { saslHandshakeApi } from '../../../../../src/wire/messages/17-sasl-handshake.ts'
+import { saslAuthenticateApi } from '../../../../../src/wire/messages/36-sasl-authenticate.ts'
 import { ScriptedCluster } from '../../../../support/client/scripted-cluster.ts'
+
+const PLAIN_LOGIN = {
+  'security.protocol': 'SASL_PLAINTEXT',
+  'sasl.mechanism': 'PLAIN',
+  'sasl.jaas.config':
+    'org.apache.kafka.common.security.plain.PlainLoginModule required username="a" password="b";',
+}
 
 function setUp(properties: Properties = {}, brokers = 3) {
   const scripted = new ScriptedCluster({ brokers })
@@ -151,8 +161,53 @@ describe('Cluster', () => {
     expect([...cluster.metadata.nodes.keys()]).toEqual([7, 8, 9])
 
     updater.requestUpdate()
-    world.runFor(30_000)
+    world.runFor(2000)
     expect([...cluster.metadata.nodes.keys()]).toEqual([1])
+  })
+
+  it('does not give up on brokers that were unreachable in an earlier outage', () => {
+    const { scripted, world, updater, ended, ask } = setUp({ 'bootstrap.servers': 'b1:9092' })
+    updater.track(['t'])
+    world.runFor(50)
+    ask(1)
+    world.runFor(50)
+
+    for (const id of [2, 3, 1]) {
+      scripted.broker(id).stop()
+      for (let attempt = 0; attempt < 4; attempt += 1) {
+        ask(id)
+        world.runFor(2000)
+      }
+      if (id !== 1) scripted.broker(id).listen()
+    }
+
+    ask('any')
+    world.runFor(100)
+    expect(ended.at(-1)).toBe('ok')
+  })
+
+  it('tries to authenticate again after every broker has rejected it', () => {
+    const { scripted, world, updater, ended, ask } = setUp(PLAIN_LOGIN, 1)
+    const broker = scripted.broker(1)
+    let errorCode = 0
+    broker.on(saslHandshakeApi, (_request, reply) => reply({ mechanisms: ['PLAIN'] }))
+    broker.on(saslAuthenticateApi, (_request, reply) => reply({ errorCode }))
+    updater.track(['t'])
+    world.runFor(50)
+
+    errorCode = ErrorCode.SASL_AUTHENTICATION_FAILED
+    broker.dropConnections()
+    for (let attempt = 0; attempt < 5; attempt += 1) {
+      world.runFor(2000)
+      ask('any')
+    }
+    world.runFor(2000)
+    expect(ended.at(-1)).toMatch(/authenticat/i)
+
+    errorCode = ErrorCode.NONE
+    ask('any')
+    world.runFor(100)
+    expect(ended.at(-1)).toBe('ok')
   })
 
   it('does not rebootstrap when metadata.recovery.strategy is none', () => {
