@@ -126,7 +126,7 @@ ${applicationFaults.join('\n')}
 { "atMs": 2000, "kind": "kill", "target": "leader(orders-0)", "untilMs": 5000 }
 \`\`\`
 
-Times count from the start of the chaos phase. A fault with a duration is undone at \`untilMs\`, which
+A fault of the whole cluster has the target \`all\`. Times count from the start of the chaos phase. A fault with a duration is undone at \`untilMs\`, which
 restarts a node that is down; without \`untilMs\` it lasts until the chaos phase ends. A fault that does
 not apply when it fires does nothing. With \`"atProbe": { "name": "replica.truncated", "hit": 2 }\` the
 fault waits for the second hit of that probe after \`atMs\`, and keeps its duration.

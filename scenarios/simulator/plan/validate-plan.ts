@@ -17,6 +17,8 @@ import { parseTarget, SELECTORS } from '../../../platform/faults/target.ts'
 import type { CopierPlan, WorkloadPlan } from './workload-plan.ts'
 
 const OFFSETS_TOPIC = '__consumer_offsets'
+/** Saved schedules may have any target for these. */
+const IGNORE_TARGET = new Set(['power-cut-all', 'elect-preferred'])
 
 /** The names that a plan defines. */
 interface Names {
@@ -132,10 +134,16 @@ function checkFault(fault: Fault, names: Names, path: string): void {
   if (untilMs !== undefined && untilMs <= atMs) {
     fail(`${path}.untilMs`, `expected a time after atMs (${atMs}), found ${untilMs}`)
   }
-  if (FAULTS[kind].targets === 'cluster') return
+  if (FAULTS[kind].targets === 'cluster') return checkWholeCluster(fault, `${path}.target`)
   if (FAULTS[kind].targets !== 'topic') return checkTarget(fault, names, `${path}.target`)
   const internal = kind === 'alter-topic' ? names.internalTopics : []
   checkKnown('topic', faultTopic(fault), [...names.topics, ...internal], path)
+}
+
+function checkWholeCluster({ kind, target }: Fault, path: string): void {
+  if (target === 'all' || IGNORE_TARGET.has(kind)) return
+
+  fail(path, `${faultName(kind)} applies to the whole cluster; use "all" instead of "${target}"`)
 }
 
 function checkTarget({ kind, target: text }: Fault, names: Names, path: string): void {

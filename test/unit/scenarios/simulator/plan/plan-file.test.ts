@@ -18,6 +18,8 @@ const REQUIRED = {
   replicas: '1 2',
 } as const
 
+const OTHER_TARGETS: Record<string, string> = { client: 'producer', topic: 't', cluster: 'all' }
+
 const fault: fc.Arbitrary<Fault> = fc
   .record({
     atMs: fc.nat(5000),
@@ -32,7 +34,7 @@ const fault: fc.Arbitrary<Fault> = fc
     const params = Object.fromEntries(
       requires.map((name) => [name, REQUIRED[name as keyof typeof REQUIRED]]),
     )
-    const target = targets === 'client' ? 'producer' : targets === 'topic' ? 't' : nodeTarget
+    const target = OTHER_TARGETS[targets] ?? nodeTarget
     return {
       atMs,
       kind,
@@ -179,6 +181,11 @@ describe('a plan', () => {
     ['a field that is unknown', { ...crash, untillMs: 9 }, 'did you mean "untilMs"?'],
     ['no target', { atMs: 5, kind: 'crash' }, 'plan.faults[0]: missing field "target"'],
     [
+      'one node for a fault of the cluster',
+      { ...crash, kind: 'stop-all' },
+      'plan.faults[0].target: stop-all applies to the whole cluster; use "all"',
+    ],
+    [
       'one disk for all',
       { ...crash, kind: 'wipe-disk', target: 'all' },
       'wipe-disk applies to one node at a time',
@@ -186,6 +193,10 @@ describe('a plan', () => {
   ])('is rejected with %s', (_, row, message) => {
     expect(() => validatePlan(withFault(row))).toThrow(ConfigError)
     expect(() => validatePlan(withFault(row))).toThrow(message)
+  })
+
+  it.each(['power-cut-all', 'elect-preferred'])('may have any target for %s, as before', (kind) => {
+    expect(() => validatePlan(withFault({ ...crash, kind }))).not.toThrow()
   })
 
   it.each<[string, (plan: Plan) => unknown, string]>([
