@@ -273,6 +273,14 @@ describe('optional code', () => {
     expect((await k.admin.features.servedVersions(1)).get(0)?.[1]).toBe(9)
   })
 
+  it('upgrades to a newer release', async () => {
+    await using k = await startCluster({ brokers: 1, protocol: '3.9' })
+    await k.inject('rolling-upgrade')
+
+    const { features } = await k.admin.features.describe()
+    expect(features.find(({ name }) => name === 'transaction.version')?.level).toBe(2)
+  })
+
   it('converts old message formats', async () => {
     await using k = await startCluster({ protocol: '3.9', topics: { orders: { partitions: 1 } } })
     const records = messageSet(['two books'])
