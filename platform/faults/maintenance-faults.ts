@@ -201,7 +201,7 @@ export const rackFailure = defineFault({
     const brokers = brokersOf(cluster).filter((each) => each.rack === rack)
     if (brokers.length === 0) return { missed: `no broker is in rack "${rack}"` }
 
-    yield* run.report(`Rack "${rack}" fails, with ${brokers.map(titleOf).join(' and ')}`)
+    yield* run.report(`Rack "${rack}" fails, with ${titlesOf(brokers)}`)
     return yield* takeDownTogether(cluster, brokers, (name) =>
       processes.kill(name, { isSilent: true }),
     )
@@ -312,7 +312,7 @@ function* restart(
   start: (node: ClusterNode) => Steps,
 ): Steps {
   yield* awaitHealth(cluster)
-  yield* run.report(`The operator stops ${nodes.map(titleOf).join(' and ')}`)
+  yield* run.report(`The operator stops ${titlesOf(nodes)}`)
   yield* together(nodes.map(({ name }) => cluster.shutdown.stop(name)))
 
   yield* together(nodes.map(start))
@@ -366,4 +366,8 @@ function nodeNamed({ nodes }: FaultCluster, name: string): ClusterNode {
 
 function titleOf({ isBroker, nodeId }: ClusterNode): string {
   return `${isBroker ? 'broker' : 'controller'} ${nodeId}`
+}
+
+function titlesOf(nodes: readonly ClusterNode[]): string {
+  return nodes.map(titleOf).join(', ')
 }

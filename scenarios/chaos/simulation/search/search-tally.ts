@@ -125,8 +125,12 @@ export class SearchTally {
     if (this.#omitted === null) return []
 
     const repeats = `${this.#omitted} single faults that repeat one on another record or broker`
-    const restart = this.isAbridged ? ', the final restart after each fault' : ''
-    return [`${repeats}${restart}, and all pairs, because of --quick`]
+    const parts = [
+      ...(this.#omitted > 0 ? [repeats] : []),
+      ...(this.isAbridged ? ['the final restart after each fault'] : []),
+      'all pairs',
+    ]
+    return [`${parts.join(', ')}, because of --quick`]
   }
 
   /** Returns null if the sweep supports a pass. */
