@@ -93,7 +93,8 @@ describe("the results of Confluent's connectors", () => {
 })
 
 // A run makes hundreds of round trips in sequence, and each would wait for those sources' polls.
-describe.concurrent.each(KINDS)('chaos on %s', (kind) => {
+// Five runs share this process, so they have the timeout of the chaos suite.
+describe.concurrent.each(KINDS)('chaos on %s', { timeout: 300_000 }, (kind) => {
   chaosSinkCases(get(kind))
 })
 
