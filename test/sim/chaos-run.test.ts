@@ -100,7 +100,6 @@ describe('a run', () => {
 
 /** The extra fields that a kind of fault needs to have an effect. */
 const ROWS: Partial<Record<FaultKind, Partial<Fault>>> = {
-  'power-cut-all': { target: 'all' },
   'slow-node': { params: { factor: 100 } },
   'stale-disk': { target: 'follower(t-0,0)', params: { ageMs: 400 } },
   'wipe-disk': { target: 'follower(t-0,0)' },
@@ -134,7 +133,7 @@ describe('a fault of kind', () => {
     const fault = {
       atMs: 800,
       kind,
-      target: 'leader(t-0)',
+      target: FAULTS[kind].targets === 'cluster' ? 'all' : 'leader(t-0)',
       ...(FAULTS[kind].lasts ? { untilMs: 2800 } : {}),
       ...ROWS[kind],
     } as Fault
