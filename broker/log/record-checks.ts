@@ -7,7 +7,7 @@ import {
   toBigInt64,
   type ExactInt64,
 } from '../../src/base/int64.ts'
-import { decompress, OutputTooLargeError } from '../../src/wire/compression/index.ts'
+import { decompressBorrowed, OutputTooLargeError } from '../../src/wire/compression/index.ts'
 import { Reader } from '../../src/wire/reader.ts'
 import {
   BATCH_HEADER_BYTES,
@@ -76,7 +76,9 @@ export function summarizeRecords(
   let records = batch
   const start = header.codec === 0 ? BATCH_HEADER_BYTES : 0
   try {
-    if (header.codec !== 0) records = decompress(header.codec, batch.subarray(BATCH_HEADER_BYTES))
+    if (header.codec !== 0) {
+      records = decompressBorrowed(header.codec, batch.subarray(BATCH_HEADER_BYTES))
+    }
   } catch (error) {
     // Kafka has no output limit. It rejects typical decompression bombs as invalid records.
     return broken(error, !(error instanceof OutputTooLargeError))

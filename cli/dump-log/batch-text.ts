@@ -1,4 +1,4 @@
-import { isBatchCrcValid, type BatchHeader } from '../../src/wire/batch-header.ts'
+import { CODEC_NAMES, isBatchCrcValid, type BatchHeader } from '../../src/wire/batch-header.ts'
 import type { DecodedRecord } from '../../src/wire/batch-records.ts'
 import {
   ControlType,
@@ -17,7 +17,6 @@ import { decodeFromBuffer, type MessageSchema } from '../../src/wire/schema.ts'
 import type { FileBatch } from './log-file.ts'
 import { messageJson } from './message-json.ts'
 
-const CODECS = ['none', 'gzip', 'snappy', 'lz4', 'zstd']
 const DELETE_HORIZON_BIT = 1 << 6
 const SEQUENCES = 0x8000_0000
 
@@ -35,7 +34,7 @@ export function batchText({ header, position, bytes }: FileBatch): string {
     `partitionLeaderEpoch: ${header.partitionLeaderEpoch} isTransactional: ${header.isTransactional}`,
     `isControl: ${header.isControl} deleteHorizonMs: ${horizon} position: ${position}`,
     `${timestampTypeOf(header)}: ${header.maxTimestamp} size: ${header.sizeBytes} magic: ${header.magic}`,
-    `compresscodec: ${CODECS[header.codec] ?? header.codec} crc: ${header.crc}`,
+    `compresscodec: ${CODEC_NAMES[header.codec] ?? header.codec} crc: ${header.crc}`,
     `isvalid: ${isBatchCrcValid(bytes, 0)}`,
   ].join(' ')
 }

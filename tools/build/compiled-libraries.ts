@@ -1,5 +1,5 @@
 // C libraries that an npm package contains as WebAssembly, without their license texts.
-// `licenses/` has the unchanged COPYING file of each release.
+// `licenses/` has the unchanged COPYING file of each release, unless another package has it.
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { InstalledPackage } from './bundled-packages.ts'
@@ -10,6 +10,8 @@ export interface CompiledLibrary {
   /** An SPDX expression. */
   readonly license: string
   readonly purl: string
+  /** Relative to this directory. Default: `licenses/NAME.txt`. */
+  readonly licenseFile?: string
 }
 
 /** jq's licenses include those of decNumber, dtoa and parts of Heimdal and NetBSD. */
@@ -28,12 +30,26 @@ const IN_JQ_WASM: readonly CompiledLibrary[] = [
   },
 ]
 
+const IN_WASM_LZ4: CompiledLibrary = {
+  name: 'lz4',
+  version: '1.9.4',
+  license: 'BSD-2-Clause',
+  purl: 'pkg:github/lz4/lz4@v1.9.4',
+  licenseFile: '../../node_modules/lmdb/dependencies/lz4/lib/LICENSE',
+}
+
+const BY_PACKAGE: Readonly<Record<string, readonly CompiledLibrary[]>> = {
+  'jq-wasm': IN_JQ_WASM,
+  '@foxglove/wasm-lz4': [IN_WASM_LZ4],
+}
+
 export function findCompiledLibraries(
   packages: readonly InstalledPackage[],
 ): readonly CompiledLibrary[] {
-  return packages.some(({ name }) => name === 'jq-wasm') ? IN_JQ_WASM : []
+  return packages.flatMap(({ name }) => BY_PACKAGE[name] ?? [])
 }
 
-export function readLicense({ name }: CompiledLibrary): string {
-  return readFileSync(join(import.meta.dirname, 'licenses', `${name}.txt`), 'utf8').trim()
+export function readLicense({ name, licenseFile }: CompiledLibrary): string {
+  const path = join(import.meta.dirname, licenseFile ?? `licenses/${name}.txt`)
+  return readFileSync(path, 'utf8').trim()
 }

@@ -19,6 +19,7 @@ const DATA_FILES = [
   'protobufjs/google/protobuf/{api,descriptor,source_context,type}.proto',
   'protobufjs/google/LICENSE',
   'jq-wasm/dist/build/jq.wasm',
+  '@foxglove/wasm-lz4/dist/wasm-lz4.wasm',
   'fs-native-extensions/prebuilds/{darwin,linux,win32}-*/*.node',
 ]
 /** Files that a package exports under another path. */

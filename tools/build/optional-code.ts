@@ -110,7 +110,10 @@ export const OPTIONAL_CODE: Readonly<Record<string, readonly string[]>> = {
     'src/client/message-sets.ts',
     'src/wire/message-{conversion,set}.ts',
   ],
-  compression: ['src/base/arm-atomics.ts', 'src/wire/compression/{gzip,lz4,snappy*,zstd}.ts'],
+  compression: [
+    'src/base/arm-atomics.ts',
+    'src/wire/compression/{gzip,lz4*,output,snappy*,zlib-context,zstd}.ts',
+  ],
   'crc-folding': ['src/base/crc-folding.ts'],
   'java-patterns': ['src/base/patterns/*'],
 

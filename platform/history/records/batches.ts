@@ -15,7 +15,6 @@ import type { Fetched } from '../facts.ts'
 
 export type ReadSegment = (position: number, length: number) => Buffer
 
-export const CODEC_NAMES: readonly string[] = ['none', 'gzip', 'snappy', 'lz4', 'zstd']
 /** A broker decodes on its own thread, where a small request could otherwise stall it. */
 const MAX_WALKED_BYTES = 1024 * 1024 + 1024
 

@@ -1,14 +1,18 @@
-import { gunzipSync, gzipSync } from 'node:zlib'
-import { toWireError } from './compression-errors.ts'
+import { constants, createGunzip, gunzipSync, gzipSync } from 'node:zlib'
+import type { Output } from './output.ts'
+import { ZlibContext } from './zlib-context.ts'
+
+const context = new ZlibContext({
+  createStream: createGunzip,
+  finish: constants.Z_FINISH,
+  needsReset: true,
+  decompressSync: gunzipSync,
+})
 
 export function gzip(bytes: Buffer, level?: number): Buffer {
   return level === undefined ? gzipSync(bytes) : gzipSync(bytes, { level })
 }
 
-export function gunzip(bytes: Buffer, maxBytes: number): Buffer {
-  try {
-    return gunzipSync(bytes, { maxOutputLength: Math.max(1, maxBytes) })
-  } catch (error) {
-    throw toWireError('gzip', error)
-  }
+export function gunzip(bytes: Buffer, output: Output): void {
+  context.decompress(bytes, output)
 }

@@ -1,5 +1,5 @@
-import type { CodecId } from '../batch-header.ts'
-import { WireError } from '../../base/errors.ts'
+import { CODEC_NAMES, type CodecId } from '../batch-header.ts'
+import { ConfigError, WireError } from '../../base/errors.ts'
 import {
   compressLz4,
   compressSnappy,
@@ -10,6 +10,8 @@ import {
   gunzip,
   gzip,
 } from '#compression'
+import { toWireError } from './compression-errors.ts'
+import { Output } from './output.ts'
 
 export { OutputTooLargeError } from './compression-errors.ts'
 
@@ -44,18 +46,30 @@ export function decompress(
   bytes: Buffer,
   maxBytes: number = DECOMPRESSED_BYTES_MAX,
 ): Buffer {
-  switch (codec) {
-    case 0:
-      return bytes
-    case 1:
-      return gunzip(bytes, maxBytes)
-    case 2:
-      return decompressSnappy(bytes, maxBytes)
-    case 3:
-      return decompressLz4(bytes, maxBytes)
-    case 4:
-      return decompressZstd(bytes, maxBytes)
-    default:
-      throw new WireError(`unknown compression codec ${codec}`)
+  return codec === 0 ? bytes : decompressToOutput(codec, bytes, maxBytes).take()
+}
+
+/** Like `decompress`, without a copy. The result is valid until the thread decompresses again. */
+export function decompressBorrowed(
+  codec: number,
+  bytes: Buffer,
+  maxBytes: number = DECOMPRESSED_BYTES_MAX,
+): Buffer {
+  return codec === 0 ? bytes : decompressToOutput(codec, bytes, maxBytes).borrow()
+}
+
+function decompressToOutput(codec: number, bytes: Buffer, maxBytes: number): Output {
+  const name = CODEC_NAMES[codec]
+  if (name === undefined) throw new WireError(`unknown compression codec ${codec}`)
+
+  const output = new Output(name, maxBytes)
+  try {
+    if (name === 'gzip') gunzip(bytes, output)
+    else if (name === 'snappy') decompressSnappy(bytes, output)
+    else if (name === 'lz4') decompressLz4(bytes, output)
+    else decompressZstd(bytes, output)
+  } catch (error) {
+    throw error instanceof ConfigError ? error : toWireError(name, error)
   }
+  return output
 }

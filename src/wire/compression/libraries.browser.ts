@@ -2,7 +2,7 @@
 // and different bytes would change a simulation's trace.
 import { gzip as deflate, Inflate } from 'pako3'
 import { ConfigError, WireError } from '../../base/errors.ts'
-import { OutputTooLargeError } from './compression-errors.ts'
+import type { Output } from './output.ts'
 
 export const [compressSnappy, decompressSnappy] = [reject('snappy'), reject('snappy')]
 export const [compressLz4, decompressLz4] = [reject('lz4'), reject('lz4')]
@@ -13,18 +13,11 @@ export function gzip(bytes: Buffer, level = -1): Buffer {
   return Buffer.from(deflate(bytes, { level }))
 }
 
-export function gunzip(bytes: Buffer, maxBytes: number): Buffer {
+export function gunzip(bytes: Buffer, output: Output): void {
   const inflate = new Inflate()
-  const chunks: Buffer[] = []
-  let outputBytes = 0
-  inflate.onData = (chunk) => {
-    outputBytes += chunk.length
-    if (outputBytes > maxBytes) throw new OutputTooLargeError('gzip')
-    chunks.push(Buffer.from(chunk))
-  }
+  inflate.onData = (chunk) => output.append(chunk)
   inflate.push(bytes, true)
   if (inflate.err !== 0) throw new WireError(`cannot decompress gzip data: ${inflate.msg}`)
-  return Buffer.concat(chunks)
 }
 
 function reject(codec: string): () => never {

@@ -2,7 +2,8 @@ import type * as Lz4 from 'lz4-napi'
 import { WireError } from '../../base/errors.ts'
 import { lazyPackage } from '../../base/lazy-package.ts'
 import { xxhash32 } from '../../base/xxhash.ts'
-import { toWireError, OutputTooLargeError } from './compression-errors.ts'
+import { decompressLz4Block } from './lz4-block.ts'
+import type { Output } from './output.ts'
 
 const lz4 = lazyPackage<typeof Lz4>('lz4-napi')
 const MAGIC = 0x184d_2204
@@ -11,8 +12,6 @@ const WORD_BYTES = 4
 const CONTENT_SIZE_BYTES = 8
 const CONTENT_SIZE_BIT = 0x08
 const UNCOMPRESSED_BIT = 0x8000_0000
-/** An upper bound on the format's compression ratio. */
-const EXPANSION_MAX = 256
 /** Indexed by the block size ID in the frame header. */
 const BLOCK_BYTES_MAX: Readonly<Record<number, number>> = {
   4: 64 * 1024,
@@ -33,18 +32,6 @@ export function compressLz4(bytes: Buffer): Buffer {
   return lz4().compressFrameSync(bytes)
 }
 
-/**
- * Reads one frame. As in Kafka, blocks must be independent, header and block checksums are
- * verified, and the content checksum is ignored.
- */
-export function decompressLz4(bytes: Buffer, maxBytes: number): Buffer {
-  try {
-    return decompressFrame(bytes, maxBytes)
-  } catch (error) {
-    throw toWireError('lz4', error)
-  }
-}
-
 /** A copy of the frame with another header checksum. The broken one includes the magic number. */
 export function withLz4Checksum(frame: Buffer, kind: 'standard' | 'broken'): Buffer {
   const hasContentSize = ((frame[MAGIC_BYTES] ?? 0) & CONTENT_SIZE_BIT) !== 0
@@ -56,34 +43,36 @@ export function withLz4Checksum(frame: Buffer, kind: 'standard' | 'broken'): Buf
   return copy
 }
 
-function decompressFrame(bytes: Buffer, maxBytes: number): Buffer {
+/**
+ * Reads one frame. As in Kafka, blocks must be independent, header and block checksums are
+ * verified, and the content checksum is ignored.
+ */
+export function decompressLz4(bytes: Buffer, output: Output): void {
   const header = readFrameHeader(bytes)
-  const blocks: Buffer[] = []
-  let outputBytes = 0
   let position = header.blocksAt
   for (;;) {
     const word = bytes.readUInt32LE(position)
     position += WORD_BYTES
-    if (word === 0) break
+    if (word === 0) return
+
     const isCompressed = word < UNCOMPRESSED_BIT
     const size = isCompressed ? word : word - UNCOMPRESSED_BIT
     if (size > header.blockBytesMax || size > bytes.length - position) {
       throw new WireError(`lz4 block size ${size} exceeds the frame or its block size limit`)
     }
-    const input = bytes.subarray(position, position + size)
+
+    const block = bytes.subarray(position, position + size)
     position += size
     if (header.hasBlockChecksum) {
-      if (bytes.readUInt32LE(position) !== xxhash32(input)) {
+      if (bytes.readUInt32LE(position) !== xxhash32(block)) {
         throw new WireError('lz4 block checksum mismatch')
       }
       position += WORD_BYTES
     }
-    const output = isCompressed ? decompressBlock(input, header.blockBytesMax) : input
-    outputBytes += output.length
-    if (outputBytes > maxBytes) throw new OutputTooLargeError('lz4')
-    blocks.push(output)
+
+    if (isCompressed) decompressLz4Block(block, header.blockBytesMax, output)
+    else output.append(block)
   }
-  return Buffer.concat(blocks, outputBytes)
 }
 
 function readFrameHeader(bytes: Buffer): FrameHeader {
@@ -104,13 +93,4 @@ function readFrameHeader(bytes: Buffer): FrameHeader {
     throw new WireError('lz4 frame header checksum mismatch')
   }
   return { blockBytesMax, hasBlockChecksum: (flags & 0x10) !== 0, blocksAt: checksumAt + 1 }
-}
-
-/** The library expects the block to be prefixed with its maximum decompressed size. */
-function decompressBlock(input: Buffer, blockBytesMax: number): Buffer {
-  const outputBytesMax = Math.min(blockBytesMax, input.length * EXPANSION_MAX)
-  const prefixed = Buffer.allocUnsafe(WORD_BYTES + input.length)
-  prefixed.writeUInt32LE(outputBytesMax)
-  input.copy(prefixed, WORD_BYTES)
-  return lz4().uncompressSync(prefixed)
 }

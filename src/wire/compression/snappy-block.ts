@@ -13,5 +13,6 @@ export function compressSnappyBlock(bytes: Uint8Array): Buffer {
 
 export function decompressSnappyBlock(block: Buffer): Buffer {
   if (lacksArmAtomics()) return decompressPortably(block)
-  return addon().uncompressSync(block, { asBuffer: true }) as Buffer
+  // The finalizer of an external buffer costs more than a copy.
+  return addon().uncompressSync(block, { asBuffer: true, copyOutputData: true }) as Buffer
 }

@@ -1,6 +1,6 @@
 import { WireError } from '../../base/errors.ts'
 import { Reader } from '../reader.ts'
-import { toWireError } from './compression-errors.ts'
+import type { Output } from './output.ts'
 import { compressSnappyBlock, decompressSnappyBlock } from './snappy-block.ts'
 
 /** The snappy-java stream header: the magic, the version and the minimum compatible version. */
@@ -24,8 +24,9 @@ export function compressSnappy(bytes: Buffer): Buffer {
 }
 
 /** Reads a snappy-java stream, or a single raw block as sent by librdkafka and franz-go. */
-export function decompressSnappy(bytes: Buffer, maxBytes: number): Buffer {
-  return isXerial(bytes, 0) ? decompressXerial(bytes, maxBytes) : decompressBlock(bytes, maxBytes)
+export function decompressSnappy(bytes: Buffer, output: Output): void {
+  if (isXerial(bytes, 0)) decompressXerial(bytes, output)
+  else decompressBlock(bytes, output)
 }
 
 function isXerial(bytes: Buffer, position: number): boolean {
@@ -35,30 +36,18 @@ function isXerial(bytes: Buffer, position: number): boolean {
   return bytes.compare(XERIAL_HEADER, 0, XERIAL_MAGIC_BYTES, position, magicEnd) === 0
 }
 
-function decompressXerial(bytes: Buffer, maxBytes: number): Buffer {
+function decompressXerial(bytes: Buffer, output: Output): void {
   const reader = new Reader(bytes)
-  const blocks: Buffer[] = []
-  let outputBytes = 0
   while (reader.remaining > 0) {
-    if (isXerial(bytes, reader.position)) {
-      reader.advance(XERIAL_HEADER.length)
-      continue
-    }
-    const block = decompressBlock(reader.sizedBytes(), maxBytes - outputBytes)
-    outputBytes += block.length
-    blocks.push(block)
+    if (isXerial(bytes, reader.position)) reader.advance(XERIAL_HEADER.length)
+    else decompressBlock(reader.sizedBytes(), output)
   }
-  return Buffer.concat(blocks, outputBytes)
 }
 
-function decompressBlock(bytes: Buffer, maxBytes: number): Buffer {
+function decompressBlock(bytes: Buffer, output: Output): void {
   const outputBytes = new Reader(bytes).unsignedVarint()
-  if (outputBytes > maxBytes || outputBytes > bytes.length * EXPANSION_MAX) {
+  if (outputBytes > output.allowedBytes || outputBytes > bytes.length * EXPANSION_MAX) {
     throw new WireError(`snappy block declares an excessive size of ${outputBytes} bytes`)
   }
-  try {
-    return decompressSnappyBlock(bytes)
-  } catch (error) {
-    throw toWireError('snappy', error)
-  }
+  output.append(decompressSnappyBlock(bytes))
 }

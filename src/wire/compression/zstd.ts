@@ -1,6 +1,7 @@
-import { constants, zstdCompressSync, zstdDecompressSync } from 'node:zlib'
+import { constants, createZstdDecompress, zstdCompressSync, zstdDecompressSync } from 'node:zlib'
 import { WireError } from '../../base/errors.ts'
-import { toWireError, OutputTooLargeError } from './compression-errors.ts'
+import type { Output } from './output.ts'
+import { ZlibContext } from './zlib-context.ts'
 
 const FRAME_MAGIC = 0xfd2f_b528
 /** The low four bits of a skippable frame's magic number may have any value. */
@@ -12,37 +13,28 @@ const RESERVED_BLOCK = 3
 const DICTIONARY_ID_BYTES = [0, 1, 2, 4] as const
 const CONTENT_SIZE_BYTES = [0, 2, 4, 8] as const
 
+const context = new ZlibContext({
+  createStream: createZstdDecompress,
+  finish: constants.ZSTD_e_end,
+  needsReset: false,
+  decompressSync: zstdDecompressSync,
+})
+
 export function compressZstd(bytes: Buffer, level?: number): Buffer {
   if (level === undefined) return zstdCompressSync(bytes)
   return zstdCompressSync(bytes, { params: { [constants.ZSTD_c_compressionLevel]: level } })
 }
 
 /** Accepts concatenated and skippable frames, whereas `node:zlib` stops after the first frame. */
-export function decompressZstd(bytes: Buffer, maxBytes: number): Buffer {
-  try {
-    return decompressFrames(bytes, maxBytes)
-  } catch (error) {
-    throw toWireError('zstd', error)
-  }
-}
-
-function decompressFrames(bytes: Buffer, maxBytes: number): Buffer {
-  const outputs: Buffer[] = []
-  let leftBytes = maxBytes
+export function decompressZstd(bytes: Buffer, output: Output): void {
   let position = 0
   do {
     const end = frameEnd(bytes, position)
     if (bytes.readUInt32LE(position) === FRAME_MAGIC) {
-      const output = zstdDecompressSync(bytes.subarray(position, end), {
-        maxOutputLength: Math.max(1, leftBytes),
-      })
-      leftBytes -= output.length
-      if (leftBytes < 0) throw new OutputTooLargeError('zstd')
-      outputs.push(output)
+      context.decompress(bytes.subarray(position, end), output)
     }
     position = end
   } while (position < bytes.length)
-  return outputs.length === 1 && outputs[0] !== undefined ? outputs[0] : Buffer.concat(outputs)
 }
 
 /** Finds the end of a frame by walking its block headers (RFC 8878, section 3.1.1). */

@@ -1,10 +1,15 @@
 import type { CodecId } from '../../../../src/wire/record-batch.ts'
-import { zstdCompressSync } from 'node:zlib'
+import { gunzipSync, gzipSync, zstdCompressSync, zstdDecompressSync } from 'node:zlib'
 import fc from 'fast-check'
 import { compressSync as snappyBlock } from 'snappy'
 import { describe, expect, it } from 'vitest'
 import { WireError } from '../../../../src/base/errors.ts'
-import { compress, decompress } from '../../../../src/wire/compression/index.ts'
+import {
+  compress,
+  decompress,
+  decompressBorrowed,
+  OutputTooLargeError,
+} from '../../../../src/wire/compression/index.ts'
 import { xxhash32 } from '../../../../src/base/xxhash.ts'
 import { valueOrWireError } from '../../../support/client/wire-arbitraries.ts'
 
@@ -19,10 +24,26 @@ function compressible(size: number): Buffer {
   return Buffer.alloc(size, 'kafkette and its brokers, ')
 }
 
-/** Builds an LZ4 frame with uncompressed blocks. */
+/** Null if the data is rejected. */
+function tryDecompress(codec: CodecId, bytes: Buffer): Buffer | null {
+  try {
+    return decompress(codec, bytes)
+  } catch (error) {
+    if (error instanceof WireError) return null
+    throw error
+  }
+}
+
+/** Builds an LZ4 frame, by default with uncompressed blocks. */
 function lz4Frame(
   blocks: readonly Buffer[],
-  options: { flags?: number; descriptor?: number; extra?: Buffer; checksums?: boolean } = {},
+  options: {
+    flags?: number
+    descriptor?: number
+    extra?: Buffer
+    checksums?: boolean
+    isCompressed?: boolean
+  } = {},
 ): Buffer {
   const { flags = 0x60, descriptor = 0x40, extra = Buffer.alloc(0) } = options
   const header = Buffer.concat([Buffer.from([flags, descriptor]), extra])
@@ -30,7 +51,7 @@ function lz4Frame(
   parts.push(Buffer.from([(xxhash32(header) >>> 8) & 0xff]))
   for (const block of blocks) {
     const size = Buffer.alloc(4)
-    size.writeUInt32LE(block.length + 0x8000_0000)
+    size.writeUInt32LE(block.length + (options.isCompressed === true ? 0 : 0x8000_0000))
     parts.push(size, block)
     if (options.checksums === true) {
       const checksum = Buffer.alloc(4)
@@ -77,8 +98,68 @@ describe.each(CODECS)('codec %i', (codec) => {
     fc.assert(property, { numRuns: 300 })
   })
 
+  it('leaves a result unchanged when it decompresses the next batch', () => {
+    const first = decompress(codec, compress(codec, compressible(20_000)))
+    decompress(codec, compress(codec, Buffer.alloc(20_000, 'other')))
+    expect(first.equals(compressible(20_000))).toBe(true)
+  })
+
+  it('lends the same memory for consecutive batches', () => {
+    const compressed = compress(codec, compressible(20_000))
+    const first = decompressBorrowed(codec, compressed)
+    const second = decompressBorrowed(codec, compressed)
+    expect(second.equals(compressible(20_000))).toBe(true)
+    expect(second.buffer).toBe(first.buffer)
+  })
+
+  it('gives the same result for a damaged batch, whatever it decompressed before', () => {
+    const valid = compress(codec, compressible(3000))
+    const other = compress(codec, Buffer.alloc(3000, 'other'))
+    const property = fc.property(fc.nat(valid.length - 1), fc.nat(255), (at, byte) => {
+      const damaged = Buffer.from(valid)
+      damaged[at] = byte
+      const first = tryDecompress(codec, damaged)?.toString('hex')
+
+      expect(decompress(codec, other).equals(Buffer.alloc(3000, 'other'))).toBe(true)
+      expect(tryDecompress(codec, damaged)?.toString('hex')).toBe(first)
+      expect(decompress(codec, valid).equals(compressible(3000))).toBe(true)
+    })
+    fc.assert(property, { numRuns: 200 })
+  })
+
+  it('reads the next batch after one that exceeded the limit halfway', () => {
+    const large = compress(codec, compressible(12_000_000))
+    expect(() => decompress(codec, large, 9_000_000)).toThrow(WireError)
+    expect(decompress(codec, compress(codec, compressible(500)))).toEqual(compressible(500))
+    expect(decompress(codec, large).equals(compressible(12_000_000))).toBe(true)
+  })
+
   it('rejects empty input', () => {
     expect(() => decompress(codec, Buffer.alloc(0))).toThrow(WireError)
+  })
+})
+
+describe.each([
+  ['gzip', GZIP, gunzipSync],
+  ['zstd', ZSTD, zstdDecompressSync],
+] as const)('the reused context of %s', (_, codec, decompressSync) => {
+  it('accepts only what a new context accepts, with the same bytes', () => {
+    const valid = compress(codec, compressible(3000))
+    const property = fc.property(fc.nat(valid.length - 1), fc.nat(255), (at, byte) => {
+      const damaged = Buffer.from(valid)
+      damaged[at] = byte
+      const result = tryDecompress(codec, damaged)
+      fc.pre(result !== null)
+      expect(result.equals(decompressSync(damaged))).toBe(true)
+    })
+    fc.assert(property, { numRuns: 50 })
+  })
+
+  it('reports a bomb as too large, and a truncated batch as invalid', () => {
+    const bomb = compress(codec, Buffer.alloc(20_000_000))
+    expect(() => decompress(codec, bomb, 1_000_000)).toThrow(OutputTooLargeError)
+    const valid = compress(codec, compressible(3000))
+    expect(() => decompress(codec, valid.subarray(0, -1))).toThrow(/truncated|end of file/)
   })
 })
 
@@ -130,6 +211,28 @@ describe('lz4', () => {
     expect(decompress(LZ4, lz4Frame([block, block], { descriptor })).toString()).toBe(
       block.toString().repeat(2),
     )
+  })
+
+  // Only the C library, which Kafka also uses, reads a match with offset 0. It writes zeros.
+  it.each([0x40, 0x50, 0x60, 0x70])('exposes no earlier batch with descriptor %i', (descriptor) => {
+    decompress(LZ4, compress(LZ4, compressible(1000)))
+    const literals = Buffer.from('twelve bytes')
+    const matchAtZero = Buffer.concat([Buffer.from('14410000c0', 'hex'), literals])
+    expect(decompress(LZ4, lz4Frame([matchAtZero], { descriptor, isCompressed: true }))).toEqual(
+      Buffer.concat([Buffer.from('A'), Buffer.alloc(8), literals]),
+    )
+  })
+
+  it("rejects a block that expands beyond its frame's block size, also after a larger frame", () => {
+    const zeros = Buffer.concat([
+      Buffer.from('1f000100', 'hex'),
+      Buffer.alloc(300, 0xff),
+      Buffer.from('00c0', 'hex'),
+      Buffer.alloc(12),
+    ])
+    const large = lz4Frame([zeros], { descriptor: 0x50, isCompressed: true })
+    expect(decompress(LZ4, large)).toHaveLength(76_532)
+    expect(() => decompress(LZ4, lz4Frame([zeros], { isCompressed: true }))).toThrow(WireError)
   })
 
   it('verifies block checksums', () => {
@@ -194,6 +297,11 @@ describe('zstd', () => {
 })
 
 describe('gzip', () => {
+  it('reads several members', () => {
+    const joined = Buffer.concat([gzipSync('one '), gzipSync(compressible(200_000))])
+    expect(decompress(GZIP, joined)).toHaveLength(200_004)
+  })
+
   it('does not inflate a small bomb', () => {
     const bomb = compress(GZIP, Buffer.alloc(20_000_000))
     expect(() => decompress(GZIP, bomb, 1_000_000)).toThrow(WireError)
