@@ -1,6 +1,6 @@
 import { ConfigError } from '../../src/base/errors.ts'
 import { formatValue } from '../cluster/load-case.ts'
-import { ADDED_CASE } from '../cluster/standard-suite.ts'
+import { PRODUCTION_CASES } from '../cluster/standard-suite.ts'
 import type { CaseResult, Comparison, Report } from '../report/report.ts'
 import { readBaseline } from './baseline-file.ts'
 import { compareReports, DEFAULT_THRESHOLDS, type Thresholds } from './compare.ts'
@@ -8,8 +8,14 @@ import { compareReports, DEFAULT_THRESHOLDS, type Thresholds } from './compare.t
 /** Two runs, or two reports, give no usable estimate of the noise. */
 const MIN_RUNS = 3
 const MAX_LISTED = 5
-/** Reports of earlier releases lack these settings, and these were their values. */
-const ADDED_SETTINGS = { payload: 'letters' }
+/** What each release added to the load benchmarks: settings with their earlier values, and cases. */
+const ADDITIONS: readonly { settings: CaseResult['settings']; cases: readonly string[] }[] = [
+  { settings: { payload: 'letters' }, cases: ['fetch with 1 connection'] },
+  {
+    settings: { keys: false, idempotent: false, tls: false, partitionsPerRequest: 1, consumers: 0 },
+    cases: Object.keys(PRODUCTION_CASES),
+  },
+]
 
 export interface BaselineOptions extends Partial<Thresholds> {
   readonly files: readonly string[]
@@ -88,9 +94,10 @@ export class Baseline {
     const kinds = differences(kindOf(before), kindOf(plan))
     if (kinds.length > 0) return kinds
     const { ignoresMachine = false, isSubset = false } = this.#options
-    const isOlder = !('payload' in before.cases[0]!.settings) && plan.cases.length > 1
     const warmUpOf = ({ settings: { warmUpMs, maxWarmUpMs } }: Plan) => ({ warmUpMs, maxWarmUpMs })
-    const added = ['throughput', 'latency'].includes(plan.benchmark) ? ADDED_SETTINGS : {}
+    const lacked = lackedAdditions(before)
+    const added = Object.fromEntries(lacked.flatMap(({ settings }) => Object.entries(settings)))
+    const addedCases = plan.cases.length > 1 ? lacked.flatMap(({ cases }) => cases) : []
     return [
       ...differences(machineOf(before), machineOf(ignoresMachine ? before : plan)).map(
         (text) => `${text} (--ignore-machine accepts this)`,
@@ -103,7 +110,7 @@ export class Baseline {
       ...plan.cases.flatMap(({ name, settings }) => {
         const own = before.cases.find((each) => each.name === name)
         if (own === undefined) {
-          return isOlder && name === ADDED_CASE ? [] : `the case "${name}" is not in the baseline`
+          return addedCases.includes(name) ? [] : `the case "${name}" is not in the baseline`
         }
         return differences({ ...added, ...own.settings }, settings).map(
           (text) => `${name}: ${text}`,
@@ -111,6 +118,13 @@ export class Baseline {
       }),
     ]
   }
+}
+
+function lackedAdditions({ benchmark, cases }: Report): typeof ADDITIONS {
+  if (benchmark !== 'throughput' && benchmark !== 'latency') return []
+  return ADDITIONS.filter(({ settings }) =>
+    Object.keys(settings).some((name) => !(name in cases[0]!.settings)),
+  )
 }
 
 function readReports(files: readonly string[]): readonly Report[] {

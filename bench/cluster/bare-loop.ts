@@ -13,13 +13,17 @@ import { limitedLinks, type LoadCase } from './load-case.ts'
 import { measure, payloadOf, produceJob, toRun, type LoadRunOptions } from './load-run.ts'
 import { newTopicName } from './target.ts'
 
-/** The bare loop serves only the raw producer, and is a limit only for a saturated broker. */
+/** The bare loop serves only the plain raw producer, and is a limit only for a saturated broker. */
 export function hasBareLoop(settings: LoadCase): boolean {
   const { workload, client, rate } = settings
   return (
     workload === 'produce' &&
     client === 'raw' &&
     rate === null &&
+    !settings.idempotent &&
+    !settings.tls &&
+    settings.partitionsPerRequest === 1 &&
+    settings.consumers === 0 &&
     limitedLinks(settings).length === 0
   )
 }
@@ -47,9 +51,9 @@ export class BareLoop extends ChildProgram<BareCalls> {
 
   /** Runs one case on new files, checks their sizes and deletes them. */
   async runLoad(options: Omit<LoadRunOptions, 'target'>): Promise<Run> {
-    const { partitions, acks, compression } = options.settings
+    const { partitions, acks, compression, keys } = options.settings
     const values = batchValues(payloadOf(options.settings))
-    const batch = encodeBatch(values, compression)
+    const batch = encodeBatch(values, compression, keys)
     const [directory, topic] = [temporaryDirectory(), newTopicName()]
     try {
       const served = { partitions, recordsPerBatch: values.length, responds: acks !== '0' }

@@ -1,9 +1,11 @@
 import { hasErrorCode } from '../../src/base/errors.ts'
 import { OffsetSpec, type Admin } from '../../src/client/index.ts'
 import { produceApi, type ProduceRequest } from '../../src/wire/messages/00-produce.ts'
+import { ErrorCode } from '../../src/wire/error-codes.ts'
+import { initProducerIdApi } from '../../src/wire/messages/22-init-producer-id.ts'
 import type { Input } from '../../src/wire/schema.ts'
 import { checkErrorCode, REQUEST_TIMEOUT_MS } from '../load/client.ts'
-import type { Route } from '../load/job.ts'
+import type { ProducerRoute, Route } from '../load/job.ts'
 import type { Target } from './target.ts'
 
 /** Kafka's controller limits the number of metadata records that one request may cause. */
@@ -81,6 +83,27 @@ export async function produce(
   for (const { errorCode } of body.responses.flatMap((each) => each.partitionResponses)) {
     checkErrorCode('Produce', errorCode)
   }
+}
+
+/** Gives each connection its own producer ID. */
+export async function withProducerIds(
+  target: Target,
+  routes: readonly Route[],
+): Promise<readonly ProducerRoute[]> {
+  const request = { transactionalId: null, transactionTimeoutMs: REQUEST_TIMEOUT_MS }
+  const assigned: ProducerRoute[] = []
+  await target.until('assign producer IDs', async () => {
+    for (const route of routes.slice(assigned.length)) {
+      const { body } = await target.admin.request(initProducerIdApi, request, 'any')
+      // A broker is still waiting for a block of IDs.
+      if (body.errorCode === ErrorCode.COORDINATOR_LOAD_IN_PROGRESS) return false
+
+      checkErrorCode('InitProducerId', body.errorCode)
+      assigned.push({ ...route, producerId: body.producerId })
+    }
+    return true
+  })
+  return assigned
 }
 
 /** The high watermarks, by partition. */

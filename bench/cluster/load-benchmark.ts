@@ -51,7 +51,7 @@ export interface LoadOptions {
   readonly bareLoop?: boolean
 }
 
-/** Cases share their clusters if they have as many brokers, and all or none need the proxy. */
+/** Cases share their clusters if they have as many brokers, and agree on the proxy and on TLS. */
 export async function runLoadBenchmark(
   benchmark: LoadBenchmark,
   session: Session,
@@ -68,7 +68,9 @@ export async function runLoadBenchmark(
   await using generator = new Generator(session.signal)
   await using loop = options.bareLoop === true ? new BareLoop(session.signal) : null
   const results = new Map<NamedCase, CaseResult>()
-  const groups = Map.groupBy(cases, (each) => `${each.settings.brokers} ${needsProxy(each)}`)
+  const groups = Map.groupBy(cases, (each) =>
+    [each.settings.brokers, each.settings.tls, needsProxy(each)].join(),
+  )
   for (const group of groups.values()) {
     await using network = needsProxy(group[0]!) ? new Network(session.signal) : null
     const measureGroup = async (targets: readonly Target[]): Promise<void> => {
@@ -108,7 +110,8 @@ export async function runLoadBenchmark(
         )
       }
     }
-    await session.withTargets(group[0]!.settings.brokers, measureGroup, network)
+    const { brokers, tls } = group[0]!.settings
+    await session.withTargets(brokers, measureGroup, { network, tls })
   }
   const ordered = cases.map((each) => results.get(each)!)
   return session.report(benchmark, ordered, warmUpSettings)
@@ -121,7 +124,7 @@ function needsProxy({ settings }: NamedCase): boolean {
 function checkOptions(session: Session, { cases, bareLoop }: LoadOptions): void {
   if (bareLoop === true && !cases.some(({ settings }) => hasBareLoop(settings))) {
     throw new ConfigError(
-      '--bare-loop requires a produce case with the raw client, and without --rate or network limits',
+      '--bare-loop requires a produce case with the raw client, and without --rate, network limits, --idempotent, --tls, --consumers or --partitions-per-request',
     )
   }
   if (cases.some(needsProxy) && session.isExternal) {
@@ -146,7 +149,10 @@ async function warmUpTarget(
     ...run.settings,
     rate: null,
     durationMs: Math.min(ROUND_MS, Math.max(limits.minMs, limits.maxMs / 3) / 3),
-    partitions: Math.min(run.settings.partitions, WARM_UP_SCALE),
+    partitions: Math.min(
+      run.settings.partitions,
+      WARM_UP_SCALE * run.settings.partitionsPerRequest,
+    ),
     connections: Math.min(run.settings.connections, WARM_UP_SCALE),
   }
   return await warmUp(limits, async (loadedMs) => {

@@ -16,13 +16,19 @@ export interface LoadCase {
   readonly recordSize: number
   readonly batchSize: number
   readonly payload: Payload
+  readonly keys: boolean
   readonly compression: Compression
   readonly acks: Acks
+  readonly idempotent: boolean
+  readonly tls: boolean
   readonly replicationFactor: number
   /** Null for an external cluster. */
   readonly brokers: number | null
   readonly partitions: number
+  readonly partitionsPerRequest: number
   readonly connections: number
+  /** The consumers that each read all records while they are produced. */
+  readonly consumers: number
   readonly fanOut: number
   readonly inFlight: number
   /** Records per second, or null for as many as the cluster accepts. */
@@ -80,12 +86,17 @@ const THROUGHPUT_DEFAULTS: LoadCase = {
   recordSize: KIB,
   batchSize: 64 * KIB,
   payload: 'letters',
+  keys: false,
   compression: 'none',
   acks: 'all',
+  idempotent: false,
+  tls: false,
   replicationFactor: 1,
   brokers: null,
   partitions: 8,
+  partitionsPerRequest: 1,
   connections: 8,
+  consumers: 0,
   fanOut: 1,
   inFlight: 5,
   rate: null,
@@ -109,6 +120,8 @@ export const DEFAULTS: Readonly<Record<LoadBenchmark, LoadCase>> = {
 }
 /** A fetch run rereads its data, so it needs less. */
 const FETCH_MAX_BYTES = GIB
+/** A broker remembers this many batches of an idempotent producer. */
+const IDEMPOTENT_IN_FLIGHT = 5
 const NO_BROKER_LINK: CaseOptions = { brokerRttMs: [null], brokerBandwidth: [null] }
 
 /** Returns a case for each combination of the listed values. Throws `ConfigError`. */
@@ -137,6 +150,8 @@ export function expandCases(
     const values: readonly SweepValue[] = lists[sweep] ?? [base[sweep]]
     cases = cases.flatMap((each) => values.map((value) => ({ ...each, [sweep]: value })))
   }
+  for (const each of cases) validateProducer(each)
+
   const sweeps = SWEEP_NAMES.filter((sweep) => (lists[sweep]?.length ?? 0) > 1)
   return cases.map((settings) => {
     const name = [group, ...sweeps.map((sweep) => describeValue(sweep, settings[sweep]))]
@@ -196,5 +211,31 @@ function validate(settings: LoadCase, options: CaseOptions): void {
   }
   if (settings.workload !== 'fetch' && options.fanOut !== undefined) {
     throw new ConfigError('--fan-out requires --workload fetch')
+  }
+}
+
+function validateProducer(settings: LoadCase): void {
+  const { client, idempotent, tls, keys, partitionsPerRequest } = settings
+  if (client !== 'raw' && (idempotent || tls || keys || partitionsPerRequest > 1)) {
+    throw new ConfigError(
+      '--idempotent, --keys, --tls and --partitions-per-request require --client raw',
+    )
+  }
+  if (idempotent && (settings.acks !== 'all' || settings.inFlight > IDEMPOTENT_IN_FLIGHT)) {
+    throw new ConfigError(
+      `--idempotent requires --acks all, and an --in-flight of at most ${IDEMPOTENT_IN_FLIGHT}`,
+    )
+  }
+  const hasProducerOption = idempotent || partitionsPerRequest > 1 || settings.consumers > 0
+  if (settings.workload === 'fetch' && hasProducerOption) {
+    throw new ConfigError(
+      '--idempotent, --partitions-per-request and --consumers require --workload produce',
+    )
+  }
+  if (tls && settings.brokers === null) {
+    throw new ConfigError('--tls cannot be combined with --bootstrap-server; use --command-config')
+  }
+  if (tls && limitedLinks(settings).length > 0) {
+    throw new ConfigError('--tls cannot be combined with network limits')
   }
 }

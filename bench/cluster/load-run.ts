@@ -1,4 +1,4 @@
-import { KafketteError } from '../../src/base/errors.ts'
+import { ConfigError, KafketteError } from '../../src/base/errors.ts'
 import type { Generator } from '../load/generator.ts'
 import {
   FIRST_OFFSET,
@@ -12,7 +12,13 @@ import type { Network } from '../network/network.ts'
 import type { Traffic } from '../network/shaping-proxy.ts'
 import { latencyFigures } from '../report/metrics.ts'
 import type { Run } from '../report/report.ts'
-import { openTopic, PARTITIONS_PER_REQUEST, primeTopic, type BenchTopic } from './bench-topic.ts'
+import {
+  openTopic,
+  PARTITIONS_PER_REQUEST,
+  primeTopic,
+  withProducerIds,
+  type BenchTopic,
+} from './bench-topic.ts'
 import { networkLimits, type LoadCase } from './load-case.ts'
 import { touchPageCache } from './page-cache.ts'
 import { planRoutes } from './routes.ts'
@@ -53,7 +59,9 @@ export function runLoad(options: LoadRunOptions): Promise<Run> {
   const { compression } = settings
   const values = batchValues(payloadOf(settings))
   // Compression can make a batch slightly larger.
-  const batchSizes = [compression, 'none' as const].map((each) => encodeBatch(values, each).length)
+  const batchSizes = [compression, 'none' as const].map(
+    (each) => encodeBatch(values, each, settings.keys).length,
+  )
   const maxMessageBytes = Math.max(DEFAULT_MAX_MESSAGE_BYTES, 2 * Math.max(...batchSizes))
   const newTopic = {
     partitions: Math.min(settings.partitions, PARTITIONS_PER_REQUEST),
@@ -64,7 +72,11 @@ export function runLoad(options: LoadRunOptions): Promise<Run> {
     const topic = await openTopic(target, name, settings.partitions)
     await primeTopic(target.admin, topic, encodeBatch(values.slice(0, 1), 'none'))
     const { bootstrapServers, security } = target
-    const job = { ...produceJob(options, topic, batchSizes[0]!), bootstrapServers, security }
+    const planned = produceJob(options, topic, batchSizes[0]!)
+    const routes = settings.idempotent
+      ? await withProducerIds(target, planned.routes)
+      : planned.routes
+    const job = { ...planned, routes, bootstrapServers, security }
     const result = await (settings.workload === 'fetch' ? fetch : produce)(
       options,
       topic,
@@ -78,29 +90,50 @@ export function runLoad(options: LoadRunOptions): Promise<Run> {
   return target.withTopic(newTopic, run, { isLast: options.isLast })
 }
 
-export function payloadOf({ recordSize, batchSize, compression, payload }: LoadCase): PayloadSpec {
-  return { recordBytes: recordSize, batchBytes: batchSize, compression, content: payload }
+export function payloadOf(settings: LoadCase): PayloadSpec {
+  const { recordSize, batchSize, compression, payload, keys } = settings
+  return {
+    recordBytes: recordSize,
+    batchBytes: batchSize,
+    compression,
+    content: payload,
+    hasKeys: keys,
+  }
 }
 
+/** Throws `ConfigError` if a connection would have too few partitions for a request. */
 export function produceJob(
   { settings, measuresEndToEnd }: Omit<LoadRunOptions, 'target'>,
   { name, leaders }: { readonly name: string; readonly leaders: readonly Route[] },
   batchBytes: number,
 ): ProduceJob {
+  const { partitionsPerRequest } = settings
+  const routes = planRoutes(leaders, settings.connections)
+  const fewest = Math.min(...routes.map(({ partitions }) => partitions.length))
+  if (fewest < partitionsPerRequest) {
+    throw new ConfigError(
+      `--partitions-per-request is ${partitionsPerRequest}, but a connection has only ${fewest}; raise --partitions or lower --connections`,
+    )
+  }
+
+  const requestBytes = batchBytes * partitionsPerRequest
+  const consumers = measuresEndToEnd ? 1 : settings.consumers
   return {
     kind: 'produce',
     client: settings.client,
     bootstrapServers: '',
     topic: name,
     payload: payloadOf(settings),
-    routes: planRoutes(leaders, settings.connections),
+    routes,
     partitions: settings.partitions,
+    partitionsPerRequest,
     acks: settings.acks,
     inFlight: settings.inFlight,
     durationMs: settings.durationMs,
-    maxBatches: Math.floor(settings.maxBytes / settings.replicationFactor / batchBytes),
+    maxRequests: Math.floor(settings.maxBytes / settings.replicationFactor / requestBytes),
     rate: settings.rate,
-    consumers: measuresEndToEnd ? planRoutes(leaders, 1) : [],
+    consumers: Array.from({ length: consumers }, () => planRoutes(leaders, 1)).flat(),
+    measuresEndToEnd,
   }
 }
 

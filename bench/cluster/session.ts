@@ -15,6 +15,7 @@ import type { Baseline, Plan } from '../baseline/baseline.ts'
 import type { Network } from '../network/network.ts'
 import type { CaseResult, Report, Run } from '../report/report.ts'
 import { Target } from './target.ts'
+import { createTlsConfigs } from './tls-configs.ts'
 import { redactSettings } from '../../src/base/redaction.ts'
 import { describeFigures } from '../report/metrics.ts'
 
@@ -89,7 +90,7 @@ export class Session {
   async withTargets<T>(
     brokers: number | null,
     action: (targets: readonly Target[]) => Promise<T>,
-    network: Network | null = null,
+    { network = null, tls = false }: { network?: Network | null; tls?: boolean } = {},
   ): Promise<T> {
     const { bootstrapServer, security } = this.options
     const targets: Target[] = []
@@ -97,6 +98,7 @@ export class Session {
       if (bootstrapServer !== undefined) {
         targets.push(await Target.connect(bootstrapServer, this, security))
       }
+      const certificates = tls ? await createTlsConfigs() : undefined
       for (const distribution of this.distributions) {
         this.signal.throwIfAborted()
         this.progress(`Starting ${distribution.name} (brokers: ${brokers})`)
@@ -104,8 +106,9 @@ export class Session {
           brokers: brokers ?? 1,
           properties: this.properties,
           proxy: network?.listen.bind(network),
+          tls: certificates?.broker,
         }
-        targets.push(await Target.start(distribution, options, this))
+        targets.push(await Target.start(distribution, options, this, certificates?.client))
       }
       return await action(targets)
     } finally {

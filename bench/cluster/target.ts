@@ -67,8 +67,10 @@ export class Target {
     distribution: Distribution,
     options: LocalClusterOptions,
     hooks: Hooks,
+    security: Properties = {},
   ): Promise<Target> {
-    return Target.of(distribution.name, await LocalCluster.start(distribution, options), hooks)
+    const cluster = await LocalCluster.start(distribution, options)
+    return new Target(distribution.name, cluster.bootstrapServers, cluster, hooks, security)
   }
 
   /** Takes over a launched cluster. */

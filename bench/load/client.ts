@@ -1,11 +1,11 @@
 // What a workload needs from a client. The raw client and kafkajs both implement it.
 import { KafkaError } from '../../src/client/kafka-error.ts'
 import { errorMessage, errorName } from '../../src/wire/error-codes.ts'
-import type { FetchJob, ProduceJob, Route } from './job.ts'
+import type { FetchJob, ProduceJob, ProducerRoute, Route } from './job.ts'
 
 export interface ProduceListener {
   onSent(partition: number): void
-  /** `startMs` is the value that was passed to `send` for this batch. */
+  /** `startMs` is the value that was passed to `send` for this batch's request. */
   onAck(partition: number, baseOffset: number, startMs: number, nowMs: number): void
   /** Some of the connection's requests have completed. */
   onCapacity(connection: ProducerConnection, nowMs: number): void
@@ -15,7 +15,7 @@ export interface ProduceListener {
 export interface ProducerConnection {
   /** The number of further requests that may be in flight. */
   readonly capacity: number
-  /** Sends one batch per request, to the partitions in turn. Their start times are `stepMs` apart. */
+  /** Sends requests to the partitions in turn. Their start times are `stepMs` apart. */
   send(count: number, startMs: number, stepMs: number): void
   /** With acks=0, waits as far as the client can until the broker has handled every request. */
   flush(): Promise<void>
@@ -35,7 +35,11 @@ export interface ConsumerConnection {
 }
 
 export interface Client {
-  producer(job: ProduceJob, route: Route, listener: ProduceListener): Promise<ProducerConnection>
+  producer(
+    job: ProduceJob,
+    route: ProducerRoute,
+    listener: ProduceListener,
+  ): Promise<ProducerConnection>
   /** Rereads the log for a fetch job, and follows its end for a produce job. */
   consumer(
     job: ProduceJob | FetchJob,

@@ -14,11 +14,6 @@ export class EndToEndLatency {
     this.#partitions = partitions
   }
 
-  /** The number of acknowledged records that have not been consumed. */
-  get unmatched(): number {
-    return this.#scheduled.size
-  }
-
   acknowledged(partition: number, offset: number, scheduledMs: number): void {
     const key = offset * this.#partitions + partition
     const consumedMs = this.#consumed.get(key)

@@ -16,6 +16,11 @@ export interface Route {
   readonly partitions: readonly number[]
 }
 
+export interface ProducerRoute extends Route {
+  /** Makes the connection an idempotent producer. */
+  readonly producerId?: number
+}
+
 interface TopicJob {
   readonly client: ClientName
   readonly bootstrapServers: string
@@ -27,16 +32,20 @@ interface TopicJob {
 
 export interface ProduceJob extends TopicJob {
   readonly kind: 'produce'
-  readonly routes: readonly Route[]
+  readonly routes: readonly ProducerRoute[]
   readonly partitions: number
+  /** Each request has one batch for this many of its connection's partitions. */
+  readonly partitionsPerRequest: number
   readonly acks: Acks
   readonly inFlight: number
   readonly durationMs: number
-  readonly maxBatches: number
+  readonly maxRequests: number
   /** Records per second, or null to send as fast as the broker responds. */
   readonly rate: number | null
-  /** The connections that consume the records to measure end-to-end latency. May be empty. */
+  /** The connections that consume the records during the run. May be empty. */
   readonly consumers: readonly Route[]
+  /** Requires that each partition has one consumer. */
+  readonly measuresEndToEnd: boolean
 }
 
 export interface FetchJob extends TopicJob {

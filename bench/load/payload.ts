@@ -1,9 +1,8 @@
-import { createCipheriv } from 'node:crypto'
+import { createCipheriv, hash } from 'node:crypto'
+import { CODEC_NAMES } from '../../src/wire/batch-header.ts'
 import { BATCH_HEADER_BYTES, writeBatch, type CodecId } from '../../src/wire/record-batch.ts'
 
-/** In the order of their IDs. */
-export const CODECS = ['none', 'gzip', 'snappy', 'lz4', 'zstd'] as const
-/** The attributes, timestamp delta, null key and header count take one byte each. */
+/** The attributes, timestamp delta, key length and header count take one byte each. */
 const FIXED_RECORD_BYTES = 4
 const LETTERS = 26
 const LETTER_A = 65
@@ -12,10 +11,11 @@ const JSON_WORDS = {
   country: ['US', 'DE', 'BR', 'IN', 'JP', 'GB', 'FR', 'NG'],
 }
 const EVENT_SEED_BYTES = 16
+const KEY_BYTES = 16
 
 export const PAYLOADS = ['letters', 'json', 'random'] as const
 export type Payload = (typeof PAYLOADS)[number]
-export type Compression = (typeof CODECS)[number]
+export type Compression = (typeof CODEC_NAMES)[number]
 
 export interface PayloadSpec {
   readonly recordBytes: number
@@ -24,10 +24,12 @@ export interface PayloadSpec {
   readonly compression: Compression
   /** Default: letters. */
   readonly content?: Payload
+  /** Default: false. */
+  readonly hasKeys?: boolean
 }
 
 export function codecOf(compression: Compression): CodecId {
-  return CODECS.indexOf(compression) as CodecId
+  return CODEC_NAMES.indexOf(compression) as CodecId
 }
 
 /**
@@ -67,9 +69,18 @@ function jsonEvent(seed: Buffer): string {
   return `${JSON.stringify(event)}\n`
 }
 
-export function encodeBatch(values: readonly Buffer[], compression: Compression): Buffer {
-  const records = values.map((value) => ({ key: null, value }))
+export function encodeBatch(
+  values: readonly Buffer[],
+  compression: Compression,
+  hasKeys = false,
+): Buffer {
+  const records = values.map((value, index) => ({ key: hasKeys ? keyOf(index) : null, value }))
   return writeBatch({ records, timestampMs: Date.now(), codec: codecOf(compression) })
+}
+
+/** Hexadecimal digits that do not repeat, like the IDs of orders. */
+function keyOf(index: number): Buffer {
+  return Buffer.from(hash('sha256', String(index)).slice(0, KEY_BYTES))
 }
 
 /** Returns a copy of `value` that starts with a record number. */
@@ -79,10 +90,11 @@ export function numberedValue(value: Buffer, number: number): Buffer {
   return copy
 }
 
-export function recordsPerBatch({ recordBytes, batchBytes }: PayloadSpec): number {
+export function recordsPerBatch({ recordBytes, batchBytes, hasKeys }: PayloadSpec): number {
+  const fixedBytes = FIXED_RECORD_BYTES + (hasKeys === true ? KEY_BYTES : 0)
   let bytes = BATCH_HEADER_BYTES
   for (let count = 0; ; count += 1) {
-    const body = FIXED_RECORD_BYTES + varintBytes(count) + varintBytes(recordBytes) + recordBytes
+    const body = fixedBytes + varintBytes(count) + varintBytes(recordBytes) + recordBytes
     bytes += varintBytes(body) + body
     if (bytes > batchBytes) return Math.max(count, 1)
   }

@@ -16,13 +16,15 @@ import { recordsPerBatch } from './payload.ts'
 /**
  * Decides when batches are sent, and records their acknowledgements. Without a rate, a response
  * triggers the next request. With a rate, every record has a scheduled time from which its latency
- * counts, however late it is sent, so a stall cannot hide itself (coordinated omission).
+ * counts, however late it is sent, so a stall cannot hide itself (coordinated omission). A run
+ * ends when its consumers have every record.
  */
 export class ProduceLoad implements Load, ProduceListener, FetchListener {
   readonly #job: ProduceJob
   readonly #recordsPerBatch: number
-  /** The time between two scheduled records, or 0 without a rate. */
-  readonly #recordIntervalMs: number
+  readonly #recordsPerRequest: number
+  /** The time between two scheduled requests, or 0 without a rate. */
+  readonly #requestIntervalMs: number
   readonly #producers: ProducerConnection[] = []
   readonly #consumers: ConsumerConnection[] = []
   readonly #sentBatches: number[]
@@ -30,8 +32,11 @@ export class ProduceLoad implements Load, ProduceListener, FetchListener {
   readonly #latency = new LatencyHistogram()
   readonly #endToEnd: EndToEndLatency | null
   readonly #finished = Promise.withResolvers<void>()
+  /** By partition, the number of consumers that read it. */
+  readonly #readers: number[]
+  #unconsumedRecords = 0
   #pacer: Pacer | null = null
-  #maxBatches: number
+  #maxRequests: number
   #sent = 0
   #startMs = 0
   #nextProducer = 0
@@ -39,12 +44,17 @@ export class ProduceLoad implements Load, ProduceListener, FetchListener {
   private constructor(job: ProduceJob) {
     this.#job = job
     this.#recordsPerBatch = recordsPerBatch(job.payload)
-    this.#recordIntervalMs = job.rate === null ? 0 : 1000 / job.rate
-    const scheduled = Math.round(job.durationMs / this.#recordIntervalMs / this.#recordsPerBatch)
-    this.#maxBatches = Math.max(1, Math.min(job.maxBatches, scheduled))
+    this.#recordsPerRequest = this.#recordsPerBatch * job.partitionsPerRequest
+    this.#requestIntervalMs = job.rate === null ? 0 : (1000 * this.#recordsPerRequest) / job.rate
+    const scheduled = Math.round(job.durationMs / this.#requestIntervalMs)
+    this.#maxRequests = Math.max(1, Math.min(job.maxRequests, scheduled))
     this.#sentBatches = Array.from({ length: job.partitions }, () => 0)
     this.#ackedOffsets = Array.from({ length: job.partitions }, () => [])
-    this.#endToEnd = job.consumers.length === 0 ? null : new EndToEndLatency(job.partitions)
+    this.#endToEnd = job.measuresEndToEnd ? new EndToEndLatency(job.partitions) : null
+    this.#readers = Array.from({ length: job.partitions }, () => 0)
+    for (const partition of job.consumers.flatMap(({ partitions }) => partitions)) {
+      this.#readers[partition]! += 1
+    }
     // An error before the run is reported by `run`.
     this.#finished.promise.catch(() => undefined)
   }
@@ -64,18 +74,18 @@ export class ProduceLoad implements Load, ProduceListener, FetchListener {
     if (this.#pacer === null) {
       // Every connection gets a request before any gets more, in case the byte limit is small.
       for (const producer of this.#producers) {
-        this.#send(producer, Math.min(1, this.#maxBatches - this.#sent), performance.now(), 0)
+        this.#send(producer, Math.min(1, this.#maxRequests - this.#sent), performance.now(), 0)
       }
       for (const producer of this.#producers) this.onCapacity(producer, performance.now())
     } else {
-      this.#pacer.start(this.#recordIntervalMs * this.#recordsPerBatch, () => this.#sendDue())
+      this.#pacer.start(this.#requestIntervalMs, () => this.#sendDue())
     }
     const watchdog = this.#watchForStall()
     await this.#finished.promise.finally(() => clearInterval(watchdog))
     if (this.#job.acks === '0') await Promise.all(this.#producers.map((each) => each.flush()))
     return {
       elapsedMs: performance.now() - this.#startMs,
-      records: this.#sent * this.#recordsPerBatch,
+      records: this.#sent * this.#recordsPerRequest,
       latency: this.#latency.percentiles(),
       endToEnd: this.#endToEnd?.histogram.percentiles(),
       sentBatches: this.#sentBatches,
@@ -90,17 +100,21 @@ export class ProduceLoad implements Load, ProduceListener, FetchListener {
 
   onSent(partition: number): void {
     this.#sentBatches[partition]! += 1
+    this.#unconsumedRecords += this.#readers[partition]! * this.#recordsPerBatch
   }
 
-  /** With a rate, `startMs` is the scheduled time of the batch's last record. */
+  /** With a rate, `startMs` is the scheduled time of the request's last record. */
   onAck(partition: number, baseOffset: number, startMs: number, nowMs: number): void {
     this.#ackedOffsets[partition]!.push(baseOffset)
     if (this.#pacer === null && this.#endToEnd === null) {
       this.#latency.record(nowMs - startMs)
       return
     }
+
+    // The batches of a request fill up at the same time.
+    const stepMs = this.#requestIntervalMs / this.#recordsPerBatch
     for (let index = 0; index < this.#recordsPerBatch; index += 1) {
-      const scheduledMs = startMs - (this.#recordsPerBatch - 1 - index) * this.#recordIntervalMs
+      const scheduledMs = startMs - (this.#recordsPerBatch - 1 - index) * stepMs
       this.#latency.record(nowMs - scheduledMs)
       this.#endToEnd?.acknowledged(partition, baseOffset + index, scheduledMs)
     }
@@ -109,17 +123,20 @@ export class ProduceLoad implements Load, ProduceListener, FetchListener {
   onCapacity(producer: ProducerConnection, nowMs: number): void {
     if (this.#pacer !== null) this.#sendDue()
     else if (nowMs - this.#startMs >= this.#job.durationMs) {
-      this.#maxBatches = this.#sent
+      this.#maxRequests = this.#sent
     } else {
-      this.#send(producer, Math.min(producer.capacity, this.#maxBatches - this.#sent), nowMs, 0)
+      this.#send(producer, Math.min(producer.capacity, this.#maxRequests - this.#sent), nowMs, 0)
     }
     this.#finishIfComplete()
   }
 
   onRecords(partition: number, baseOffset: number, count: number): void {
-    const nowMs = performance.now()
-    for (let index = 0; index < count; index += 1) {
-      this.#endToEnd?.consumed(partition, baseOffset + index, nowMs)
+    this.#unconsumedRecords -= count
+    if (this.#endToEnd !== null) {
+      const nowMs = performance.now()
+      for (let index = 0; index < count; index += 1) {
+        this.#endToEnd.consumed(partition, baseOffset + index, nowMs)
+      }
     }
     this.#finishIfComplete()
   }
@@ -132,11 +149,11 @@ export class ProduceLoad implements Load, ProduceListener, FetchListener {
     this.#finished.reject(error)
   }
 
-  /** Spreads the batches that are due over the connections that have capacity. */
+  /** Spreads the requests that are due over the connections that have capacity. */
   #sendDue(): void {
-    const intervalMs = this.#recordIntervalMs * this.#recordsPerBatch
+    const intervalMs = this.#requestIntervalMs
     const elapsedMs = performance.now() - this.#startMs
-    const due = Math.min(this.#maxBatches, Math.floor(elapsedMs / intervalMs))
+    const due = Math.min(this.#maxRequests, Math.floor(elapsedMs / intervalMs))
     const producers = this.#producers
     const share = Math.ceil((due - this.#sent) / producers.length)
     for (let tried = 0; tried < producers.length && this.#sent < due; tried += 1) {
@@ -154,12 +171,12 @@ export class ProduceLoad implements Load, ProduceListener, FetchListener {
   }
 
   #isIdle(): boolean {
-    if (this.#endToEnd !== null && this.#endToEnd.unmatched > 0) return false
+    if (this.#unconsumedRecords > 0) return false
     return this.#producers.every(({ capacity }) => capacity === this.#job.inFlight)
   }
 
   #finishIfComplete(): void {
-    if (this.#sent === this.#maxBatches && this.#isIdle()) this.#finished.resolve()
+    if (this.#sent === this.#maxRequests && this.#isIdle()) this.#finished.resolve()
   }
 
   #watchForStall(): NodeJS.Timeout {

@@ -13,7 +13,7 @@ import { RawConsumer } from './raw-consumer.ts'
 import { RawProducer } from './raw-producer.ts'
 
 export function createClient(payload: PayloadSpec): Client {
-  const batch = encodeBatch(batchValues(payload), payload.compression)
+  const batch = encodeBatch(batchValues(payload), payload.compression, payload.hasKeys)
   return {
     producer: async (job, route, listener) => {
       const producer = new RawProducer(job, route, batch, listener)

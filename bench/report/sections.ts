@@ -72,7 +72,9 @@ function caseSection(result: CaseResult): Section {
   return {
     title: name,
     description: Object.entries(settings)
-      .flatMap(([setting, value]) => (value === null ? [] : describeValue(setting, value)))
+      .flatMap(([setting, value]) =>
+        value === null || value === false ? [] : describeValue(setting, value),
+      )
       .join(', '),
     head: ['', ...sides.map((side) => side.name), ...(ratios === null ? [] : ['ratio'])],
     rows,

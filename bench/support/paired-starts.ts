@@ -201,9 +201,11 @@ async function produce(
     acks: 'all',
     inFlight: IN_FLIGHT,
     durationMs,
-    maxBatches: Math.floor(MAX_BYTES / slices / load.batchBytes),
+    partitionsPerRequest: 1,
+    maxRequests: Math.floor(MAX_BYTES / slices / load.batchBytes),
     rate,
     consumers: [],
+    measuresEndToEnd: false,
   })
   const startCpuMs = cpuMs(server.pid)
   const { records, elapsedMs } = await generator.call('run')

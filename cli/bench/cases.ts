@@ -8,7 +8,7 @@ import {
   type NamedCase,
   type SuiteEntry,
 } from '../../bench/cluster/load-case.ts'
-import { STANDARD_SUITE } from '../../bench/cluster/standard-suite.ts'
+import { PRODUCTION_CASES, STANDARD_SUITE } from '../../bench/cluster/standard-suite.ts'
 import { ConfigError, messageOf } from '../../src/base/errors.ts'
 import { decodeConfigText } from '../../src/base/properties-text.ts'
 import { caseOptions } from './options.ts'
@@ -20,23 +20,48 @@ export interface CaseFlags {
 }
 
 /** Returns the cases of a command line and its suite. Throws `ConfigError`. */
-export function casesOf(benchmark: LoadBenchmark, flags: CaseFlags): readonly NamedCase[] {
+export function casesOf(
+  benchmark: LoadBenchmark,
+  flags: CaseFlags,
+  warn: (line: string) => void = () => undefined,
+): readonly NamedCase[] {
   const shared = toCaseOptions(benchmark, flags)
   const isExternal = flags.bootstrapServer !== undefined
-  const cases = entriesOf(benchmark, flags).flatMap(({ name, options }) => {
-    const repeated = Object.keys(options).find((key) => key in shared)
-    if (repeated !== undefined) {
-      const flag = repeated.replace(/Ms$/, '').replaceAll(/[A-Z]/g, '-$&').toLowerCase()
-      throw new ConfigError(`--${flag} cannot be used here, because the case "${name}" sets it`)
+  const entries = entriesOf(benchmark, flags)
+
+  // Options that apply to the other standard cases stay usable with the whole suite.
+  const isProduction = ({ name }: SuiteEntry): boolean => name in PRODUCTION_CASES
+  const maySkip = flags.suite === true && !entries.every(isProduction)
+  const cases = entries.flatMap((entry) => {
+    try {
+      return expandEntry(benchmark, entry, shared, isExternal)
+    } catch (error) {
+      if (!(error instanceof ConfigError && maySkip && isProduction(entry))) throw error
+      warn(`warning: the case "${entry.name}" is skipped: ${error.message}`)
+      return []
     }
-    if (isExternal && options.brokers !== undefined) {
-      throw new ConfigError(`the case "${name}" cannot set --brokers with --bootstrap-server`)
-    }
-    const own = expandCases(benchmark, { name, options: { ...shared, ...options } }, isExternal)
-    checkBrokerLink(options, own, `the case "${name}": `)
-    return own
   })
   checkBrokerLink(shared, cases, '')
+  return cases
+}
+
+function expandEntry(
+  benchmark: LoadBenchmark,
+  { name, options }: SuiteEntry,
+  shared: CaseOptions,
+  isExternal: boolean,
+): readonly NamedCase[] {
+  const repeated = Object.keys(options).find((key) => key in shared)
+  if (repeated !== undefined) {
+    const flag = repeated.replace(/Ms$/, '').replaceAll(/[A-Z]/g, '-$&').toLowerCase()
+    throw new ConfigError(`--${flag} cannot be used here, because the case "${name}" sets it`)
+  }
+  if (isExternal && options.brokers !== undefined) {
+    throw new ConfigError(`the case "${name}" cannot set --brokers with --bootstrap-server`)
+  }
+
+  const cases = expandCases(benchmark, { name, options: { ...shared, ...options } }, isExternal)
+  checkBrokerLink(options, cases, `the case "${name}": `)
   return cases
 }
 

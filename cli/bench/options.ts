@@ -1,6 +1,7 @@
 import { InvalidArgumentError, Option } from 'commander'
 import { DEFAULTS, formatBytes, type LoadBenchmark } from '../../bench/cluster/load-case.ts'
-import { CODECS, PAYLOADS } from '../../bench/load/payload.ts'
+import { PAYLOADS } from '../../bench/load/payload.ts'
+import { CODEC_NAMES } from '../../src/wire/batch-header.ts'
 import { choiceOption, parseChoice } from '../log-flags.ts'
 import { setFileOption } from '../secret-input.ts'
 import { addSetting, duration, integer, list, size } from '../option-values.ts'
@@ -61,16 +62,21 @@ export function commonOptions(runs: string): readonly Option[] {
 export function caseOptions(benchmark: LoadBenchmark): readonly Option[] {
   const defaults = DEFAULTS[benchmark]
   const isThroughput = benchmark === 'throughput'
-  const fetchOptions = [
+  const consumerOptions = [
     choiceOption('--workload <kind>', 'what to measure; default: produce', ['produce', 'fetch']),
     option(
       '--fan-out <count>',
       'consumers that each fetch all data; makes --connections default to 1',
       integer(1, 10_000),
     ),
+    option(
+      '--consumers <count>',
+      'consumers that each read all records while they are produced (default: 0)',
+      integer(0, 1000),
+    ),
   ]
   return [
-    ...(isThroughput ? fetchOptions : []),
+    ...(isThroughput ? consumerOptions : []),
     option(
       '--record-size <sizes>',
       `bytes in a record's value (default: ${formatBytes(defaults.recordSize)})`,
@@ -96,6 +102,14 @@ export function caseOptions(benchmark: LoadBenchmark): readonly Option[] {
       'Produce requests per connection (default: 5)',
       list(integer(1, 1000)),
     ),
+    option(
+      '--partitions-per-request <count>',
+      'batches in a Produce request, each for another partition (default: 1)',
+      integer(1, 1000),
+    ),
+    new Option('--idempotent', 'make each connection an idempotent producer'),
+    new Option('--keys', 'give each record a key of 16 bytes'),
+    new Option('--tls', 'use TLS for the clients and for replication'),
     ...producerOptions(isThroughput ? ['0', '1', 'all'] : ['1', 'all'], defaults.rate),
     ...networkOptions('client', 'between the clients and the brokers'),
     ...networkOptions('broker', 'between a leader and its followers'),
@@ -155,7 +169,7 @@ export function failoverOptions(): readonly Option[] {
       '1',
       'all',
     ]).argParser((text) => parseAcks(text, ['1', 'all'])),
-    choiceOption('--compression <codec>', 'default: none', CODECS),
+    choiceOption('--compression <codec>', 'default: none', CODEC_NAMES),
     clientOption(),
     option('--rate <count>', 'records per second, on a fixed schedule (default: 1000)', RATE),
     option('--replication-factor <count>', 'replicas (default: 3)', integer(2, MAX_BROKERS)),
@@ -177,8 +191,8 @@ function producerOptions(acks: readonly string[], rate: number | null): readonly
     ),
     option(
       '--compression <codecs>',
-      `${CODECS.join(', ')} (default: none)`,
-      list((text) => parseChoice(text, CODECS)),
+      `${CODEC_NAMES.join(', ')} (default: none)`,
+      list((text) => parseChoice(text, CODEC_NAMES)),
     ),
     option(
       '--payload <kinds>',

@@ -43,7 +43,7 @@ export type FailoverFlags = CommonFlags & Partial<FailoverSettings> & { readonly
 export type StartupFlags = CommonFlags & { readonly brokers?: number; readonly embedded: boolean }
 
 export async function benchLoad(benchmark: LoadBenchmark, flags: LoadFlags): Promise<void> {
-  const cases = casesOf(benchmark, flags)
+  const cases = casesOf(benchmark, flags, progress)
   const options = {
     cases,
     warmUpMs: flags.warmUp,
@@ -105,8 +105,7 @@ async function run(
   if (flags.html !== undefined) checkWritable('--html', flags.html)
   const baseline = baselineOf(flags)
   const runs = flags.runs ?? baseline?.runs ?? defaultRuns
-  const progress = (line: string): void => void process.stderr.write(`${line}\n`)
-  const security = securityConfigs(flags, progress)
+  const security = securityConfigs(flags)
   const { signal, release } = listenForShutdown({
     stopsOnStdinEnd: false,
     repeatGraceMs: REPEAT_GRACE_MS,
@@ -135,6 +134,10 @@ async function run(
   }
 }
 
+function progress(line: string): void {
+  process.stderr.write(`${line}\n`)
+}
+
 function baselineOf(flags: CommonFlags & CaseFlags & Partial<StartupFlags>): Baseline | undefined {
   const { baseline: files, tolerance, sensitivity, ignoreMachine } = flags
   if (files === undefined) {
@@ -156,7 +159,7 @@ function checkClients(flags: CommonFlags, cases: readonly { readonly client: str
 }
 
 /** Other client configs would change what is measured. */
-function securityConfigs(flags: CommonFlags, warn: (line: string) => void): Properties {
+function securityConfigs(flags: CommonFlags): Properties {
   if (flags.commandConfig === undefined) return {}
   if (flags.bootstrapServer === undefined) {
     throw new ConfigError('--command-config requires --bootstrap-server')
@@ -164,7 +167,8 @@ function securityConfigs(flags: CommonFlags, warn: (line: string) => void): Prop
   const security: Record<string, string> = {}
   for (const [name, value] of Object.entries(readCommandConfig(flags.commandConfig))) {
     if (/^(security|ssl|sasl)\./.test(name)) security[name] = value
-    else warn(`warning: ${name} is ignored; bench uses only security.protocol, ssl.* and sasl.*`)
+    else
+      progress(`warning: ${name} is ignored; bench uses only security.protocol, ssl.* and sasl.*`)
   }
   return security
 }

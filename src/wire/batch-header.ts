@@ -16,6 +16,9 @@ const ATTRIBUTES_AT = 21
 const LAST_OFFSET_DELTA_AT = 23
 const BASE_TIMESTAMP_AT = 27
 const MAX_TIMESTAMP_AT = 35
+const PRODUCER_ID_AT = 43
+const PRODUCER_EPOCH_AT = 51
+const BASE_SEQUENCE_AT = 53
 const SEQUENCES = 0x8000_0000
 
 export const CODEC_MASK = 0b111
@@ -177,6 +180,14 @@ export function setCreateTime(buffer: Buffer, position: number, maxTimestamp: Ex
   buffer.writeInt16BE(attributes, position + ATTRIBUTES_AT)
   writeInt64(buffer, position + MAX_TIMESTAMP_AT, maxTimestamp)
   buffer.writeUInt32BE(batchCrc(buffer, position), position + CRC_AT)
+}
+
+/** Assigns a batch to an idempotent producer with epoch 0. `sequence` wraps as Kafka's does. */
+export function setProducerSequence(batch: Buffer, producerId: number, sequence: number): void {
+  writeInt64(batch, PRODUCER_ID_AT, producerId)
+  batch.writeInt16BE(0, PRODUCER_EPOCH_AT)
+  batch.writeInt32BE(sequence % SEQUENCES, BASE_SEQUENCE_AT)
+  batch.writeUInt32BE(batchCrc(batch, 0), CRC_AT)
 }
 
 /** Also returns false for a truncated batch. */

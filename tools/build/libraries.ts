@@ -47,7 +47,8 @@ export async function writeLibraries(
     input: Object.fromEntries(specifiers.map((name) => [entryName(name), resolve(name)])),
     cwd: ROOT,
     platform: 'node',
-    external: isExternal,
+    // Only in a browser does the LZ4 library import its WebAssembly file.
+    external: (id) => isExternal(id) || id.endsWith('.wasm'),
     onLog: filterBundlerLog,
     write: false,
     // Libraries written in sloppy mode must stay in it.

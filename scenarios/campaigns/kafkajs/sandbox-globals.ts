@@ -1,8 +1,8 @@
-import { gunzip, gzip } from '#compression'
 import { createHash, createHmac } from '#hashes'
 import { EventEmitter, format, nextTick, promisify } from '#kafkajs-platform'
 import { assert } from '../../../src/base/assert.ts'
 import type { NodePorts } from '../../../src/ports/ports.ts'
+import { compress, decompress } from '../../../src/wire/compression/index.ts'
 import type { SandboxNames } from '../../sandbox/commonjs-package.ts'
 import { createRandomness } from '../../sandbox/randomness.ts'
 import { createDate, createHrtime } from '../../sandbox/time.ts'
@@ -11,6 +11,7 @@ import { PortSocket } from './port-socket.ts'
 
 /** Saved schedules depend on this value. */
 const NEGATIVE_DELAY_MS = 50
+const GZIP = 1
 const MAX_UNZIPPED_BYTES = 2 ** 30
 
 type Callback = (...values: unknown[]) => void
@@ -77,8 +78,8 @@ function zlibOf(): object {
       })
     }
   return {
-    gzip: later((bytes) => gzip(bytes)),
-    unzip: later((bytes) => gunzip(bytes, MAX_UNZIPPED_BYTES)),
+    gzip: later((bytes) => compress(GZIP, bytes)),
+    unzip: later((bytes) => decompress(GZIP, bytes, MAX_UNZIPPED_BYTES)),
   }
 }
 

@@ -15,9 +15,11 @@ const JOB: ProduceJob = {
   acks: 'all',
   inFlight: 1,
   durationMs: 100,
-  maxBatches: Infinity,
+  partitionsPerRequest: 1,
+  maxRequests: Infinity,
   rate: 1000,
   consumers: [],
+  measuresEndToEnd: false,
 }
 
 it('counts a stall in the latency of every record that was due during it', async ({
@@ -64,9 +66,8 @@ it('matches a consumed record with its acknowledgement in either order', () => {
   const latency = new EndToEndLatency(2)
   latency.acknowledged(0, 7, 10)
   latency.consumed(1, 7, 22)
-  expect(latency.unmatched).toBe(1)
+  expect(latency.histogram.percentiles()).toBeNull()
   latency.consumed(0, 7, 11)
   latency.acknowledged(1, 7, 20)
-  expect(latency.unmatched).toBe(0)
   expect(latency.histogram.percentiles()).toMatchObject({ p50: 1, max: 2 })
 })

@@ -11,6 +11,7 @@ import * as host from '../../../../../connect/main/host.browser.ts'
 import { PackageBuffer } from '../../../../../teaching/playground/page/buffer.browser.ts'
 import * as crc from '../../../../../src/base/crc.browser.ts'
 import * as hashes from '../../../../../src/base/hashes.browser.ts'
+import { Output } from '../../../../../src/wire/compression/output.ts'
 import { xxh3 } from '../../../../../src/base/xxhash.browser.ts'
 import { OutputTooLargeError } from '../../../../../src/wire/compression/index.ts'
 import * as compression from '../../../../../src/wire/compression/libraries.browser.ts'
@@ -22,6 +23,12 @@ const SAMPLES = LENGTHS.map((length) => NOISE.subarray(1, 1 + length))
 const TEXTS = [0, 1, 40, 5000].map((count) =>
   Buffer.from(Array.from({ length: count }, (_, at) => `order-${(at * at) % 997}`).join()),
 )
+
+function gunzip(bytes: Buffer, maxBytes: number): Buffer {
+  const output = new Output('gzip', maxBytes)
+  compression.gunzip(bytes, output)
+  return output.take()
+}
 
 describe('the modules for a browser', () => {
   it.each([
@@ -62,16 +69,16 @@ describe('the modules for a browser', () => {
       expect(compressed.subarray(10).equals(nodeCompression.gzip(bytes, level).subarray(10))).toBe(
         true,
       )
-      expect(compression.gunzip(compressed, bytes.length).equals(bytes)).toBe(true)
+      expect(gunzip(compressed, bytes.length).equals(bytes)).toBe(true)
     }
   })
 
   it('reject gzip data that is invalid, truncated or too large', () => {
     const compressed = nodeCompression.gzip(NOISE)
     for (const bytes of [NOISE, compressed.subarray(0, -9), Buffer.alloc(0)]) {
-      expect(() => compression.gunzip(bytes, 1e6)).toThrow('cannot decompress gzip data')
+      expect(() => gunzip(bytes, 1e6)).toThrow('cannot decompress gzip data')
     }
-    expect(() => compression.gunzip(compressed, NOISE.length - 1)).toThrow(OutputTooLargeError)
+    expect(() => gunzip(compressed, NOISE.length - 1)).toThrow(OutputTooLargeError)
   })
 
   it('name the codecs and settings that a browser lacks', async () => {
