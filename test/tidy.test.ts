@@ -151,8 +151,10 @@ const FAULTS = 'platform/faults'
 const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   'src/base': [],
   'src/ports': ['src/base'],
+  'src/ports/batch-scanner.ts': ['src/wire/record-scan.ts'],
   'src/wire': ['src/base'],
   'src/real': ['src/base', 'src/ports'],
+  'src/real/scan-thread.ts': ['src/base', 'src/real', 'src/wire/scan-batch.ts'],
   'src/sim': ['src/base', 'src/ports'],
   'src/client': CORE,
   broker: [...CORE, 'src/client'],
@@ -555,6 +557,7 @@ const NODE_IN_CORE: Readonly<Record<string, readonly string[]>> = {
   'src/base/hashes.ts': ['node:crypto'],
   // Codecs and re2js are loaded on first use.
   'src/base/lazy-package.ts': ['node:module'],
+  'src/wire/compression/lz4-block.ts': ['node:fs'],
 }
 
 const files = listFiles('*.ts', '*.tsx')

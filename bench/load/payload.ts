@@ -1,5 +1,5 @@
 import { createCipheriv, hash } from 'node:crypto'
-import { CODEC_NAMES } from '../../src/wire/batch-header.ts'
+import { CODEC_NAMES } from '../../src/base/codec-names.ts'
 import { BATCH_HEADER_BYTES, writeBatch, type CodecId } from '../../src/wire/record-batch.ts'
 
 /** The attributes, timestamp delta, key length and header count take one byte each. */

@@ -69,7 +69,7 @@ export function checkClientRecords(
     )
   }
   if (batch.length > config.maxMessageBytes) return tooLarge(batch.length, config)
-  if (!isBatchCrcValid(batch, 0)) {
+  if (rules.scan === undefined && !isBatchCrcValid(batch, 0)) {
     return rejected(ErrorCode.CORRUPT_MESSAGE, 'The CRC of the batch does not match its bytes')
   }
   const header = tryReadBatchHeader(batch, 0)

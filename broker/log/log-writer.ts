@@ -2,6 +2,7 @@ import { assert } from '../../src/base/assert.ts'
 import { DiskError } from '../../src/base/errors.ts'
 import type { LeaderEpoch, Offset, TimestampMs } from '../../src/base/ids.ts'
 import { topicPartitionKey } from '../../src/base/topic-partition.ts'
+import type { RecordScan } from '../../src/ports/batch-scanner.ts'
 import { ErrorCode } from '../../src/wire/error-codes.ts'
 import { patchBatch, setLogAppendTime, type BatchHeader } from '../../src/wire/record-batch.ts'
 import {
@@ -36,6 +37,8 @@ export interface LeaderAppendOptions {
   readonly guard?: VerificationGuard | null
   /** For transaction markers: the coordinator's transaction.version. */
   readonly transactionVersion?: number
+  /** See `RecordRules.scan`. */
+  readonly scan?: RecordScan
 }
 
 export interface FollowerAppendResult {
@@ -165,6 +168,7 @@ export class LogWriter {
       clientNowMs: options.clientNowMs,
       isTopicCompacted: options.isTopicCompacted ?? config.cleanupPolicy.includes('compact'),
       partitionName: topicPartitionKey(this.#log.topic, this.#log.partition),
+      scan: options.scan,
     })
   }
 

@@ -14,8 +14,8 @@ import {
   exactBaseTimestamp,
   type BatchHeader,
 } from '../../src/wire/record-batch.ts'
+import { scanRecords, type RecordScan } from '../../src/wire/record-scan.ts'
 import type { LogConfig } from './log-config.ts'
-import { scanRecords, type RecordScan } from './record-scan.ts'
 
 const NO_TIMESTAMP = -1
 const NO_ERRORS: readonly RecordError[] = []
@@ -39,6 +39,8 @@ export interface RecordRules {
   readonly isTopicCompacted: boolean
   /** `topic-partition`, for messages. */
   readonly partitionName: string
+  /** From another thread, which has also checked the CRC. */
+  readonly scan?: RecordScan
 }
 
 export interface RecordSummary {
@@ -73,6 +75,9 @@ export function summarizeRecords(
   header: BatchHeader,
   rules: RecordRules,
 ): RecordSummary | InvalidRecords {
+  const scanned = rules.scan === undefined ? null : summarizeValid(rules.scan, header, rules)
+  if (scanned !== null) return scanned
+
   let records = batch
   const start = header.codec === 0 ? BATCH_HEADER_BYTES : 0
   try {

@@ -232,6 +232,7 @@ export class BrokerServer {
       directories: this.directories,
       store,
       events,
+      scanner: ports.scanner,
       random: random.fork('replicas'),
       image: () => quorum.publisher.image,
       alterPartition: (request, done) => {

@@ -277,6 +277,7 @@ export class Partition {
     requiredAcks: number,
     origin: AppendOrigin,
     transaction: AppendedTransaction,
+    scan?: LeaderAppendOptions['scan'],
   ): AppendResult {
     const role = this.#role
     if (role === null) return rejectedAppend(this, ErrorCode.NOT_LEADER_OR_FOLLOWER)
@@ -292,6 +293,7 @@ export class Partition {
       isTopicCompacted: this.#config.log.cleanupPolicy.includes('compact'),
       guard: transaction.guard,
       transactionVersion: transaction.transactionVersion,
+      scan,
     })
     if (result.error !== ErrorCode.NONE) {
       this.emit('partition.append-refused', { errorCode: result.error })

@@ -1,6 +1,7 @@
 import type { Config } from '../../src/base/config-def.ts'
 import type { BrokerId } from '../../src/base/ids.ts'
 import type { Uuid } from '../../src/base/uuid.ts'
+import type { BatchScanner } from '../../src/ports/batch-scanner.ts'
 import type { Clock } from '../../src/ports/clock.ts'
 import type { EventSink } from '../../src/ports/events.ts'
 import type { Network } from '../../src/ports/network.ts'
@@ -21,6 +22,7 @@ export interface ReplicaManagerOptions {
   readonly directories: LogDirectories
   readonly store: Store
   readonly events: EventSink
+  readonly scanner?: BatchScanner
   /** The committed metadata. */
   readonly image: () => MetadataImage
   readonly alterPartition: AlterPartitionSender

@@ -97,7 +97,12 @@ export class ReplicaManager {
     })
     const lifecycle = new PartitionLifecycle({ ...options, steps, hosted, fetchers, moves, work })
     const services = { hosted, lifecycle, steps, slicer }
-    const produces = new ProduceService({ ...services, purgatory: steps.producePurgatory })
+    const produces = new ProduceService({
+      ...services,
+      clock,
+      scanner: options.scanner,
+      purgatory: steps.producePurgatory,
+    })
     this.#logs = logs
     this.#hosted = hosted
     this.#fetchers = fetchers
@@ -404,6 +409,7 @@ export class ReplicaManager {
     for (const quota of Object.values(this.#quotas)) quota.close()
     this.#isrUpdates.close()
     this.#transactions.close()
+    this.#produces.close()
     this.#slicer.close()
     this.#steps.close()
     this.#logs.close(this.#isLoaded, done)

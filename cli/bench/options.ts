@@ -1,7 +1,7 @@
 import { InvalidArgumentError, Option } from 'commander'
 import { DEFAULTS, formatBytes, type LoadBenchmark } from '../../bench/cluster/load-case.ts'
 import { PAYLOADS } from '../../bench/load/payload.ts'
-import { CODEC_NAMES } from '../../src/wire/batch-header.ts'
+import { CODEC_NAMES } from '../../src/base/codec-names.ts'
 import { choiceOption, parseChoice } from '../log-flags.ts'
 import { setFileOption } from '../secret-input.ts'
 import { addSetting, duration, integer, list, size } from '../option-values.ts'

@@ -1,4 +1,5 @@
-import { CODEC_NAMES, isBatchCrcValid, type BatchHeader } from '../../src/wire/batch-header.ts'
+import { CODEC_NAMES } from '../../src/base/codec-names.ts'
+import { isBatchCrcValid, type BatchHeader } from '../../src/wire/batch-header.ts'
 import type { DecodedRecord } from '../../src/wire/batch-records.ts'
 import {
   ControlType,

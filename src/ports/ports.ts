@@ -1,3 +1,4 @@
+import type { BatchScanner } from './batch-scanner.ts'
 import type { Clock } from './clock.ts'
 import type { Disk } from './disk.ts'
 import type { EventSink } from './events.ts'
@@ -22,4 +23,6 @@ export interface NodePorts {
   readonly events: EventSink
   /** Opens the key set for signed OAUTHBEARER tokens; throws if the URL is unusable. */
   readonly jwks?: (url: string) => JwksEndpoint
+  /** Without it, the node validates every batch as it arrives. */
+  readonly scanner?: BatchScanner
 }

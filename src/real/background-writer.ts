@@ -1,8 +1,7 @@
-import { availableParallelism } from 'node:os'
-import { extname } from 'node:path'
 import type { MessagePort } from 'node:worker_threads'
 import { copyInto, POOLED_BYTES_MIN, requestPool } from '../base/buffer-pool.ts'
 import { totalBytes } from '../base/chunked-bytes.ts'
+import { startHelperThread } from './helper-thread.ts'
 
 const MIB = 1024 * 1024
 /** Bounds the bytes that are waiting to be written. */
@@ -87,28 +86,17 @@ class BackgroundWriter {
 
   #start(): void {
     this.#isStarted = true
-    // Node's permission model may forbid threads.
-    if (
-      availableParallelism() < 2 ||
-      ('permission' in process && !process.permission.has('worker'))
-    )
-      return
-    const { MessageChannel, Worker } = process.getBuiltinModule('node:worker_threads')
+    const { MessageChannel } = process.getBuiltinModule('node:worker_threads')
     const { port1: port, port2 } = new MessageChannel()
     const completed = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT))
     const workerData: WriteThreadData = { port: port2, completed }
-    const file = new URL(`write-thread${extname(import.meta.url)}`, import.meta.url)
-    const worker = new Worker(file, {
-      workerData,
-      transferList: [port2],
-      execArgv: [],
-      resourceLimits: { maxYoungGenerationSizeMb: 2 },
-    })
+    const worker = startHelperThread('write-thread', { workerData, transferList: [port2] })
+    if (worker === null) return port.close()
+
     // If the thread cannot start, all writes stay synchronous.
     worker.on('error', (error) => {
       if (this.#thread !== null) throw error
     })
-    worker.unref()
     port.on('message', (result: WriteResult) => {
       // The first message says that the thread is ready.
       if (this.#thread !== null) return this.#complete(port, result)

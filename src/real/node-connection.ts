@@ -173,7 +173,13 @@ export class NodeConnection implements Connection, FileSender, SocketReader {
 
   #readDataEvents(socket: Socket): Socket {
     socket.on('data', (bytes: Buffer) => {
-      if (!this.#isEnding) this.handler?.onData(bytes)
+      const { handler } = this
+      if (this.#isEnding || handler === null) return
+
+      // TLS delivers at most 16 KiB at a time. A handler assembles lent bytes in pooled memory.
+      if ('encrypted' in socket && handler.onBorrowedData !== undefined)
+        handler.onBorrowedData(bytes)
+      else handler.onData(bytes)
     })
     return socket.resume()
   }

@@ -30,8 +30,6 @@ export const DELETE_HORIZON_BIT = 1 << 6
 
 /** 0 none, 1 gzip, 2 snappy, 3 lz4, 4 zstd. A batch with any other value cannot be decoded. */
 export type CodecId = 0 | 1 | 2 | 3 | 4
-/** By `CodecId`. */
-export const CODEC_NAMES = ['none', 'gzip', 'snappy', 'lz4', 'zstd'] as const
 
 /** The header of a v2 record batch. */
 export interface BatchHeader {

@@ -67,6 +67,19 @@ describe('with its own cluster', () => {
     expect(cases[1]!.bareLoop!.shares[0]!.min).toBeGreaterThan(0)
   })
 
+  it.each(['100', '20KiB'])('verifies a production load of %s records over TLS', async (size) => {
+    const producers =
+      '--idempotent --keys --partitions 8 --partitions-per-request 2 --connections 4'
+    const data = `--compression zstd --record-size ${size} --batch-size 1KiB --max-bytes 2MiB`
+    const { cases } = await report(
+      `${SHORT} ${producers} ${data} --consumers 2 --replication-factor 2 --tls --duration 200ms`,
+    )
+
+    const { details, verification } = cases[0]!.sides[0]!.runs[0]!
+    expect(details!['records']).toBeGreaterThan(0)
+    expect(verification!.acknowledgedRecords).toBe(details!['records'])
+  })
+
   it('warms up the bare loop although an earlier case without it has warmed up the broker', async () => {
     const { cases } = await report(
       '--runs 1 --warm-up 1ms --max-warm-up 1ms --duration 100ms --max-bytes 1MiB --rate 1000,unlimited --bare-loop',

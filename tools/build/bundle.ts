@@ -11,6 +11,7 @@ import { toHookResult, type SourceMapWriter } from './source-maps.ts'
 /** Files that are started by name, as a process or a thread. */
 const PROGRAMS = [
   'cli/main',
+  'src/real/scan-thread',
   'src/real/write-thread',
   'fixture/brokers/broker-process',
   'cli/compose/server-process',

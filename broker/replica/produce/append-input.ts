@@ -1,4 +1,5 @@
 import type { Uuid } from '../../../src/base/uuid.ts'
+import type { SubmittedBatch } from '../../../src/ports/batch-scanner.ts'
 import type { AppendResult } from '../../log/append-result.ts'
 import type { AppendOrigin } from '../../log/log-writer.ts'
 import type { VerificationGuard } from '../../log/verification-states.ts'
@@ -30,6 +31,8 @@ export interface AppendEntry {
   readonly partition: number
   /** Modified in place, and not used after `append` or an enclosing `combine` has returned. */
   readonly records: Buffer
+  /** Set while `records` is the copy that another thread validates. */
+  readonly submitted?: SubmittedBatch
   /** Proof that the transaction was verified. */
   readonly guard?: VerificationGuard
   /** Set if validation or transaction verification failed. Nothing is appended for the entry. */

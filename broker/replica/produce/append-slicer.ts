@@ -51,7 +51,7 @@ export class AppendSlicer {
       if (wasIdle) return slicer.run((budget) => this.#drain(budget, first))
     }
     if (first === undefined) return
-    if (slices.length > 0) this.#appendOrReject(first)
+    if (slices.length > 0) appendOrReject(this.#options.append, first)
     else append(first)
   }
 
@@ -65,7 +65,7 @@ export class AppendSlicer {
   /** An exception ends the generator, so a new one takes over the rest of the backlog. */
   *#drain(budget: WorkBudget, first: readonly AppendInput[] = []): Sliced<void> {
     try {
-      this.#appendOrReject(first)
+      appendOrReject(this.#options.append, first)
       yield
       yield* this.#appendBacklog(budget)
     } catch (error) {
@@ -86,28 +86,11 @@ export class AppendSlicer {
         if (this.#lastSlices.get(key) === slice) this.#lastSlices.delete(key)
       }
       try {
-        this.#appendOrReject(slice)
+        appendOrReject(this.#options.append, slice)
       } finally {
         // Only now, because a response can start another request, which would start a second drain.
         this.#backlog.shift()
       }
-    }
-  }
-
-  /**
-   * If the append throws, the slice's partitions get UNKNOWN_SERVER_ERROR, as in Kafka. Any error
-   * other than a `WireError` is a bug, and is rethrown.
-   */
-  #appendOrReject(slice: readonly AppendInput[]): void {
-    const inputs = slice.map(respondingOnce)
-    try {
-      this.#options.append(inputs)
-    } catch (error) {
-      const reject = (entry: AppendEntry): AppendResult =>
-        entry.rejection ??
-        rejectedAppend(entry, ErrorCode.UNKNOWN_SERVER_ERROR, { message: messageOf(error) })
-      for (const { entries, respond } of inputs) respond(entries.map(reject))
-      if (!(error instanceof WireError)) throw error
     }
   }
 
@@ -144,6 +127,26 @@ export class AppendSlicer {
   }
 }
 
+/**
+ * If the append throws, the slice's partitions get UNKNOWN_SERVER_ERROR, as in Kafka. Any error
+ * other than a `WireError` is a bug, and is rethrown.
+ */
+export function appendOrReject(
+  append: AppendSlicerOptions['append'],
+  slice: readonly AppendInput[],
+): void {
+  const inputs = slice.map(respondingOnce)
+  try {
+    append(inputs)
+  } catch (error) {
+    const reject = (entry: AppendEntry): AppendResult =>
+      entry.rejection ??
+      rejectedAppend(entry, ErrorCode.UNKNOWN_SERVER_ERROR, { message: messageOf(error) })
+    for (const { entries, respond } of inputs) respond(entries.map(reject))
+    if (!(error instanceof WireError)) throw error
+  }
+}
+
 /** Avoids the cost of estimating, where an estimate would rarely find a second slice. */
 function isSmall(inputs: readonly AppendInput[], sliceBytes: number): boolean {
   let count = 0
@@ -158,7 +161,11 @@ function isSmall(inputs: readonly AppendInput[], sliceBytes: number): boolean {
 
 /** The records belong to the caller, who may reuse their memory while the append waits. */
 export function withCopiedRecords(input: AppendInput): AppendInput {
-  const entries = input.entries.map((entry) => ({ ...entry, records: Buffer.from(entry.records) }))
+  const entries = input.entries.map((entry) => ({
+    ...entry,
+    records: Buffer.from(entry.records),
+    submitted: undefined,
+  }))
   return { ...input, entries }
 }
 

@@ -1,5 +1,7 @@
 import { assert } from '../../../src/base/assert.ts'
 import type { LeaderEpoch, Offset } from '../../../src/base/ids.ts'
+import type { BatchScanner } from '../../../src/ports/batch-scanner.ts'
+import type { Clock } from '../../../src/ports/clock.ts'
 import { ErrorCode } from '../../../src/wire/error-codes.ts'
 import { rejectedAppend, type AppendResult } from '../../log/append-result.ts'
 import type { HostedPartitions } from '../hosted-partitions.ts'
@@ -7,10 +9,12 @@ import type { PartitionLifecycle } from '../partition-lifecycle.ts'
 import type { AppendedTransaction, Partition } from '../partition.ts'
 import type { Purgatory } from '../purgatory.ts'
 import type { RequestSlicer } from '../request-slicer.ts'
+import type { StepRunner } from '../step-runner.ts'
 import { isStorageFailure } from '../storage-failure.ts'
 import type { AppendEntry, AppendInput } from './append-input.ts'
 import { AppendSlicer } from './append-slicer.ts'
 import { DelayedCommit, DelayedProduce } from './delayed-produce.ts'
+import { ScanQueue } from './scan-queue.ts'
 
 /** For these, Kafka reports a log start offset of -1 and counts no failed produce request. */
 const EXPECTED_ERRORS: ReadonlySet<number> = new Set([
@@ -27,22 +31,31 @@ export interface ProduceServiceOptions {
   readonly lifecycle: Pick<PartitionLifecycle, 'onStorageFailure'>
   readonly purgatory: Purgatory
   readonly slicer: RequestSlicer
+  readonly clock: Clock
+  readonly steps: StepRunner
+  readonly scanner?: BatchScanner
 }
 
 /** Appends to leader replicas and delays acks=all responses until the records are committed. */
 export class ProduceService {
   readonly #options: ProduceServiceOptions
-  readonly #slices: AppendSlicer
+  readonly #appends: AppendSlicer | ScanQueue
   /** Null except during `combine`. */
   #combined: AppendInput[] | null = null
 
   constructor(options: ProduceServiceOptions) {
     this.#options = options
-    this.#slices = new AppendSlicer({ ...options, append: (inputs) => this.#appendAll(inputs) })
+
+    const { scanner } = options
+    const slices = new AppendSlicer({ ...options, append: (inputs) => this.#appendAll(inputs) })
+    this.#appends =
+      scanner === undefined
+        ? slices
+        : new ScanQueue({ ...options, scanner, append: (inputs) => slices.append(inputs) })
   }
 
   append(input: AppendInput): void {
-    if (this.#combined === null) this.#slices.append([input])
+    if (this.#combined === null) this.#appends.append([input])
     else this.#combined.push(input)
   }
 
@@ -56,7 +69,12 @@ export class ProduceService {
     } finally {
       this.#combined = null
     }
-    this.#slices.append(inputs)
+    this.#appends.append(inputs)
+  }
+
+  /** Finishes the appends that wait for another thread. */
+  close(): void {
+    if (this.#appends instanceof ScanQueue) this.#appends.close()
   }
 
   /** Applies the checks of acks=all but does not wait for replication. */
@@ -159,7 +177,8 @@ export class ProduceService {
     const transaction = { guard: entry.guard, transactionVersion }
     const wasStaged = partition.hasStaged
     try {
-      const result = partition.stageAsLeader(entry.records, requiredAcks, origin, transaction)
+      const scan = entry.submitted?.take()
+      const result = partition.stageAsLeader(entry.records, requiredAcks, origin, transaction, scan)
       countAppend(partition, entry.records.length, result)
       if (partition.hasStaged && !wasStaged) staged.push(partition)
       return result.error === ErrorCode.NONE ? result : withKafkaFields(result, partition)

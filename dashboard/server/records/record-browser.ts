@@ -1,7 +1,7 @@
 import { ConfigError, hasErrorCode } from '../../../src/base/errors.ts'
 import type { Reservation } from '../../../src/real/memory-budget.ts'
 import { monotonicMs } from '../../../src/real/system-timers.ts'
-import { CODEC_NAMES } from '../../../src/wire/batch-header.ts'
+import { CODEC_NAMES } from '../../../src/base/codec-names.ts'
 import {
   recordsOf,
   type Batch,

@@ -1,4 +1,5 @@
-import { CODEC_NAMES, type CodecId } from '../batch-header.ts'
+import type { CodecId } from '../batch-header.ts'
+import { CODEC_NAMES } from '../../base/codec-names.ts'
 import { ConfigError, WireError } from '../../base/errors.ts'
 import {
   compressLz4,

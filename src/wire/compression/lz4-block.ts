@@ -2,6 +2,7 @@
 // call, so the reference C library does the work, as WebAssembly with one context and fixed memory.
 import { readFileSync } from 'node:fs'
 import type * as Lz4 from 'lz4-napi'
+import { copyInto } from '../../base/buffer-pool.ts'
 import { lazyPackage, packageFilePath } from '../../base/lazy-package.ts'
 import type { Output } from './output.ts'
 
@@ -88,7 +89,7 @@ class BlockDecoder {
     const from = this.#inputAt
     memory.set(FRAME_HEADERS.get(blockBytesMax) as Buffer, from)
     const blockAt = memory.writeUInt32LE(block.length, from + HEADER_BYTES)
-    memory.set(block, blockAt)
+    copyInto(memory, blockAt, block)
     memory.writeUInt32LE(0, blockAt + block.length)
 
     const to = this.#outputAt

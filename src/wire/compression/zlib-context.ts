@@ -1,5 +1,7 @@
-import type { Transform } from 'node:stream'
+import type { Gunzip, ZstdDecompress } from 'node:zlib'
 import { RETAINED_BYTES_MAX, type Output } from './output.ts'
+
+type Stream = (Gunzip | ZstdDecompress) & Internals
 
 /** The undocumented members through which `node:zlib`'s own synchronous functions work. */
 interface Internals {
@@ -22,7 +24,7 @@ interface Handle {
 }
 
 export interface ZlibFormat {
-  readonly createStream: () => Transform
+  readonly createStream: () => Stream
   /** The flush mode that declares the input complete. */
   readonly finish: number
   /** False if the context is ready for the next input without a reset. */
@@ -38,7 +40,7 @@ export interface ZlibFormat {
  */
 export class ZlibContext {
   readonly #format: ZlibFormat
-  #stream: (Transform & Internals) | null = null
+  #stream: Stream | null = null
 
   constructor(format: ZlibFormat) {
     this.#format = format
@@ -65,7 +67,7 @@ export class ZlibContext {
     output.append(this.#format.decompressSync(input, { maxOutputLength }))
   }
 
-  #write(stream: Transform & Internals, input: Buffer, output: Output): boolean {
+  #write(stream: Stream, input: Buffer, output: Output): boolean {
     const { _handle: handle, _writeState: unused } = stream
     if (handle?.writeSync === undefined || handle.reset === undefined || !unused) return false
 

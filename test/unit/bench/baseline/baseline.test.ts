@@ -14,6 +14,11 @@ afterAll(() => rmSync(directory, { recursive: true }))
 const STEADY = [100, 101, 99]
 const SETTINGS: CaseResult['settings'] = {
   payload: 'letters',
+  keys: false,
+  idempotent: false,
+  tls: false,
+  partitionsPerRequest: 1,
+  consumers: 0,
   acks: 'all',
   rate: null,
   clientRttMs: null,
@@ -157,10 +162,12 @@ it('notes the differences that the user accepts', () => {
 it("reads an earlier release's report, as PowerShell saves it", () => {
   const old = reportOf([caseOf(STEADY, { settings: { acks: 'all', rate: null } })])
   const saved = Buffer.from(`\uFEFF${JSON.stringify(old)}\r\n`, 'utf16le')
-  const now = reportOf([caseOf(), caseOf(STEADY, { name: 'fetch with 1 connection' })])
+  const added = ['fetch with 1 connection', 'production load with lz4']
+  const now = reportOf([caseOf(), ...added.map((name) => caseOf(STEADY, { name }))])
   expect(compare(saved, now)).toMatchObject({
     verdict: 'pass',
-    notes: [expect.stringContaining('was not compared')],
+    notes: added.map(() => expect.stringContaining('was not compared')),
   })
+  expect(() => compare(saved, withSettings({ tls: true }))).toThrow('tls is false')
   expect(() => compare(saved, withSettings({ payload: 'json' }))).toThrow('payload is letters')
 })

@@ -47,6 +47,17 @@ it('selects cases of the standard suite by name', () => {
   ])
 })
 
+it('skips the production cases that an option of the whole suite contradicts, and says so', () => {
+  const warnings: string[] = []
+  const flags = { suite: true, compression: ['gzip'] } as const
+  const cases = casesOf('throughput', flags, (line) => warnings.push(line))
+
+  expect(cases).toHaveLength(11)
+  expect(warnings).toHaveLength(4)
+  expect(warnings[0]).toContain('"production load with lz4" is skipped: --compression cannot')
+  expect(() => casesOf('throughput', { ...flags, only: ['production'] })).toThrow('--compression')
+})
+
 it('matches the end of a name with a final $', () => {
   const cases = casesOf('throughput', { suite: true, only: ['1 KiB records$', '1 connection'] })
   expect(cases.map(({ name }) => name)).toEqual([
@@ -87,6 +98,12 @@ it.each([
   ['a: --fan-out 2', {}, '--fan-out requires --workload fetch'],
   ['a: --workload fetch --rate 5', {}, '--rate cannot be combined'],
   ['a: --replication-factor 3 --brokers 2', {}, 'requires at least as many brokers, not 2'],
+  ['a: --idempotent --acks 1,all', {}, '--idempotent requires --acks all'],
+  ['a: --idempotent --in-flight 6', {}, '--in-flight of at most 5'],
+  ['a: --keys --client kafkajs', {}, 'require --client raw'],
+  ['a: --consumers 1 --workload fetch', {}, 'require --workload produce'],
+  ['a: --tls', { bootstrapServer: 'localhost:1' }, 'use --command-config'],
+  ['a: --tls --client-rtt 1ms', {}, '--tls cannot be combined with network limits'],
   ['a: --brokers 2', { bootstrapServer: 'localhost:1' }, 'cannot set --brokers'],
   ['a:', { only: ['b'] }, '--only "b" matches none of the cases: "a"'],
 ])('rejects the suite %j with the flags %j', (text, flags, message) => {

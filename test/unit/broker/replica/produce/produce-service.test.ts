@@ -32,6 +32,8 @@ function setUp(minIsr = 1): SetUp {
       steps: bench.partition.context.steps,
       sliceBytes: Infinity,
     }),
+    clock,
+    steps: bench.partition.context.steps,
     purgatory,
     hosted: {
       find: (topic) =>

@@ -1,7 +1,7 @@
 // The scan lets a batch skip the per-record checks, so it must never accept what the decoder rejects.
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { scanRecords } from '../../../../broker/log/record-scan.ts'
+import { scanRecords } from '../../../../src/wire/record-scan.ts'
 import { BATCH_HEADER_BYTES, readRecords, writeBatch } from '../../../../src/wire/record-batch.ts'
 import { itSampled } from '../../../support/tiers/long-tests.ts'
 

@@ -1,0 +1,110 @@
+import { copyInto } from '../base/buffer-pool.ts'
+import type { BatchScanner, RecordScan, SubmittedBatch } from '../ports/batch-scanner.ts'
+import { startHelperThread } from './helper-thread.ts'
+import { ScanMemory, SLOTS, SUBMITTED, WANTED } from './scan-memory.ts'
+import { monotonicMs } from './system-timers.ts'
+
+const LOAD_WINDOW_MS = 200
+/** Below this share of a core, the event loop is not the limit, and a handover only adds work. */
+const BUSY_SHARE = 0.75
+/** A copy within one cache line of another would be shared between the cores. */
+const ALIGNMENT_BYTES = 64
+
+/** Scans batches on a thread of its own, which starts once the process is busy. */
+export class ThreadScanner implements BatchScanner {
+  readonly #isBusy: () => boolean
+  /** Null if the thread is unavailable. */
+  #memory: ScanMemory | null | undefined
+  #usedBytes = 0
+  #usedSlots = 0
+  #submitted = 0
+
+  constructor(isBusy = watchLoad()) {
+    this.#isBusy = isBusy
+  }
+
+  submit(batches: readonly Buffer[]): readonly SubmittedBatch[] | null {
+    if (!this.#isBusy()) return null
+    if (this.#memory === undefined) this.#start()
+    const memory = this.#memory
+    if (!memory) return null
+
+    let end = this.#usedBytes
+    for (const batch of batches) end += aligned(batch.length)
+    if (end > memory.arena.length || this.#usedSlots + batches.length > SLOTS) return null
+
+    const submitted = batches.map((batch) => this.#add(memory, batch))
+    Atomics.store(memory.words, SUBMITTED, this.#submitted)
+    Atomics.notify(memory.words, SUBMITTED)
+    return submitted
+  }
+
+  releaseAll(): void {
+    this.#usedBytes = 0
+    this.#usedSlots = 0
+  }
+
+  #add(memory: ScanMemory, batch: Buffer): SubmittedBatch {
+    const number = this.#submitted
+    const start = this.#usedBytes
+    const end = start + batch.length
+    this.#submitted = (number + 1) | 0
+    this.#usedBytes += aligned(batch.length)
+    this.#usedSlots += 1
+
+    copyInto(memory.arena, start, batch)
+    memory.place(number, start, end)
+    return new SharedBatch(memory, number, memory.arena.subarray(start, end))
+  }
+
+  #start(): void {
+    const memory = new ScanMemory()
+    const thread = startHelperThread('scan-thread', { workerData: memory.shared })
+    this.#memory = thread === null ? null : memory
+
+    thread?.on('error', (error: Error) => {
+      this.#memory = null
+      process.emitWarning(`Compressed batches are validated on one thread: ${error.message}`)
+    })
+  }
+}
+
+class SharedBatch implements SubmittedBatch {
+  readonly batch: Buffer
+  readonly #memory: ScanMemory
+  readonly #number: number
+
+  constructor(memory: ScanMemory, number: number, batch: Buffer) {
+    this.batch = batch
+    this.#memory = memory
+    this.#number = number
+  }
+
+  take(): RecordScan | undefined {
+    const scan = this.#memory.readScan(this.#number)
+    if (scan === undefined) Atomics.store(this.#memory.words, WANTED, this.#number + 1)
+    return scan
+  }
+}
+
+function aligned(bytes: number): number {
+  return Math.ceil(bytes / ALIGNMENT_BYTES) * ALIGNMENT_BYTES
+}
+
+/** Returns a function that tells whether the process used most of a core in the last window. */
+function watchLoad(): () => boolean {
+  let startMs = monotonicMs()
+  let startUsage = process.cpuUsage()
+  let isBusy = false
+
+  return () => {
+    const elapsedMs = monotonicMs() - startMs
+    if (elapsedMs < LOAD_WINDOW_MS) return isBusy
+
+    const { user, system } = process.cpuUsage(startUsage)
+    isBusy = (user + system) / 1000 >= BUSY_SHARE * elapsedMs
+    startMs += elapsedMs
+    startUsage = process.cpuUsage()
+    return isBusy
+  }
+}
