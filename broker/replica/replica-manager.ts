@@ -59,7 +59,7 @@ export class ReplicaManager {
   #wasRecoveryInterrupted = false
 
   constructor(options: ReplicaManagerOptions) {
-    const { config, brokerId, image } = options
+    const { config, brokerId, image, scanner } = options
     const clock = options.clock.steady
     const steps = new StepRunner(clock)
     const slicer = new RequestSlicer({ clock, steps, sliceBytes: config.int(SLICE_BYTES_CONFIG) })
@@ -96,13 +96,8 @@ export class ReplicaManager {
       afterTruncation: (partition, done) => logs.syncRecoveryPoint(partition, done),
     })
     const lifecycle = new PartitionLifecycle({ ...options, steps, hosted, fetchers, moves, work })
-    const services = { hosted, lifecycle, steps, slicer }
-    const produces = new ProduceService({
-      ...services,
-      clock,
-      scanner: options.scanner,
-      purgatory: steps.producePurgatory,
-    })
+    const services = { hosted, lifecycle, steps, slicer, clock, scanner }
+    const produces = new ProduceService({ ...services, purgatory: steps.producePurgatory })
     this.#logs = logs
     this.#hosted = hosted
     this.#fetchers = fetchers

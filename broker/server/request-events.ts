@@ -50,12 +50,13 @@ export function emitRequestOutcome(
   exchange: RequestExchange,
   context: RequestContext,
   response: unknown,
+  hasErrors: boolean,
 ): void {
   const { events, brokerLoggers } = context.services
   const internal = exchange.isFromNode
   const isLogged = brokerLoggers.isEnabled('kafka.request.logger', internal ? 'TRACE' : 'DEBUG')
   if (internal && !isLogged) return
-  const errors = response === null || response === 'close' ? [] : exchange.errorsIn(response)
+  const errors = hasErrors ? exchange.errorsIn(response) : []
   if (isLogged) {
     events.emit('request.completed', { ...describeRequest(exchange, context), errors, internal })
   }

@@ -140,7 +140,7 @@ export class Router implements FrameRoute {
       const hasErrors = this.#services.requestStats.count(handler.api, apiVersion, request, sent)
       if (sent !== null) exchange.counter?.onResponse?.(exchange, sent as object, hasErrors)
       if (sent !== null) audit?.onResponse(origin, exchange, sent)
-      emitRequestOutcome(exchange, context, outcome === 'close' ? outcome : response)
+      emitRequestOutcome(exchange, context, outcome === 'close' ? outcome : response, hasErrors)
       done(outcome)
     }
     if (this.#isPipelined && target.allowsPipelining?.(request) === true) origin.allowPipelining?.()

@@ -1,3 +1,4 @@
+import { cpus } from 'node:os'
 import { copyInto } from '../base/buffer-pool.ts'
 import type { BatchScanner, RecordScan, SubmittedBatch } from '../ports/batch-scanner.ts'
 import { startHelperThread } from './helper-thread.ts'
@@ -7,6 +8,7 @@ import { monotonicMs } from './system-timers.ts'
 const LOAD_WINDOW_MS = 200
 /** Below this share of a core, the event loop is not the limit, and a handover only adds work. */
 const BUSY_SHARE = 0.75
+const SPARE_SHARE = 0.4
 /** A copy within one cache line of another would be shared between the cores. */
 const ALIGNMENT_BYTES = 64
 
@@ -91,20 +93,31 @@ function aligned(bytes: number): number {
   return Math.ceil(bytes / ALIGNMENT_BYTES) * ALIGNMENT_BYTES
 }
 
-/** Returns a function that tells whether the process used most of a core in the last window. */
+/**
+ * Returns a function that tells whether the process used most of a core in the last window. It stays
+ * false until another core was partly idle at such a time, because the thread also costs memory.
+ */
 function watchLoad(): () => boolean {
   let startMs = monotonicMs()
   let startUsage = process.cpuUsage()
+  let startIdleMs = Infinity
   let isBusy = false
+  let hasSpareCore = false
 
   return () => {
     const elapsedMs = monotonicMs() - startMs
-    if (elapsedMs < LOAD_WINDOW_MS) return isBusy
+    if (elapsedMs < LOAD_WINDOW_MS) return isBusy && hasSpareCore
 
     const { user, system } = process.cpuUsage(startUsage)
     isBusy = (user + system) / 1000 >= BUSY_SHARE * elapsedMs
     startMs += elapsedMs
     startUsage = process.cpuUsage()
-    return isBusy
+
+    if (!hasSpareCore) {
+      const idleMs = isBusy ? cpus().reduce((sum, { times }) => sum + times.idle, 0) : Infinity
+      hasSpareCore = isBusy && idleMs - startIdleMs >= SPARE_SHARE * elapsedMs
+      startIdleMs = idleMs
+    }
+    return isBusy && hasSpareCore
   }
 }
