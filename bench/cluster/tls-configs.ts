@@ -1,9 +1,8 @@
-import { lazy } from '../../fixture/internal.ts'
+import { generateCertificates } from '../../fixture/internal.ts'
 import type { Properties } from '../../fixture/launch/process/properties.ts'
 
 /** The `ssl.*` configs of brokers and their clients, with a new certificate authority. */
 export async function createTlsConfigs(): Promise<Record<'broker' | 'client', Properties>> {
-  const { generateCertificates } = await lazy.certificates()
   const { ca, broker } = await generateCertificates([], [])
   const trust = { 'ssl.truststore.type': 'PEM', 'ssl.truststore.certificates': ca }
   return {

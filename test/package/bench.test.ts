@@ -31,3 +31,11 @@ it('measures the startup of servers and of startCluster()', async () => {
   expect(output).toMatch(/1 server process +│ +[\d,]+ │/)
   expect(output).toMatch(/3 broker processes +│ +[\d,]+ │/)
 })
+
+it('creates the certificates for a load over TLS', async () => {
+  const project = await UserProject.shared()
+  const output = await project.run(
+    'kafkette bench --tls --idempotent --compression lz4 --warm-up 0 --runs 1 --max-bytes 1MiB',
+  )
+  expect(output).toContain('acknowledged records are in the log')
+})
