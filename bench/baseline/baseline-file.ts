@@ -24,7 +24,7 @@ const CASE = v.looseObject({
 })
 const REPORT = v.looseObject({
   format: v.literal(1),
-  benchmark: v.picklist(['throughput', 'latency', 'failover', 'startup']),
+  benchmark: v.picklist(['throughput', 'latency', 'failover', 'startup', 'service']),
   startedAt: v.string(),
   environment: v.looseObject({
     cpu: v.string(),

@@ -7,7 +7,7 @@ import { studentT } from './student-t.ts'
 const RISK = 0.01
 const ROUNDING_ERROR = 1e-9
 /** The runs share a process, so they understate the noise of these. Only a large change counts. */
-const RESOURCES: readonly MetricName[] = ['brokerCpuSecondsPerGib', 'brokerRssMib']
+const RESOURCES: readonly MetricName[] = ['brokerCpuSecondsPerGib', 'brokerRssMib', 'serviceRssMib']
 /** These vary too much to require a conclusive result. */
 const OPTIONAL: readonly MetricName[] = ['latencyP99Ms', 'endToEndP99Ms', ...RESOURCES]
 
@@ -21,6 +21,11 @@ export function requiredFigures(
 ): readonly MetricName[] {
   if (benchmark === 'failover') return ['unavailableMs']
   if (benchmark === 'startup') return ['firstAckMs']
+  if (benchmark === 'service') {
+    // A share of the measured rate is another load in each report.
+    if ('loadPercent' in settings) return []
+    return ['rate' in settings ? 'endToEndP50Ms' : 'recordsPerSecond']
+  }
   // At saturation, the median latency follows from the throughput.
   const hasLatency = settings['rate'] !== null && settings['acks'] !== '0'
   return [
@@ -40,6 +45,7 @@ export function compareReports(
     const before = baselines.flatMap(({ cases }) => cases.filter(({ name }) => name === now.name))
     if (before.length < baselines.length) return []
     const required = requiredFigures(report.benchmark, now.settings)
+    if (required.length === 0) return []
     return [...required, ...OPTIONAL.filter((figure) => now.sides[0]!.summary[figure])].map(
       (figure) => ({
         heading: { case: now.name, figure, isRequired: required.includes(figure) },

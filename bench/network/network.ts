@@ -27,8 +27,10 @@ export class Network extends ChildProgram<ProxyCalls> {
   }
 
   /** Returns the port that a broker advertises in place of `port`. */
-  listen(port: number): Promise<number> {
-    return this.call('listen', port)
+  listen(port: number, clientIds?: string): Promise<number> {
+    return clientIds === undefined
+      ? this.call('listen', port)
+      : this.call('listen', port, clientIds)
   }
 
   async withLimits<T>(

@@ -2,6 +2,7 @@ import type { Socket } from 'node:net'
 import { HOST } from '../../fixture/launch/process/properties.ts'
 import { RelayedConnection, RelayPipe, TcpRelay } from '../../src/real/tcp-relay.ts'
 import { CLIENT_ID } from '../load/client.ts'
+import { RequestDelays, type Delay } from './request-delays.ts'
 import { Link, UNLIMITED, type Flow, type LinkLimits } from './link.ts'
 
 /** A sender is paused while more than this waits for the link or for the receiver. */
@@ -12,7 +13,10 @@ const END = Buffer.alloc(0)
 const NEVER_NOTIFIED = new Int32Array(new SharedArrayBuffer(4))
 
 export type LinkName = 'client' | 'broker'
-export type NetworkLimits = Readonly<Record<LinkName, LinkLimits>>
+export type NetworkLimits = Readonly<Record<LinkName, LinkLimits>> & {
+  /** For some of the requests on the client link. */
+  readonly delay?: Delay
+}
 /** The bytes that have arrived, in both directions. */
 export type Traffic = Readonly<Record<LinkName, number>>
 
@@ -22,27 +26,31 @@ export const NO_LIMITS: NetworkLimits = { client: UNLIMITED, broker: UNLIMITED }
 type Duplex = readonly [Link, Link]
 
 /**
- * Stands in front of brokers. All connections of the benchmark's clients share one link. Any other
- * connection comes from a broker, and shares a link with the others to the same listener.
+ * Stands in front of brokers. All connections of the measured clients share one link. Any other
+ * connection counts as a broker's, and shares a link with the others to the same listener.
  */
 export class ShapingProxy {
+  delay: Delay | undefined
   readonly #clientLink: Duplex = [new Link(), new Link()]
   readonly #links: Record<LinkName, Link[]> = { client: [...this.#clientLink], broker: [] }
   #timer: NodeJS.Timeout | undefined
   #timerMs = Infinity
   #isPolling = false
 
-  /** Returns the port that leads to `port`. */
-  listen(port: number): Promise<number> {
+  /** Returns the port that leads to `port`. `clientIds` is a pattern for the measured clients. */
+  listen(port: number, clientIds = `^${CLIENT_ID}$`): Promise<number> {
     const brokerLink: Duplex = [new Link(), new Link()]
     this.#links.broker.push(...brokerLink)
 
-    const relay = new TcpRelay((client) => this.#accept(client, port, brokerLink))
+    const pattern = new RegExp(clientIds)
+    const relay = new TcpRelay((client) => this.#accept(client, port, brokerLink, pattern))
     return relay.listen({ host: HOST, port: 0 })
   }
 
   /** Returns the traffic since the previous call. */
   setLimits(limits: NetworkLimits): Traffic {
+    this.delay = limits.delay
+
     const traffic = { client: 0, broker: 0 }
     for (const name of ['client', 'broker'] as const) {
       for (const link of this.#links[name]) {
@@ -54,17 +62,18 @@ export class ShapingProxy {
     return traffic
   }
 
-  #accept(client: Socket, port: number, brokerLink: Duplex): RelayedConnection {
+  #accept(client: Socket, port: number, brokerLink: Duplex, clientIds: RegExp): RelayedConnection {
     const connection = new RelayedConnection(client, HOST, 'close')
     const abort = (): void => connection.abort()
     client.on('end', abort)
 
     connection.peekClientId((clientId) => {
       client.off('end', abort)
-      const [requests, responses] = clientId === CLIENT_ID ? this.#clientLink : brokerLink
+      const isClient = clientIds.test(clientId)
+      const [requests, responses] = isClient ? this.#clientLink : brokerLink
       connection.connect(
         port,
-        new ShapedPipe(client, connection.upstream, requests, this),
+        new ShapedPipe(client, connection.upstream, requests, this, isClient),
         new ShapedPipe(connection.upstream, client, responses, this),
       )
     })
@@ -99,12 +108,14 @@ class ShapedPipe extends RelayPipe implements Flow {
   readonly queue: Flow['queue'] = []
   readonly #link: Link
   readonly #proxy: ShapingProxy
+  readonly #delays: RequestDelays | null
   #queuedBytes = 0
 
-  constructor(source: Socket, target: Socket, link: Link, proxy: ShapingProxy) {
+  constructor(source: Socket, target: Socket, link: Link, proxy: ShapingProxy, mayDelay = false) {
     super(source, target)
     this.#link = link
     this.#proxy = proxy
+    this.#delays = mayDelay ? new RequestDelays((bytes) => this.#forward(bytes)) : null
   }
 
   onSent(count: number): void {
@@ -113,6 +124,11 @@ class ShapedPipe extends RelayPipe implements Flow {
   }
 
   onArrival(bytes: Buffer): void {
+    if (this.#delays === null) this.#forward(bytes)
+    else this.#delays.push(bytes, this.#proxy.delay)
+  }
+
+  #forward(bytes: Buffer): void {
     this.deliver(bytes.length === 0 ? null : bytes)
   }
 

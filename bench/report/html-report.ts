@@ -1,7 +1,8 @@
 import { reportCharts } from './charts.ts'
 import { element, escapeMarkup } from '../../src/base/markup.ts'
-import type { Report, Section } from './report.ts'
+import type { Report, Section, ServiceResult } from './report.ts'
 import { headingLines, sections } from './sections.ts'
+import { answerLines, serviceChart } from './service-report.ts'
 
 const STYLE = `
 :root { color-scheme: light dark; --paper: #fff; --ink: #1f2328; --muted: #59636e; --grid: #d8dee4 }
@@ -12,6 +13,8 @@ body { margin: 2rem auto; padding: 0 1rem; max-width: 76rem; background: var(--p
   color: var(--ink); font: 14px/1.5 system-ui, sans-serif }
 h2 { margin: 2rem 0 .5rem; font-size: 1.15rem; overflow-wrap: anywhere }
 p { margin: .25rem 0; color: var(--muted); overflow-wrap: anywhere }
+.answer { color: var(--ink); font-size: 1.3rem; font-weight: 600 }
+.answer-chart { margin: 1rem 0 2rem; max-width: 45rem }
 .charts { display: grid; gap: 1rem; align-items: start;
   grid-template-columns: repeat(auto-fill, minmax(min(100%, 34rem), 1fr)) }
 .chart { box-sizing: border-box; width: 100%; height: auto; border: 1px solid var(--grid) }
@@ -25,7 +28,7 @@ th:first-child, td:first-child { padding-left: 0; text-align: left }`
 export function htmlReport(report: Report): string {
   const title = `Kafkette ${report.benchmark} benchmark`
   const { details, overview } = sections(report)
-  const charts = reportCharts(report).map(({ svg }) => svg)
+  const { service } = report
   return [
     '<!doctype html>',
     '<html lang="en">',
@@ -34,13 +37,26 @@ export function htmlReport(report: Report): string {
     textElement('title', title),
     element('style', {}, STYLE),
     textElement('h1', title),
+    ...(service === undefined ? [] : answerMarkup(report, service)),
     ...[report.startedAt, ...headingLines(report)].map((line) => textElement('p', line)),
     ...overview.map(sectionMarkup),
-    textElement('h2', 'Charts'),
-    element('div', { class: 'charts' }, charts.join('\n')),
+    ...(service === undefined ? chartsMarkup(report) : []),
     ...details.map(sectionMarkup),
     '</html>\n',
   ].join('\n')
+}
+
+function answerMarkup(report: Report, service: ServiceResult): readonly string[] {
+  return [
+    ...answerLines(service).map((line) => element('p', { class: 'answer' }, escapeMarkup(line))),
+    textElement('p', service.limit?.remedy ?? ''),
+    element('div', { class: 'answer-chart' }, serviceChart(report, service)),
+  ]
+}
+
+function chartsMarkup(report: Report): readonly string[] {
+  const charts = reportCharts(report).map(({ svg }) => svg)
+  return [textElement('h2', 'Charts'), element('div', { class: 'charts' }, charts.join('\n'))]
 }
 
 function sectionMarkup({ title, description, head, rows, notes }: Section): string {

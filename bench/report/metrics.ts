@@ -33,6 +33,8 @@ export const METRICS = {
   brokerCpuPercent: { label: 'broker CPU', unit: '% of a core', better: null },
   brokerCpuSecondsPerGib: lower('broker CPU per GiB', 's'),
   brokerRssMib: lower('broker RSS', 'MiB'),
+  serviceCpuPercent: { label: 'service CPU', unit: '% of a core', better: null },
+  serviceRssMib: lower('service RSS', 'MiB'),
   compressionRatio: { label: 'compression', unit: 'times smaller', better: null },
   clientMbitPerSecond: { label: 'client traffic', unit: 'Mbit/s', better: null },
   brokerMbitPerSecond: { label: 'replication traffic', unit: 'Mbit/s', better: null },

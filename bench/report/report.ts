@@ -1,9 +1,10 @@
 // The result of a benchmark. This is the format of `--json`; the tables and charts derive from it.
+import type { Limit, Wait } from '../../platform/causes/slow-service.ts'
 import { METRIC_NAMES, METRICS, type Figures, type MetricName } from './metrics.ts'
 
 export interface Report {
   readonly format: 1
-  readonly benchmark: 'throughput' | 'latency' | 'failover' | 'startup'
+  readonly benchmark: 'throughput' | 'latency' | 'failover' | 'startup' | 'service'
   readonly startedAt: string
   readonly environment: {
     readonly cpu: string
@@ -23,6 +24,35 @@ export interface Report {
   }
   readonly cases: readonly CaseResult[]
   readonly baseline?: Comparison
+  readonly service?: ServiceResult
+}
+
+/** The result for a service with its last number of instances. */
+export interface ServiceResult {
+  readonly name: string
+  readonly recordsPerSecond: number
+  /** Why the service may be faster than that. */
+  readonly lowerBound: string | null
+  /** The longest time between two reads of a sink. */
+  readonly sinkIntervalMs: number | null
+  /** Null on an existing cluster. */
+  readonly limit: Diagnosis | null
+}
+
+/** A share is a part of the service's time, from 0 to 1. */
+export interface Diagnosis extends Limit {
+  readonly experiments: readonly Experiment[]
+  /** The rate with the input spread evenly, if it was uneven. */
+  readonly spreadRecordsPerSecond: number | null
+  readonly cpuShare: number
+  readonly unseenShare: number
+}
+
+/** A drain in which one kind of request took `addedMs` longer than its usual `meanMs`. */
+export interface Experiment extends Wait {
+  readonly meanMs: number
+  readonly addedMs: number
+  readonly recordsPerSecond: number
 }
 
 export interface Comparison {
@@ -59,6 +89,8 @@ export interface CaseResult {
   readonly settings: Readonly<Record<string, string | number | boolean | null>>
   /** The links that the case limits. */
   readonly links?: readonly LinkCheck[]
+  /** For a service: why it may be faster than measured. */
+  readonly lowerBound?: string
   readonly sides: readonly (Side & { readonly summary: Summary })[]
   /** Per pair of runs, oriented so that above 1 favours the first side. Null with one side. */
   readonly ratios: Summary | null

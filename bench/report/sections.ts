@@ -1,23 +1,15 @@
 // The text of a report, which the terminal and the HTML page share.
-import { describeValue, formatValue, SWEEPS, type Sweep } from '../cluster/load-case.ts'
+import { formatValue, SWEEPS, type Sweep } from '../cluster/load-case.ts'
 import { baselineSection } from './baseline-section.ts'
 import { formatNumber, KEY_METRICS, METRIC_NAMES, METRICS, metricTitle } from './metrics.ts'
-import {
-  sweepGroups,
-  type CaseResult,
-  type LinkCheck,
-  type Report,
-  type Section,
-  type Side,
-  type Spread,
-} from './report.ts'
+import { sweepGroups, type CaseResult, type Report, type Section, type Side } from './report.ts'
+import { describeLink, describeSettings, formatSpread } from './section-text.ts'
+import { serviceSections } from './service-report.ts'
 
 /** A generator that uses this much of its one core limits the throughput. */
 const GENERATOR_BOUND_PERCENT = 85
 const RATE_SHORTFALL = 0.95
 const SHARE = 'share of the bare loop'
-/** A probe may differ from its link's limits by this fraction, and an RTT by `rttMs` more. */
-const LINK_TOLERANCE = { fraction: 0.1, rttMs: 0.5 }
 const MIN_COMPRESSION_RATIO = 1.05
 /** Followers that received less than this share of the records have fallen behind. */
 const REPLICATED_SHARE = 0.8
@@ -45,12 +37,14 @@ export function headingLines({ environment, settings, cases }: Report): readonly
 }
 
 /** `details` has a section per case. `overview` has the tables that compare several cases. */
-export function sections({
-  cases,
-  baseline,
-}: Report): Record<'details' | 'overview', readonly Section[]> {
-  const details = cases.map(caseSection)
+export function sections(report: Report): Record<'details' | 'overview', readonly Section[]> {
+  const { cases, baseline, service } = report
   const verdict = baseline === undefined ? [] : [baselineSection(baseline)]
+  if (service !== undefined) {
+    return { details: [], overview: [...serviceSections(report, service), ...verdict] }
+  }
+
+  const details = cases.map(caseSection)
   if (cases.length === 1) return { details: [], overview: [...details, ...verdict] }
   const sweeps = [...sweepGroups(cases)].map(([group, own]) => sweepSection(group, own))
   return { details, overview: [summarySection(cases), ...sweeps, ...verdict] }
@@ -71,11 +65,7 @@ function caseSection(result: CaseResult): Section {
   }
   return {
     title: name,
-    description: Object.entries(settings)
-      .flatMap(([setting, value]) =>
-        value === null || value === false ? [] : describeValue(setting, value),
-      )
-      .join(', '),
+    description: describeSettings(settings),
     head: ['', ...sides.map((side) => side.name), ...(ratios === null ? [] : ['ratio'])],
     rows,
     notes: [
@@ -149,21 +139,6 @@ function sweepSection(group: string, cases: readonly CaseResult[]): Section {
   }
 }
 
-function describeLink(check: LinkCheck): string {
-  const { link, rttMs, bitsPerSecond, measuredRttMs, measuredBitsPerSecond } = check
-  const { fraction } = LINK_TOLERANCE
-  const isAccurate =
-    Math.abs(measuredRttMs - rttMs) <= fraction * rttMs + LINK_TOLERANCE.rttMs &&
-    (bitsPerSecond === null || Math.abs(measuredBitsPerSecond! / bitsPerSecond - 1) <= fraction)
-  const describe = (ms: number, bits: number | null): string =>
-    `RTT ${formatNumber(ms)} ms${bits === null ? '' : `, ${formatNumber(bits / 1e6)} Mbit/s`}`
-  return (
-    `${link} link: configured ${describe(rttMs, bitsPerSecond)}; ` +
-    `measured ${describe(measuredRttMs, measuredBitsPerSecond)}` +
-    (isAccurate ? '' : '; warning: this machine did not reproduce the configured link')
-  )
-}
-
 function describeCompression({ settings, sides }: CaseResult): readonly string[] {
   if ((sides[0]!.summary.compressionRatio?.median ?? Infinity) >= MIN_COMPRESSION_RATIO) return []
   const advice = settings['payload'] === 'json' ? 'a larger --batch-size' : '--payload json'
@@ -217,11 +192,4 @@ function missesRate(
   const tailMs = 2 * (Number(settings['clientRttMs'] ?? 0) + Number(settings['brokerRttMs'] ?? 0))
   const expected = Number(settings['rate']) / (1 + tailMs / Number(settings['durationMs'] ?? 1))
   return (summary.recordsPerSecond?.median ?? Infinity) < RATE_SHORTFALL * expected
-}
-
-function formatSpread(spread: Spread | null | undefined): string {
-  if (spread === undefined) return ''
-  if (spread === null) return 'unavailable'
-  const [median, min, max] = [spread.median, spread.min, spread.max].map(formatNumber)
-  return min === max ? median! : `${median} (${min}-${max})`
 }

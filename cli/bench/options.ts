@@ -232,7 +232,7 @@ function parsePercent(text: string): number {
   return integer(0, MAX_PERCENT)(text.replace(/%$/, ''))
 }
 
-function parseRtt(text: string): number {
+export function parseRtt(text: string): number {
   const [, count, unit] = /^(\d+(?:\.\d+)?)(ms|s)$/.exec(text === '0' ? '0ms' : text) ?? []
   const valueMs = Number(count) * (unit === 's' ? 1000 : 1)
   if (valueMs <= MAX_RTT_MS) return valueMs
@@ -240,7 +240,7 @@ function parseRtt(text: string): number {
 }
 
 /** Returns bits per second. A unit without a time, such as `MB`, could mean bits or bytes. */
-function parseBandwidth(text: string): number {
+export function parseBandwidth(text: string): number {
   const [, count, prefix = '', unit] =
     /^(\d+(?:\.\d+)?) ?([kmgKMG])([Bb]it(?:\/s)?|bps|b\/s|B\/s)$/.exec(text) ?? []
   const scale = 1000 ** ('kmg'.indexOf(prefix.toLowerCase()) + 1) * (unit === 'B/s' ? 8 : 1)

@@ -22,7 +22,7 @@ import { checkWritable, writeOutput } from '../../src/real/output-file.ts'
 
 const EXIT_CODES = { pass: 0, regression: 1, inconclusive: 2 }
 
-interface CommonFlags extends Partial<Omit<SessionOptions, 'baseline'>> {
+export interface CommonFlags extends Partial<Omit<SessionOptions, 'baseline'>> {
   readonly baseline?: readonly string[]
   readonly tolerance?: number
   readonly sensitivity?: number
@@ -54,7 +54,7 @@ export async function benchLoad(benchmark: LoadBenchmark, flags: LoadFlags): Pro
     flags,
     cases.map(({ settings }) => settings),
   )
-  await run(flags, 3, (session) => runLoadBenchmark(benchmark, session, options))
+  await runBenchmark(flags, 3, (session) => runLoadBenchmark(benchmark, session, options))
 }
 
 export async function benchFailover(flags: FailoverFlags): Promise<void> {
@@ -83,7 +83,9 @@ export async function benchFailover(flags: FailoverFlags): Promise<void> {
     )
   }
   checkClients(flags, [settings])
-  await run(flags, isExternal ? 1 : 3, (session) => runFailoverBenchmark(session, settings))
+  await runBenchmark(flags, isExternal ? 1 : 3, (session) =>
+    runFailoverBenchmark(session, settings),
+  )
 }
 
 export async function benchStartup(flags: StartupFlags): Promise<void> {
@@ -91,10 +93,11 @@ export async function benchStartup(flags: StartupFlags): Promise<void> {
     throw new ConfigError('startup has to start its own brokers; remove --bootstrap-server')
   }
   const settings = { brokers: flags.brokers ?? 1, embedded: flags.embedded }
-  await run(flags, 5, (session) => runStartupBenchmark(session, settings))
+  await runBenchmark(flags, 5, (session) => runStartupBenchmark(session, settings))
 }
 
-async function run(
+/** Prints the report, and sets the exit code. */
+export async function runBenchmark(
   flags: CommonFlags,
   defaultRuns: number,
   benchmark: (session: Session) => Promise<Report>,
@@ -134,7 +137,7 @@ async function run(
   }
 }
 
-function progress(line: string): void {
+export function progress(line: string): void {
   process.stderr.write(`${line}\n`)
 }
 

@@ -7,6 +7,7 @@ import {
   suiteOptions,
 } from '../bench/options.ts'
 import type { FailoverFlags, LoadFlags, StartupFlags } from '../bench/run-bench.ts'
+import { serviceCommand } from '../bench/service-command.ts'
 
 // Imported lazily to keep --help and usage errors fast.
 const load = () => import('../bench/run-bench.ts')
@@ -14,7 +15,7 @@ const load = () => import('../bench/run-bench.ts')
 export function benchCommand(): Command {
   const bench = new Command('bench')
     .description(
-      'Measure throughput, latency, failover or startup, optionally against Apache Kafka.',
+      "Measure your own service, or a cluster's throughput, latency, failover or startup.",
     )
     .addHelpText('after', EXAMPLES)
     .exitOverride()
@@ -24,6 +25,7 @@ export function benchCommand(): Command {
     for (const option of options) command.addOption(option)
     return command.description(description)
   }
+  bench.addCommand(serviceCommand().copyInheritedSettings(bench))
   for (const [name, description] of [
     ['throughput', 'Measure produce or fetch throughput. This is the default.'],
     ['latency', 'Measure acknowledgement and end-to-end latency at a fixed rate.'],
@@ -53,6 +55,7 @@ combination of values is a case.`
 
 const EXAMPLES = `
 Examples:
+  kafkette bench service --input orders --output invoices -- node app.js
   kafkette bench
   kafkette bench throughput --against kafka --suite --html report.html
   kafkette bench throughput --workload fetch --fan-out 8

@@ -20,13 +20,13 @@ interface Samples {
 export function varySamples(
   { input: topic = '', match, expect, simulate, records: path }: ChaosFlags,
   records: readonly RecordToProduce[] | undefined,
+  minList = MIN_LIST[simulate === true ? 'simulated' : 'realTime'],
 ): Samples | null {
   if (records === undefined || isGenerated({ topic, records }) || expect === 'final-value')
     return null
 
   const lacksIds = match === undefined && records.every(({ key }) => key === null)
-  if (!lacksIds && records.length >= MIN_LIST[simulate === true ? 'simulated' : 'realTime'])
-    return null
+  if (!lacksIds && records.length >= minList) return null
 
   const templates = records.flatMap((record) => toTemplate(record, topic, match) ?? [])
   if (templates.length < records.length) {

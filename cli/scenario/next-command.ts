@@ -17,7 +17,9 @@ const SHOW_OUTPUT: CommandChange = {
 }
 
 export interface CommandLine {
-  /** The words between `chaos` and `--`, and their meaning. */
+  /** The words after `kafkette`. Default: `chaos`. */
+  readonly names?: readonly string[]
+  /** The words between those and `--`, and their meaning. */
   readonly typed: readonly string[]
   readonly flags: ChaosFlags
   readonly command: readonly string[]
@@ -37,7 +39,7 @@ export function nextCommand(line: CommandLine, known: readonly CommandChange[]):
   ]
 
   const own = applyChanges(flags, changes)
-  const words = ['npx', 'kafkette', 'chaos', ...own, '--', ...line.command]
+  const words = ['npx', 'kafkette', ...(line.names ?? ['chaos']), ...own, '--', ...line.command]
   const command = redactCommand(words)
     .map((safe, index) =>
       safe === words[index] ? quoteWord(safe) : quoteSecret(words[index] ?? '', safe),

@@ -17,8 +17,15 @@ import { hasErrorCode, isError } from '../../src/base/errors.ts'
 import { varySamples } from './chaos-records.ts'
 import { correctLine, describeCorrection, nextCommand, type CommandLine } from './next-command.ts'
 
+export function runChaos(line: CommandLine): Promise<void> {
+  return withCorrections(line, runLine)
+}
+
 /** Applies the automatic changes that a setup error asks for, and ends any other with the next command. */
-export async function runChaos(line: CommandLine): Promise<void> {
+export async function withCorrections(
+  line: CommandLine,
+  run: (line: CommandLine) => Promise<void>,
+): Promise<void> {
   ignoreWarnings(BLOCKED_WARNING)
 
   try {
@@ -29,7 +36,7 @@ export async function runChaos(line: CommandLine): Promise<void> {
     const corrected = correctLine(line, changes)
     if (corrected !== null) {
       process.stderr.write(`${describeCorrection(changes)}\n`)
-      return runChaos(corrected)
+      return withCorrections(corrected, run)
     }
 
     const { input, records } = line.flags
@@ -41,7 +48,7 @@ export async function runChaos(line: CommandLine): Promise<void> {
   }
 }
 
-async function run(line: CommandLine): Promise<void> {
+async function runLine(line: CommandLine): Promise<void> {
   const { typed, flags: given, command } = line
   checkFlags(given)
 
@@ -59,14 +66,16 @@ async function run(line: CommandLine): Promise<void> {
   await runAndReport(scenario, flags, ['chaos', ...scenarioWords(flags), '--', ...command], line)
 }
 
-function buildScenario(
+/** A list with fewer than `minList` records is repeated with new IDs. */
+export function buildScenario(
   command: readonly string[],
   flags: ChaosFlags,
   settings: ChaosSettings,
+  minList?: number,
 ): Scenario {
   const variables = readVariables()
   const database = flags.database && (variables[flags.database] ?? flags.database)
-  const varied = varySamples(flags, settings.records)
+  const varied = varySamples(flags, settings.records, minList)
   if (varied === null) return chaosScenario(command, { ...flags, database }, settings, variables)
 
   process.stderr.write(`${varied.notice}\n`)

@@ -1,7 +1,7 @@
 import { BLOCKED_WARNING, ignoreWarnings } from '../ignore-warnings.ts'
-import { connectorFaults, connectorScenario } from '../../scenarios/chaos/index.ts'
+import { connectorFaults, connectorScenario, type Scenario } from '../../scenarios/chaos/index.ts'
 import { ConfigError } from '../../src/base/errors.ts'
-import { readChaosSettings } from './chaos-compose.ts'
+import { readChaosSettings, type ChaosSettings } from './chaos-compose.ts'
 import { checkFlags, scenarioWords, type ChaosFlags } from './chaos-flags.ts'
 import { comparisonOf, sinksOf, workloadOf } from './chaos-scenario.ts'
 import { runAndReport } from './run-and-report.ts'
@@ -9,9 +9,17 @@ import { runAndReport } from './run-and-report.ts'
 export async function runConnectorChaos(flags: ChaosFlags): Promise<void> {
   ignoreWarnings(BLOCKED_WARNING)
   checkFlags(flags)
-  const { workers, strict, pluginPath, javaPluginPath, rate, keys, setup, outage } = flags
-  const [topic, otherTopic] = new Set([flags.input ?? [], flags.output ?? []].flat())
-  const [sink, otherSink] = sinksOf(flags)
+  checkConnectorFlags(flags)
+
+  const { flags: rerunFlags, settings } = await readChaosSettings(flags)
+  const scenario = await buildConnectorScenario(flags, settings)
+  await runAndReport(scenario, flags, ['chaos', ...scenarioWords(rerunFlags)])
+}
+
+/** Throws `ConfigError` for more than a pipeline can use. */
+export function checkConnectorFlags(flags: ChaosFlags): void {
+  const [, otherTopic] = new Set([flags.input ?? [], flags.output ?? []].flat())
+  const [, otherSink] = sinksOf(flags)
   if (otherTopic !== undefined)
     throw new ConfigError('--connector takes one topic, in --input or --output')
   if (otherSink !== undefined) {
@@ -21,9 +29,16 @@ export async function runConnectorChaos(flags: ChaosFlags): Promise<void> {
   if (flags.proxy?.some((text) => text.includes('=')) === true) {
     throw new ConfigError('--proxy: with --connector, expected only the name of a setting')
   }
-  const { flags: rerunFlags, settings } = await readChaosSettings(flags)
+}
+
+export function buildConnectorScenario(
+  flags: ChaosFlags,
+  settings: ChaosSettings,
+): Promise<Scenario> {
+  const { workers, strict, pluginPath, javaPluginPath, rate, keys, setup, outage } = flags
   const { cluster, topics, ...content } = settings
-  const scenario = await connectorScenario({
+
+  return connectorScenario({
     connectors: flags.connector ?? [],
     workerConfig: flags.workerConfig,
     cluster: {
@@ -38,10 +53,10 @@ export async function runConnectorChaos(flags: ChaosFlags): Promise<void> {
     },
     topics: topics ?? Object.fromEntries((flags.topic ?? []).map((name) => [name, {}])),
     setup: setup === undefined ? undefined : { command: setup },
-    topic,
+    topic: flags.input ?? flags.output?.[0],
     input: { ...content, rate, keys, undecodable: flags.undecodableInput },
     workload: workloadOf(flags),
-    sink,
+    sink: sinksOf(flags)[0],
     database: flags.sinkSql === undefined ? flags.database : undefined,
     restartFailedTasks: flags.restartFailedTasks,
     allowFollowers: flags.allowFollowers,
@@ -53,5 +68,4 @@ export async function runConnectorChaos(flags: ChaosFlags): Promise<void> {
     expect: comparisonOf(flags),
     timeout: flags.timeout,
   })
-  await runAndReport(scenario, flags, ['chaos', ...scenarioWords(rerunFlags)])
 }

@@ -7,6 +7,7 @@ import { LAGGING_CONSUMER } from './lagging-consumer.ts'
 import { LIBRARY_DEFECTS } from './library-defects.ts'
 import { LOST_RECORD } from './lost-record.ts'
 import { REORDERED_RECORD } from './reordered-record.ts'
+import { SLOW_SERVICE } from './slow-service.ts'
 import { STALLED_APPLICATION } from './stalled-application.ts'
 import { STALLED_PARTITION } from './stalled-partition.ts'
 import { WRONG_AGGREGATE, WRONG_OUTPUT } from './wrong-value.ts'
@@ -23,5 +24,6 @@ export const CAUSES = {
   reorderedRecord: REORDERED_RECORD,
   wrongOutput: WRONG_OUTPUT,
   wrongAggregate: WRONG_AGGREGATE,
+  slowService: SLOW_SERVICE,
   libraryDefect: LIBRARY_DEFECTS,
 } as const

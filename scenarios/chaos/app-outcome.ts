@@ -42,6 +42,10 @@ export interface RunResult {
   readonly figures: Figures | undefined
   /** Present after a complete baseline run. */
   readonly learned: Learned | undefined
+  /** Whether every input had its outputs after the faults. */
+  readonly isDelivered?: boolean
+  /** The consumer groups that asked for their offsets. */
+  readonly groups?: readonly string[]
   readonly crashes: number
   readonly skips: Skips
   /** What may correct a mistake in the setup. */

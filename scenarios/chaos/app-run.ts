@@ -9,7 +9,7 @@ import type { Learned, RunResult } from './app-outcome.ts'
 import { AppSession, rulesOf, type Flow } from './app-session.ts'
 import { AppFailure, withOutput } from './app/application.ts'
 import { watchExternalState } from './app/external-state.ts'
-import { securityEnvironment, type SecurityEnvironment } from './app/security-env.ts'
+import type { SecurityEnvironment } from './app/security-env.ts'
 import type { Baseline } from './baseline.ts'
 import { runCustomCheck } from './custom-check.ts'
 import { RunEnvironment } from './environment.ts'
@@ -20,6 +20,7 @@ import { checkFigures } from './figures.ts'
 import { formatMs } from './format-ms.ts'
 import { needsOf } from './faults/fault-table.ts'
 import type { NumberedFault } from './history/fault-record.ts'
+import { eventsOf } from './history/history.ts'
 import { Recorder } from './history/recorder.ts'
 import { randomFirstId, type InputPlan } from './input/input-records.ts'
 import type { Figures, ScenarioEvent, ScenarioStep } from './report.ts'
@@ -28,6 +29,7 @@ import { expectationsOf, hasKinds, inputOf, isInline, requestsOf } from './scena
 import { createRedactor } from './scenario-secrets.ts'
 import type { Hook, RunContext, Scenario } from './scenario.ts'
 import { judge } from './verdict/judge.ts'
+import { hasEndlessInput } from './verdict/rules.ts'
 import { findSkips } from './verdict/skipped-inputs.ts'
 import { BaselineWatch } from './watch/baseline-watch.ts'
 import { awaitFirstOutput } from './watch/first-output.ts'
@@ -54,11 +56,23 @@ export interface AppRunOptions {
   readonly upgradeStart?: UpgradeStart
   /** Ends the run once it is known which inputs have outputs, without a verdict. */
   readonly isProbe?: boolean
+  /** Takes the place of the schedule, and resolves with whether to go on. The run ends like a probe. */
+  readonly drive?: (run: DrivenRun) => Promise<boolean>
+  /** Default: new clusters. The run starts and stops it. */
+  readonly environment?: RunEnvironment
   readonly signal?: AbortSignal
   readonly onProgress?: (event: ScenarioEvent) => void
   readonly onOutput?: (text: string) => void
   /** Records the run. The caller begins it, and decides whether to keep it. */
   readonly viewer?: RunViewer
+}
+
+/** A run whose application has written its first outputs. */
+export interface DrivenRun {
+  readonly environment: RunEnvironment
+  readonly traffic: Traffic
+  readonly session: AppSession
+  readonly flow: Flow
 }
 
 /** Runs one schedule on a new cluster. Rejects only if `signal` is aborted. */
@@ -80,6 +94,7 @@ class AppRun {
   /** Gets its state from `setup`. */
   #run: RunContext
   #isSetUp = false
+  #isDelivered = false
   #figures: Figures | undefined
   #watch: AsyncDisposable | undefined
   #security: SecurityEnvironment | undefined
@@ -94,7 +109,7 @@ class AppRun {
     this.#traffic = new Traffic(this.#clock, this.#history.events, this.#history.generations)
     this.#redactor = createRedactor(options.scenario)
     this.#timeoutMs = parseDurationMs(options.scenario.timeout ?? DEFAULT_TIMEOUT)
-    const environment = new RunEnvironment(options.scenario, options.faults)
+    const environment = options.environment ?? new RunEnvironment(options.scenario, options.faults)
     this.#environment = environment
 
     const { scenario, baseline = null, plan } = options
@@ -171,6 +186,8 @@ class AppRun {
       observed: this.#traffic.use,
       figures: this.#figures,
       learned: this.#learned,
+      isDelivered: this.#isDelivered,
+      groups: [...new Set(eventsOf({ events }, 'subscription').map(({ group }) => group))],
       crashes: this.#session?.app.crashes ?? 0,
       skips: findSkips({ events, faults, contents }, rules, this.#traffic.hasFetchedBeyondLog),
       changes: findChanges({
@@ -188,7 +205,7 @@ class AppRun {
   }
 
   async #test(): Promise<void> {
-    const { scenario, baseline = null, earlierIds, onOutput } = this.#options
+    const { scenario, baseline = null, earlierIds, onOutput, drive } = this.#options
     const context = await this.#prepare(this.#environment)
     const common = {
       scenario,
@@ -206,6 +223,7 @@ class AppRun {
 
     const flow = await session.start(context)
     if (baseline === 'learning' && flow !== null) return this.#learn(session, flow, context)
+    if (drive !== undefined && flow !== null) return this.#drive(drive, session, flow)
 
     const { app, workers, outputs, progress, feed } = session
     const schedule = new Schedule({
@@ -221,6 +239,21 @@ class AppRun {
 
     this.#history.enter('injecting')
     if (await schedule.run()) await this.#conclude(session, flow)
+  }
+
+  async #drive(
+    drive: NonNullable<AppRunOptions['drive']>,
+    session: AppSession,
+    flow: Flow,
+  ): Promise<void> {
+    await this.#warmUp(session, flow)
+    this.#history.enter('injecting')
+    flow.source.pause()
+    const run = { environment: this.#environment, traffic: this.#traffic, session, flow }
+    if (!(await drive(run))) return
+
+    if (hasEndlessInput(session.rules)) flow.source.resume()
+    await this.#conclude(session, flow)
   }
 
   async #learn(
@@ -275,7 +308,8 @@ class AppRun {
     // The checks of connectors may use their REST API.
     if (flow === null && rules.app !== 'connectors') await app.stop(this.#timeoutMs)
     const isDrained = await flow?.completion.drain(!hasHooks)
-    if (this.#options.isProbe === true) return
+    this.#isDelivered = isDrained === true
+    if (this.#options.isProbe === true || this.#options.drive !== undefined) return
 
     history.enter('checking')
     await this.#call('settle')
@@ -349,23 +383,22 @@ class AppRun {
   /** Starts everything between the clusters and the application. */
   async #prepare(environment: RunEnvironment): Promise<HookContext> {
     const { scenario, faults } = this.#options
-    const { cluster, clusters } = environment
+    const { clusters } = environment
     for (const [alias, { brokers, bootstrapServers }] of clusters) {
       const size = `${brokers.length} broker${brokers.length === 1 ? '' : 's'}`
       const text = `Started ${clusters.size > 1 ? `cluster ${alias} with ` : ''}${size}`
       const step = { kind: 'cluster-started', alias, bootstrapServers } as const
       this.#progress(`${text} at ${bootstrapServers}`, step)
     }
-    const url = cluster.dashboardUrl
+    const url = clusters.values().next().value?.dashboardUrl ?? null
     if (url !== null && (scenario.cluster?.dashboard ?? false) !== false) {
       this.#progress(`The dashboard is at ${url}`, { kind: 'dashboard', url })
     }
-    this.#security = await securityEnvironment(cluster)
+    this.#security = await environment.openVariables()
     const context = {
-      cluster,
+      cluster: () => environment.cluster,
       run: () => this.#run,
       env: {
-        ...cluster.env,
         ...this.#security.env,
         KAFKA_CLIENT_RACK: clientRackOf(scenario.cluster),
         KAFKETTE_FIRST_ID: `${this.#plan.firstId ?? 1}`,
@@ -378,10 +411,12 @@ class AppRun {
     this.#isSetUp = true
     if (isInline(scenario)) {
       const triggers = faults.flatMap(({ fault }) => requestsOf(fault))
-      this.#traffic.watch(cluster, triggers, environment.appIds)
+      this.#traffic.watch(environment.cluster, triggers, environment.appIds)
     }
     await environment.startLinks()
-    await Promise.all((scenario.connectors ?? []).map((settings) => cluster.connect.run(settings)))
+    await Promise.all(
+      (scenario.connectors ?? []).map((settings) => environment.cluster.connect.run(settings)),
+    )
     return context
   }
 

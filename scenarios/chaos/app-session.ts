@@ -1,5 +1,4 @@
 // The application's part of a run: its processes, its inputs and its outputs.
-import { describeRebalances } from '../../fixture/internal.ts'
 import { KafketteError } from '../../src/base/errors.ts'
 import { withOutput, type Application, type ApplicationOptions } from './app/application.ts'
 import { Supervisor } from './app/supervisor.ts'
@@ -32,7 +31,7 @@ import { Progress } from './watch/progress.ts'
 import { Reader } from './watch/reader.ts'
 import type { Traffic } from './watch/traffic.ts'
 import { openWorkload } from './external/workload.ts'
-import { inputClusterOf, type InputCluster } from './input/input-cluster.ts'
+import type { InputCluster } from './input/input-cluster.ts'
 import { lacksGracefulStop } from './faults/platform-limits.ts'
 
 /** After the first Fetch, how long to wait for the application to fetch the other partitions. */
@@ -103,7 +102,7 @@ export class AppSession {
     const connectors = connectorAppOf(scenario)
     const appOptions = { ...options, log: (text: string) => log(text, { kind: 'app-exited' }) }
     this.workers = new Workers(
-      environment.cluster,
+      environment,
       clock,
       connectors && history,
       connectors !== null && lacksGracefulStop(scenario),
@@ -200,15 +199,15 @@ export class AppSession {
   /** The feed waits for the application's fetches, because it may start at the latest offset. */
   async #openFeed(input: Input): Promise<InputFeed> {
     const { environment, clock, timeoutMs, plan, history } = this.#options
-    const { cluster } = environment
     const { topic } = input
-    const hasFetched = async (partition?: number): Promise<boolean> =>
-      (await environment.countFetches({ topic, partition })) > 0
+    const hasFetched = (partition?: number): Promise<boolean> =>
+      environment.hasFetched(topic, partition)
     if (!(await clock.until(timeoutMs, hasFetched))) {
       const text = `the application did not fetch from ${quote(topic)} within ${formatMs(timeoutMs)}`
       throw new KafketteError('APPLICATION', withOutput(this.app, text))
     }
-    const partitions = (await cluster.admin.topics.describeByMetadata([topic]))[0]?.partitions ?? []
+    const partitions =
+      (await environment.admin.topics.describeByMetadata([topic]))[0]?.partitions ?? []
     await clock.until(ASSIGNMENT_MS, async () =>
       (await Promise.all(partitions.map(({ partition }) => hasFetched(partition)))).every(Boolean),
     )
@@ -217,7 +216,7 @@ export class AppSession {
     const encode: InputCluster['encode'] | undefined =
       tables?.shapesInput === true ? (_, records) => tables.encode(records) : undefined
     const options = {
-      cluster: { ...inputClusterOf(cluster, clock.signal), ...(encode && { encode }) },
+      cluster: { ...environment.inputCluster(clock.signal), ...(encode && { encode }) },
       clock,
       input,
       plan,
@@ -258,7 +257,7 @@ export class AppSession {
     const parts = { ...this.#options, app, outputs, progress, rules, feed, source }
 
     const describeStall = async (silent: string | null): Promise<readonly string[]> => [
-      ...(await describeRebalances(environment.cluster.brokers)),
+      ...(await environment.describeRebalances()),
       ...(workload?.describeProblem() ?? []),
       ...app.describeOutput(silent ?? undefined),
     ]

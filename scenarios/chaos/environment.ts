@@ -1,5 +1,5 @@
 import { resolveTarget } from '../../platform/faults/resolve-target.ts'
-import { linkClusters, startCluster, type Cluster, type ClusterLink } from '../../fixture/index.ts'
+import { linkClusters, type Cluster, type ClusterLink } from '../../fixture/index.ts'
 import type {
   Broker,
   RecordedEvent,
@@ -7,13 +7,20 @@ import type {
   StartClusterOptions,
 } from '../../fixture/index.ts'
 import {
+  bootstrapVariables,
+  clusterOptions,
   defaultReplicationFactor,
+  describeRebalances,
   findBrokerInstability,
   OWN_CLIENT_ID,
+  startWithOptions,
   withPolicy,
 } from '../../fixture/internal.ts'
 import { ConfigError } from '../../src/base/errors.ts'
 import { topicPartitionKey } from '../../src/base/topic-partition.ts'
+import type { Properties } from '../../src/client/index.ts'
+import { securityEnvironment, type SecurityEnvironment } from './app/security-env.ts'
+import { inputClusterOf, type InputCluster } from './input/input-cluster.ts'
 import { ClientWatch } from './faults/client-watch.ts'
 import { clientRackOf, withMaintenance, type UpgradeStart } from './faults/maintenance-cluster.ts'
 import { SASL_SESSION_MS, wrapSeed } from './limits.ts'
@@ -51,6 +58,9 @@ const MIRROR_IDS = '.*->|.*-mm2($|-)'
 type Group = Pick<GroupReading, 'groupId' | 'protocolType' | 'state'>
 type Member = Group & MemberReading
 
+/** Opens a proxy for a broker's port, and returns its own port. */
+type BrokerProxy = (port: number) => Promise<number>
+
 /** The clusters of one run, and the application as those clusters see it. */
 export class RunEnvironment {
   /** By alias, starting with the scenario's `cluster`. */
@@ -61,15 +71,29 @@ export class RunEnvironment {
   readonly clients = new ClientWatch()
   readonly #scenario: Scenario
   readonly #faults: readonly ScheduledFault[]
+  readonly #proxy: BrokerProxy | undefined
+  /** By the port of a broker. */
+  readonly #proxyPorts = new Map<number, number>()
   readonly #links: ClusterLink[] = []
   #linking: Promise<void> = Promise.resolve()
 
   /** The caller must call `stop`, even if `start` fails. */
-  constructor(scenario: Scenario, faults: readonly { readonly fault: ScheduledFault }[] = []) {
+  constructor(
+    scenario: Scenario,
+    faults: readonly { readonly fault: ScheduledFault }[] = [],
+    proxy?: BrokerProxy,
+  ) {
     const { app, links = [] } = scenario
     const hasConnect = links.length > 0 || mainOptions(scenario).connect !== undefined
     const others = links.length > 0 ? `${CONNECT_IDS}|${MIRROR_IDS}` : CONNECT_IDS
     this.#scenario = scenario
+    this.#proxy =
+      proxy &&
+      (async (port) => {
+        const proxyPort = await proxy(port)
+        this.#proxyPorts.set(port, proxyPort)
+        return proxyPort
+      })
     this.#faults = faults.map(({ fault }) => fault)
     this.appIds = app !== undefined && hasConnect ? new RegExp(`^(?!${others})`) : undefined
     if (connectorAppOf(scenario) !== null) this.appIds = TASK_IDS
@@ -78,6 +102,38 @@ export class RunEnvironment {
   /** The scenario's `cluster`. */
   get cluster(): Cluster {
     return this.clusterNamed(aliasesOf(this.#scenario)[0])
+  }
+
+  get admin(): Cluster['admin'] {
+    return this.cluster.admin
+  }
+
+  get brokers(): readonly Broker[] {
+    return this.cluster.brokers
+  }
+
+  /** The address and the login for the runner's own clients. */
+  get connection(): Properties {
+    return this.cluster.ownConnection
+  }
+
+  /** The variables that lead an application to the cluster. */
+  async openVariables(): Promise<SecurityEnvironment> {
+    const { cluster } = this
+    const login = await securityEnvironment(cluster)
+    const servers = cluster.bootstrapServers.replaceAll(/(?<=:)\d+(?=,|$)/g, (port) =>
+      String(this.#proxyPorts.get(Number(port)) ?? port),
+    )
+
+    return { ...login, env: { ...cluster.env, ...bootstrapVariables(servers), ...login.env } }
+  }
+
+  inputCluster(signal: AbortSignal): InputCluster {
+    return inputClusterOf(this.cluster, signal)
+  }
+
+  describeRebalances(): Promise<readonly string[]> {
+    return describeRebalances(this.brokers)
   }
 
   clusterNamed(alias: string): Cluster {
@@ -120,7 +176,8 @@ export class RunEnvironment {
         index === 0 ? { ...main, properties, onEvent: onMainEvent } : scenario.clusters?.[alias]
       // The seed decides a cluster's ID and its topic IDs, so each cluster needs its own.
       const own = options?.dataDir === undefined && { seed: wrapSeed(seed + index) }
-      this.clusters.set(alias, await startCluster({ ...withDefaults(options), ...own, signal }))
+      const checked = clusterOptions({ ...withDefaults(options), ...own, signal })
+      this.clusters.set(alias, await startWithOptions({ ...checked, proxy: this.#proxy }))
     }
   }
 
@@ -185,6 +242,10 @@ export class RunEnvironment {
     return (await count('Fetch')) + (await count('ShareFetch'))
   }
 
+  async hasFetched(topic: string, partition?: number): Promise<boolean> {
+    return (await this.countFetches({ topic, partition })) > 0
+  }
+
   /** Whether the application has sent a request to any cluster. */
   async hasConnected(): Promise<boolean> {
     const counts = [...this.clusters.values()].map((cluster) => this.countRequests({}, cluster))
@@ -212,7 +273,7 @@ export class RunEnvironment {
 
   /** Removes the application's members from their groups, and returns how many there were. */
   async evictMembers(isKept: (memberId: string) => boolean = () => false): Promise<number> {
-    const { groups, shareGroups } = this.cluster.admin
+    const { groups, shareGroups } = this.admin
     const members = (await this.members()).filter(({ memberId }) => !isKept(memberId))
     for (const { groupId, memberId, protocolType } of members) {
       if (protocolType === 'share') await shareGroups.removeMember(groupId, memberId)
@@ -233,10 +294,10 @@ export class RunEnvironment {
    * `isLive` recognizes the member IDs and transactional IDs of the instances that still run.
    */
   async expireSessions(isLive: (id: string) => boolean): Promise<void> {
-    const { transactions } = this.cluster.admin
+    const { transactions } = this.admin
     await this.evictMembers(isLive)
     for (const { transactionalId, state } of await transactions.list()) {
-      const isApp = !transactionalId.startsWith(OWN_CLIENT_ID) && this.#isApp(transactionalId)
+      const isApp = !transactionalId.startsWith(OWN_CLIENT_ID) && this.isApp(transactionalId)
       if (isApp && state === 'Ongoing' && !isLive(transactionalId))
         await transactions.forceTerminate(transactionalId)
     }
@@ -265,7 +326,7 @@ export class RunEnvironment {
     // The members of a streams group cannot be removed, so they are left to their session timeout.
     if (group.protocolType === 'streams') return []
 
-    const { consumerGroups, shareGroups } = this.cluster.admin
+    const { consumerGroups, shareGroups } = this.admin
     const api = group.protocolType === 'share' ? shareGroups : consumerGroups
     const { members } = await api.describe(group.groupId)
     return members.map(({ memberId, clientId, partitions }) => ({
@@ -277,7 +338,7 @@ export class RunEnvironment {
   }
 
   async #offsetsOf({ groupId, protocolType }: Group): Promise<readonly RecordPosition[]> {
-    const { groups, shareGroups } = this.cluster.admin
+    const { groups, shareGroups } = this.admin
     if (protocolType !== 'share') return [...(await groups.offsets(groupId)).values()]
 
     const all = await shareGroups.offsets(groupId)
@@ -289,13 +350,14 @@ export class RunEnvironment {
   }
 
   async #groups(): Promise<readonly Group[]> {
-    return (await this.cluster.admin.groups.list())
+    return (await this.admin.groups.list())
       .filter(({ protocolType }) => ['consumer', 'share', 'streams', ''].includes(protocolType))
-      .filter(({ groupId }) => this.#isApp(groupId))
+      .filter(({ groupId }) => this.isApp(groupId))
       .map(({ groupId, protocolType, state }) => ({ groupId, protocolType, state }))
   }
 
-  #isApp(id: string): boolean {
+  /** Whether a group or a transactional ID belongs to the application. */
+  protected isApp(id: string): boolean {
     return connectorAppOf(this.#scenario) !== null || (this.appIds?.test(id) ?? true)
   }
 }

@@ -153,7 +153,7 @@ function describeRemedies(violation: Violation): readonly string[] {
   return [['The evidence fits several causes:', `  ${cause}: ${remedy}`, ...lines].join('\n')]
 }
 
-function describeViolation(violation: Violation): readonly string[] {
+export function describeViolation(violation: Violation): readonly string[] {
   const { summary, count, timeline, lostWrites = [] } = violation
   const others =
     count > 1 ? `\nThe same happened to ${count - 1} other record${count > 2 ? 's' : ''}` : ''

@@ -12,6 +12,8 @@ import { rejectSharedPort } from './shared-port.ts'
 
 /** The size, API key, version, correlation ID and the length of the client ID come first. */
 const CLIENT_ID_AT = 14
+/** The first byte of a TLS connection. A request that started with it would exceed 350 MiB. */
+const TLS_HANDSHAKE = 0x16
 
 /** Listens on one port, and tracks the connections that `accept` creates. */
 export class TcpRelay<Connection extends RelayedConnection = RelayedConnection> {
@@ -172,8 +174,9 @@ export class RelayPipe {
   }
 }
 
-/** Returns null if the request header is incomplete. A null client ID is read as empty. */
+/** Returns null if the request header is incomplete. A null or encrypted client ID is read as empty. */
 function readClientId(head: Buffer): string | null {
+  if (head[0] === TLS_HANDSHAKE) return ''
   if (head.length < CLIENT_ID_AT) return null
 
   const end = CLIENT_ID_AT + head.readInt16BE(CLIENT_ID_AT - 2)

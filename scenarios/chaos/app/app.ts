@@ -8,13 +8,16 @@ import { formatMs } from '../format-ms.ts'
 import type { AppCommand, AppFunction, Cleanup, RunContext } from '../scenario.ts'
 
 export interface AppOptions {
-  readonly cluster: Cluster
-  readonly run: RunContext
   /** The variables of a command. */
   readonly env: Readonly<Record<string, string>>
   /** Called if the application ends without being told to. `isClean` means exit code 0. */
   readonly onExit: (error: KafketteError, isClean: boolean) => void
   readonly onOutput: ((text: string) => void) | undefined
+}
+
+interface FunctionOptions extends AppOptions {
+  readonly cluster: Cluster
+  readonly run: RunContext
 }
 
 /** A command ended without being told to. */
@@ -101,12 +104,12 @@ export class CommandApp {
 /** An application in this process. */
 export class FunctionApp {
   readonly #run: AppFunction
-  readonly #options: AppOptions
+  readonly #options: FunctionOptions
   readonly #stopping = new AbortController()
   #running: Promise<Cleanup | void> = Promise.resolve()
   #stopped: Promise<void> | null = null
 
-  constructor(run: AppFunction, options: AppOptions) {
+  constructor(run: AppFunction, options: FunctionOptions) {
     this.#run = run
     this.#options = options
   }

@@ -80,7 +80,7 @@ export class InstanceTracker {
   }
 
   /** The IDs of unknown instances that must be running, because their connection is open. */
-  async listConnected({ brokers }: Cluster): Promise<readonly string[]> {
+  async listConnected({ brokers }: Pick<Cluster, 'brokers'>): Promise<readonly string[]> {
     if (this.#unowned.size === 0) return []
 
     const contents = await Promise.all(brokers.map((broker) => broker.contents()))

@@ -118,13 +118,11 @@ export class Supervisor implements Application {
 
   /** Starts one more instance. */
   async add(): Promise<Instance> {
-    const { scenario, environment, run, onOutput, clock } = this.#options
+    const { scenario, onOutput, clock } = this.#options
     const port = await findFreePort()
     clock.signal.throwIfAborted()
     const number = this.instances.length + 1
     const instance: Instance = new Instance(number, port, commandOf(scenario) as AppCommand, {
-      cluster: environment.cluster,
-      run,
       onOutput,
       env: { ...this.#env, ...(scenario.workload !== undefined && { PORT: `${port}` }) },
       onExit: (error, isClean) => this.#onExit(instance, error, isClean),
@@ -169,7 +167,7 @@ export class Supervisor implements Application {
       // The groups of a coordinator that is down would be missing from the list.
       if (!(await environment.isStable())) return false
 
-      const connected = await this.tracker.listConnected(environment.cluster)
+      const connected = await this.tracker.listConnected(environment)
       await environment.expireSessions((id) => isOwned(id) || connected.includes(id))
       return true
     })
@@ -205,6 +203,8 @@ export class Supervisor implements Application {
     const { scenario, environment } = this.#options
     const count = (): Promise<number> =>
       scenario.input === undefined ? environment.countRequests() : environment.countFetches()
+    // An existing cluster shows no requests.
+    if (environment.brokers.length === 0) return this.#launch(instance)
     const before = await count()
 
     this.#launch(instance)

@@ -11,26 +11,26 @@ const POLL_MS = 200
 export class Workers {
   /** One fault or restart at a time acts on the workers. */
   isClaimed = false
-  readonly #cluster: Cluster
+  readonly #environment: { readonly cluster: Cluster }
   readonly #clock: RunClock
   readonly #history: Recorder | null
   readonly #lacksGracefulStop: boolean
 
   /** `history` is null if the workers only run beside the application. */
   constructor(
-    cluster: Cluster,
+    environment: { readonly cluster: Cluster },
     clock: RunClock,
     history: Recorder | null,
     lacksGracefulStop: boolean,
   ) {
-    this.#cluster = cluster
+    this.#environment = environment
     this.#clock = clock
     this.#history = history
     this.#lacksGracefulStop = lacksGracefulStop
   }
 
   get all(): readonly Worker[] {
-    return this.#cluster.connect.workers
+    return this.#environment.cluster.connect.workers
   }
 
   async restart(
@@ -71,7 +71,7 @@ export class Workers {
     const isAssigned = ({ state, worker }: InstanceState): boolean =>
       state === 'FAILED' || (worker !== undefined && state !== 'UNASSIGNED')
     const areAssigned = async (): Promise<boolean> =>
-      (await readStates(this.#cluster, this.#clock))?.every(isAssigned) ?? false
+      (await readStates(this.#environment.cluster, this.#clock))?.every(isAssigned) ?? false
 
     return this.#clock.until(limitMs, areAssigned, POLL_MS)
   }

@@ -31,6 +31,12 @@ interface Chunk {
   readonly dueMs: number | null
 }
 
+/** Counts the times that a client has waited for a response. */
+interface Exchanges {
+  count: number
+  waitedMs: number
+}
+
 /** Takes `host:port`, a URL or a JDBC URL. Throws `ConfigError`. */
 export function parseDependency(address: string): Address {
   const { host, port } = splitAddress(address)
@@ -41,6 +47,7 @@ export function parseDependency(address: string): Address {
 export class DependencyProxy {
   /** The dependency's address, with the proxy's host and port. */
   readonly address: string
+  readonly exchanges: Readonly<Exchanges>
   readonly #relay: TcpRelay<DependencyConnection>
   readonly #effects: ActiveEffects<Effect>
 
@@ -50,21 +57,26 @@ export class DependencyProxy {
     await checkReachable(target)
 
     const effects = new ActiveEffects<Effect>()
-    const relay = new TcpRelay((client) => new DependencyConnection(client, target, effects))
+    const exchanges = { count: 0, waitedMs: 0 }
+    const relay = new TcpRelay(
+      (client) => new DependencyConnection(client, target, effects, exchanges),
+    )
     const boundPort = await relay.listen({ host: HOST, port }).catch((error: unknown) => {
       throw listenError({ name: 'dependency proxy', code: 'CONFIG' }, { host: HOST, port }, error)
     })
 
     const { prefix, suffix } = splitAddress(address)
-    return new DependencyProxy(`${prefix}${HOST}:${boundPort}${suffix}`, relay, effects)
+    return new DependencyProxy(`${prefix}${HOST}:${boundPort}${suffix}`, relay, effects, exchanges)
   }
 
   private constructor(
     address: string,
     relay: TcpRelay<DependencyConnection>,
     effects: ActiveEffects<Effect>,
+    exchanges: Exchanges,
   ) {
     this.address = address
+    this.exchanges = exchanges
     this.#relay = relay
     this.#effects = effects
   }
@@ -89,15 +101,36 @@ export class DependencyProxy {
 
 class DependencyConnection extends RelayedConnection {
   readonly effects: ActiveEffects<Effect>
-  /** A greeting, such as MySQL's, is not a response. */
-  awaitsResponse = false
+  readonly #exchanges: Exchanges
+  /** When the request that awaits a response was forwarded. A greeting, such as MySQL's, is not one. */
+  #requestMs: number | null = null
 
-  constructor(client: Socket, target: Address, effects: ActiveEffects<Effect>) {
+  constructor(
+    client: Socket,
+    target: Address,
+    effects: ActiveEffects<Effect>,
+    exchanges: Exchanges,
+  ) {
     super(client, target.host, 'reset')
     this.effects = effects
+    this.#exchanges = exchanges
 
     if (effects.hit('refuse') !== null) this.#refuse()
     else this.connect(target.port, new RequestPipe(this), new ResponsePipe(this))
+  }
+
+  get awaitsResponse(): boolean {
+    return this.#requestMs !== null
+  }
+
+  onRequest(): void {
+    this.#requestMs ??= monotonicMs()
+  }
+
+  onResponse(): void {
+    this.#exchanges.count += 1
+    this.#exchanges.waitedMs += monotonicMs() - (this.#requestMs ?? 0)
+    this.#requestMs = null
   }
 
   /**
@@ -121,7 +154,7 @@ class ResponsePipe extends RelayPipe {
   protected override receive(bytes: Buffer | null): void {
     if (bytes !== null && this.#connection.awaitsResponse) {
       if (this.#connection.effects.hit('reset-after') !== null) return this.#connection.abort()
-      this.#connection.awaitsResponse = false
+      this.#connection.onResponse()
     }
     this.deliver(bytes)
   }
@@ -166,7 +199,7 @@ class RequestPipe extends RelayPipe {
 
   #forwardWhenDue({ bytes, dueMs }: Chunk, done: () => void): void {
     const forward = (): void => {
-      this.#connection.awaitsResponse = true
+      this.#connection.onRequest()
       this.target.write(bytes, done)
     }
     if (dueMs === null) return forward()

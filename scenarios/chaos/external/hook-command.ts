@@ -16,7 +16,7 @@ const SHOWN_CHARS = 2000
 const SHOWN_LINES = 30
 
 export interface HookContext extends CommandContext {
-  readonly cluster: Cluster
+  readonly cluster: () => Cluster
   readonly run: () => RunContext
 }
 

@@ -94,14 +94,17 @@ export async function readCommand(
 }
 
 async function readFunction(
-  list: (cluster: HookContext['cluster'], run: ReturnType<HookContext['run']>) => unknown,
+  list: (
+    cluster: ReturnType<HookContext['cluster']>,
+    run: ReturnType<HookContext['run']>,
+  ) => unknown,
   name: string,
   context: HookContext,
 ): Promise<readonly SinkRow[]> {
   const deadlineMs = monotonicMs() + context.timeoutMs
   const late = `${name} did not finish within ${formatMs(context.timeoutMs)}`
   const collect = async (): Promise<readonly SinkRow[]> => {
-    const entries = await list(context.cluster, context.run())
+    const entries = await list(context.cluster(), context.run())
     if (!isList(entries)) {
       throw hookError(`${name}: ${expected('an array or another iterable')({ input: entries })}`)
     }

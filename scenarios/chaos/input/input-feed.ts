@@ -133,6 +133,11 @@ export class InputFeed implements Source {
     this.#isPaused = true
   }
 
+  resume(): void {
+    this.#isPaused = false
+    this.run().catch((error: unknown) => this.#options.clock.abort(error))
+  }
+
   mark(count = MARKERS_PER_PARTITION * this.partitions): Promise<void> {
     return this.#enqueue(() => {
       const left = (this.#records.count ?? Infinity) - this.items.length

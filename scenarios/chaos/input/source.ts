@@ -23,6 +23,8 @@ export interface Source {
   burst(count: number): Promise<void>
   /** Ends the steady feed. */
   pause(): void
+  /** Continues a steady feed that was paused. */
+  resume(): void
   /** Adds a round of markers: a few ordinary inputs for each partition, unless `count` is given. */
   mark(count?: number): Promise<void>
   /** Feeds the rest of a list, or ends a workload. Generated records need nothing. */

@@ -76,6 +76,10 @@ export class WorkloadFeed implements Source {
     return this.#workload.pending.size > 0
   }
 
+  get pendingCalls(): number {
+    return this.#workload.pending.size
+  }
+
   listUnaccepted(): readonly string[] {
     const ids = Array.from({ length: this.#offered }, (_, index) => this.#idAt(index))
     return ids.filter((id) => !this.acceptedMs.has(id) && !this.#workload.pending.has(id))
@@ -102,16 +106,21 @@ export class WorkloadFeed implements Source {
     this.#wanted = 0
   }
 
+  resume(): void {
+    this.#wanted = Infinity
+  }
+
   mark(count = MARKERS): Promise<void> {
     this.#wanted = Math.max(this.#wanted, this.items.length + count)
     return Promise.resolve()
   }
 
   /** Waits until the service has accepted this many IDs. */
-  async awaitAccepted(count: number): Promise<void> {
+  async awaitAccepted(count: number, everyMs?: number): Promise<void> {
     for (let last = -1; this.items.length < count;) {
       last = this.items.length
-      if (await this.#clock.until(this.#timeoutMs, () => this.items.length > last)) continue
+      if (await this.#clock.until(this.#timeoutMs, () => this.items.length > last, everyMs))
+        continue
       const text = `the service accepted no ID of the workload for ${formatMs(this.#timeoutMs)}`
       throw new KafketteError('APPLICATION', [text, ...this.describeProblem()].join('; '))
     }

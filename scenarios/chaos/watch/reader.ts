@@ -123,7 +123,11 @@ export class Reader {
     const { targets, ignoreTopics, hasRequests } = rules
     const { written, internal, readBack } = findTopicRoles(history)
     const isDeclared = (topic: string): boolean => targets.some((each) => each.isDeadLetter(topic))
-    const topics = [...written]
+    // Without requests, only the expectations and the baseline name the topics.
+    const named = (hasRequests ? [] : targets).flatMap(({ model, comparison }) =>
+      [model?.topics ?? [], comparison.deadLetters ?? []].flat(),
+    )
+    const topics = [...written, ...named]
       .filter((topic) => topic !== source.items[0]?.topic)
       .filter(
         (topic) => isDeclared(topic) || !(internal.has(topic) || matchesTopic(ignoreTopics, topic)),

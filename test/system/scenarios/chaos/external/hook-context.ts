@@ -12,7 +12,7 @@ export const isWindows = process.platform === 'win32'
 
 export function hookContext(changes: Partial<HookContext> = {}): HookContext {
   return {
-    cluster: { bootstrapServers: 'localhost:1' } as unknown as HookContext['cluster'],
+    cluster: () => ({ bootstrapServers: 'localhost:1' }) as ReturnType<HookContext['cluster']>,
     run: () => ({ seed: 7 }) as ReturnType<HookContext['run']>,
     env: {},
     timeoutMs: PATIENCE_MS,

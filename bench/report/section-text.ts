@@ -1,0 +1,37 @@
+// Phrases that the sections of all benchmarks share.
+import { describeValue } from '../cluster/load-case.ts'
+import { formatNumber } from './metrics.ts'
+import type { CaseResult, LinkCheck, Spread } from './report.ts'
+
+/** A probe may differ from its link's limits by this fraction, and an RTT by `rttMs` more. */
+const LINK_TOLERANCE = { fraction: 0.1, rttMs: 0.5 }
+
+export function describeSettings(settings: CaseResult['settings']): string {
+  return Object.entries(settings)
+    .flatMap(([name, value]) =>
+      value === null || value === false ? [] : describeValue(name, value),
+    )
+    .join(', ')
+}
+
+export function describeLink(check: LinkCheck): string {
+  const { link, rttMs, bitsPerSecond, measuredRttMs, measuredBitsPerSecond } = check
+  const { fraction } = LINK_TOLERANCE
+  const isAccurate =
+    Math.abs(measuredRttMs - rttMs) <= fraction * rttMs + LINK_TOLERANCE.rttMs &&
+    (bitsPerSecond === null || Math.abs(measuredBitsPerSecond! / bitsPerSecond - 1) <= fraction)
+  const describe = (ms: number, bits: number | null): string =>
+    `RTT ${formatNumber(ms)} ms${bits === null ? '' : `, ${formatNumber(bits / 1e6)} Mbit/s`}`
+  return (
+    `${link} link: configured ${describe(rttMs, bitsPerSecond)}; ` +
+    `measured ${describe(measuredRttMs, measuredBitsPerSecond)}` +
+    (isAccurate ? '' : '; warning: this machine did not reproduce the configured link')
+  )
+}
+
+export function formatSpread(spread: Spread | null | undefined): string {
+  if (spread === undefined) return ''
+  if (spread === null) return 'unavailable'
+  const [median, min, max] = [spread.median, spread.min, spread.max].map(formatNumber)
+  return min === max ? median! : `${median} (${min}-${max})`
+}

@@ -1,0 +1,165 @@
+// The parts of a report that only the benchmark of a service has.
+import { formatNumber, METRICS, metricTitle, type MetricName } from './metrics.ts'
+import type { CaseResult, Diagnosis, Report, Section, ServiceResult, Spread } from './report.ts'
+import { describeLink, describeSettings, formatSpread } from './section-text.ts'
+import { barChart, curveChart } from './svg-charts.ts'
+
+const BACKLOG_METRICS = [
+  'recordsPerSecond',
+  'serviceCpuPercent',
+  'serviceRssMib',
+  'generatorCpuPercent',
+] as const
+const PACED_METRICS = [
+  'recordsPerSecond',
+  'endToEndP50Ms',
+  'endToEndP99Ms',
+  'endToEndMaxMs',
+  'serviceCpuPercent',
+] as const
+const RATE_TITLE = metricTitle('recordsPerSecond')
+
+/** The last lines of the text, and the first of the page. */
+export function answerLines({
+  recordsPerSecond,
+  lowerBound,
+  limit,
+}: ServiceResult): readonly string[] {
+  const rate =
+    recordsPerSecond >= 100 ? Math.round(recordsPerSecond) : formatNumber(recordsPerSecond)
+  return [
+    `throughput: ${lowerBound === null ? '' : 'at least '}${rate} records/s`,
+    `limit: ${limit?.summary ?? 'not examined, because an existing cluster does not show its requests'}`,
+  ]
+}
+
+export function serviceSections({ cases }: Report, service: ServiceResult): readonly Section[] {
+  const backlogs = cases.filter(isBacklog)
+  const paced = cases.filter((each) => !isBacklog(each))
+  const { settings, links = [] } = backlogs.at(-1)!
+  const { limit, sinkIntervalMs, recordsPerSecond } = service
+  const isUnreached = ({ settings: { rate } }: CaseResult): boolean =>
+    Number(rate) > recordsPerSecond
+
+  const backlog = {
+    ...tableOf('Draining a backlog', backlogs, BACKLOG_METRICS),
+    description: `${service.name}\n${describeSettings({ ...settings, instances: null })}`,
+    notes: [
+      'Every input had its outputs.',
+      ...links.map(describeLink),
+      ...backlogs.flatMap(({ name, lowerBound }) =>
+        lowerBound === undefined
+          ? []
+          : `${name}: the rate is a lower bound, because of ${lowerBound}`,
+      ),
+    ],
+  }
+  const latency = {
+    ...tableOf('End-to-end latency at a fixed rate', paced, PACED_METRICS),
+    description: '',
+    notes: [
+      ...paced
+        .filter(isUnreached)
+        .map(({ name }) => `${name} exceeds the capacity, so its latency keeps growing`),
+      ...(sinkIntervalMs === null
+        ? []
+        : [
+            `The sink was read at intervals of up to ${formatNumber(sinkIntervalMs)} ms, which adds to these figures.`,
+          ]),
+    ],
+  }
+  return [backlog, latency, ...(limit === null ? [] : [evidenceSection(service, limit)])]
+}
+
+/** The chart that shows the limit: the experiments, or else the rate by instances. */
+export function serviceChart({ cases }: Report, service: ServiceResult): string {
+  const backlogs = cases.filter(isBacklog)
+  const rates = backlogs.map(({ sides }) => sides[0]!.summary.recordsPerSecond)
+  const changes = service.limit === null ? [] : listChanges(service.limit)
+  const showsScaling = changes.length === 0 || service.limit?.cause === 'idle-instances'
+
+  if (backlogs.length > 1 && showsScaling) {
+    const labels = backlogs.map(({ settings }) => String(settings['instances']))
+    const series = [{ name: service.name, values: rates }]
+    return curveChart({ title: `${RATE_TITLE} by instances`, labels, series }, 'instances')
+  }
+
+  const exactly = (value: number): Spread => ({ median: value, min: value, max: value })
+  return barChart({
+    title: RATE_TITLE,
+    labels: ['unchanged', ...changes.map(({ label }) => label)],
+    series: [
+      { name: service.name, values: [rates.at(-1), ...changes.map(({ rate }) => exactly(rate))] },
+    ],
+  })
+}
+
+function isBacklog({ settings }: CaseResult): boolean {
+  return !('rate' in settings || 'loadPercent' in settings)
+}
+
+function tableOf(
+  title: string,
+  cases: readonly CaseResult[],
+  metrics: readonly MetricName[],
+): Pick<Section, 'title' | 'head' | 'rows'> {
+  return {
+    title,
+    head: ['', ...metrics.map((name) => `${METRICS[name].label}\n(${METRICS[name].unit})`)],
+    rows: cases.map(({ name, sides }) => [
+      name,
+      ...metrics.map((metric) => formatSpread(sides[0]!.summary[metric])),
+    ]),
+  }
+}
+
+function listChanges(
+  limit: Diagnosis,
+): readonly { readonly label: string; readonly rate: number }[] {
+  const { experiments, spreadRecordsPerSecond: spread } = limit
+  return [
+    ...experiments.map(({ name, addedMs, recordsPerSecond }) => ({
+      label: `${name} delayed by ${addedMs} ms`,
+      rate: recordsPerSecond,
+    })),
+    ...(spread === null ? [] : [{ label: 'input spread evenly', rate: spread }]),
+  ]
+}
+
+function evidenceSection({ recordsPerSecond }: ServiceResult, limit: Diagnosis): Section {
+  const percent = (share: number): string => `${Math.round(100 * share)}%`
+  const changes = listChanges(limit).map(({ label, rate }, index) => {
+    const experiment = limit.experiments[index]
+    const details =
+      experiment === undefined
+        ? ['', '', '']
+        : [
+            formatNumber(experiment.perRecord),
+            formatNumber(experiment.meanMs),
+            percent(experiment.share),
+          ]
+    return [label, formatNumber(rate), ...details]
+  })
+  const shareRow = (label: string, share: number): string[] => [label, '', '', '', percent(share)]
+  const isOwn = limit.cause === 'benchmark'
+
+  return {
+    title: 'Experiments',
+    description:
+      'If the service waits for a kind of request, a delay of those requests lowers its rate.',
+    head: [
+      '',
+      'records\n(per second)',
+      'count\nper record',
+      'usual time\n(ms)',
+      'share of\nthe time',
+    ],
+    rows: [
+      ['unchanged', formatNumber(recordsPerSecond), '', '', ''],
+      ...changes,
+      shareRow("the service's CPU", limit.cpuShare),
+      ...(isOwn ? [] : [shareRow('anything else', limit.unseenShare)]),
+    ],
+    notes: [limit.remedy],
+  }
+}
