@@ -91,13 +91,22 @@ describe('kafkette bench service', { timeout: 180_000 }, () => {
   })
 
   it('does not count the time that the service needs for its first inputs', async ({ expect }) => {
-    const slowAtFirst = relay(`for (const message of messages) {
-      if (++count === 2) await new Promise((resolve) => setTimeout(resolve, 8000))
-      await send([message])
-    }`)
-    const { stderr } = await bench(`${TOPICS} --no-baseline --rate 50`, ...slowAtFirst)
+    // It outputs its first input once it has a second, and keeps the rest until the file exists.
+    const file = join(directory, 'continue')
+    const slowAtFirst = relay(`(globalThis.held ??= []).push(...messages)
+      if (count === 0 && held.length < 2) return
+      if (++count === 1) await send(held.splice(0, 1))
+      while (!fs.existsSync(${JSON.stringify(file)})) await timers.promises.setTimeout(20)
+      for (const message of held.splice(0)) await send([message])`)
+    const options = `${SHORT} ${TOPICS} --no-baseline --rate 50`.split(' ')
+    const running = kafkette('bench', 'service', ...options, ...slowAtFirst)
 
-    expect(stderr).toMatch(/Waiting for \d+ earlier inputs[^]*Warm-up: 12 records/)
+    await running.text(/Waiting for \d+ earlier inputs/, 'stderr')
+    writeFileSync(file, '')
+    const { code, stderr } = await running.end()
+
+    expect(code).toBe(0)
+    expect(stderr).toMatch(/earlier inputs\n +Warm-up: 12 records/)
   })
 
   it('gives no rate to a service that loses a record', async ({ expect }) => {
