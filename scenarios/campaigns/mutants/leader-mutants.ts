@@ -24,6 +24,7 @@ export const LEADER_MUTANTS: readonly Mutant[] = mutantsOf('data', [
       isTopicCompacted: this.#config.log.cleanupPolicy.includes('compact'),
       guard: transaction.guard,
       transactionVersion: transaction.transactionVersion,
+      scan,
     })
 `,
     replace: `    const result = this.log.stageAsLeader(records, {
@@ -34,6 +35,7 @@ export const LEADER_MUTANTS: readonly Mutant[] = mutantsOf('data', [
       isTopicCompacted: this.#config.log.cleanupPolicy.includes('compact'),
       guard: transaction.guard,
       transactionVersion: transaction.transactionVersion,
+      scan,
     })
     if (requiredAcks === -1 && isUnderMinIsr) {
       this.#stagedFrom ??= endBefore
