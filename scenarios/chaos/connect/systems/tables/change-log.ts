@@ -1,4 +1,5 @@
 // The changes of a run. Each has an ID, and each record or stored row is matched with one of them.
+import { getOrInsert } from '../../../../../src/base/get-or-insert.ts'
 import { isObject } from '../../../../../src/base/is-object.ts'
 import { parseJson, type Item } from '../../../record-id.ts'
 import { textOf } from '../../../../../platform/history/records/record-text.ts'
@@ -50,12 +51,13 @@ export class ChangeLog {
   /** The first wrong value in the topic of each flow. */
   readonly topicProblems = new Map<Flow, string>()
   readonly #rows = new Map<Flow, Map<string, Row>>()
+  readonly #rowsInOrder = new Map<Flow, Row[]>()
   /** A tombstone has only the key, in a form that depends on the transforms and the converter. */
   readonly #byRecordKey = new Map<string, Set<Row>>()
   readonly #byPosition = new Map<string, { record: RecordContent; ids: readonly string[] }>()
 
   rowsOf(flow: Flow): readonly Row[] {
-    return [...(this.#rows.get(flow)?.values() ?? [])]
+    return this.#rowsInOrder.get(flow) ?? []
   }
 
   hasRow(flow: Flow, values: Values): boolean {
@@ -66,6 +68,8 @@ export class ChangeLog {
   async add(change: Change, write: () => Promise<void>): Promise<void> {
     const { id, row, values } = change
     const rows = this.#rows.get(row.flow) ?? new Map<string, Row>()
+    const inOrder = getOrInsert(this.#rowsInOrder, row.flow, () => [])
+    if (row.changes.length === 0) inOrder.push(row)
     row.changes.push(change)
     this.#rows.set(row.flow, rows.set(identityOf(row.flow, values), row))
     this.changes.set(id, change)
@@ -74,7 +78,10 @@ export class ChangeLog {
       await write()
     } catch (error) {
       row.changes.pop()
-      if (row.changes.length === 0) rows.delete(identityOf(row.flow, values))
+      if (row.changes.length === 0) {
+        rows.delete(identityOf(row.flow, values))
+        inOrder.splice(inOrder.lastIndexOf(row), 1)
+      }
       this.changes.delete(id)
       throw error
     }

@@ -17,6 +17,8 @@ import type { Step } from './value-generators.ts'
 
 const MAX_REJECTIONS = 60
 const MAX_UPDATES = 2
+/** Examining every row for each change would take seconds for the backlog of a benchmark. */
+const MAX_CANDIDATES = 256
 const NULL_PERMILLE = 100
 const MIX: readonly Operation[] = ['insert', 'insert', 'insert', 'update', 'update', 'delete']
 
@@ -86,11 +88,12 @@ export class ChangeWriter {
     const operation = this.#pick(MIX) ?? 'insert'
     const change = { id: `${step.id}`, arrivals: new Set<never>() }
     const isOpen = (row: Row): boolean =>
+      isSettled(row) &&
       !row.isFinal &&
       (operation === 'delete' ? !row.isReferenced : row.changes.length <= MAX_UPDATES)
 
     const isAllowed = operation !== 'insert' && flow.limits[operation] === undefined
-    const row = isAllowed ? this.#pick(this.#settledRows(flow).filter(isOpen)) : undefined
+    const row = isAllowed ? this.#pick(this.#candidatesOf(flow).filter(isOpen)) : undefined
     if (row !== undefined) {
       const versions = [row.initial ?? [], row.changes.map(({ values }) => values)].flat()
       const values = operation === 'delete' ? versions.at(-1) : this.#modify(flow, versions, step)
@@ -129,9 +132,7 @@ export class ChangeWriter {
       if (key.columns.every((name) => shared.includes(name))) continue
 
       // Every second row stays free to be deleted.
-      const rows = this.#options.log
-        .rowsOf(parent)
-        .filter((each, at) => at % 2 === 0 && isSettled(each))
+      const rows = this.#candidatesOf(parent).filter((each, at) => at % 2 === 0 && isSettled(each))
       const row = this.#pick(rows)
       if (row === undefined && parent !== flow) return undefined
 
@@ -200,8 +201,13 @@ export class ChangeWriter {
     return null
   }
 
-  #settledRows(flow: Flow): readonly Row[] {
-    return this.#options.log.rowsOf(flow).filter(isSettled)
+  /** The rows, or a random range of them. It starts at an even index. */
+  #candidatesOf(flow: Flow): readonly Row[] {
+    const rows = this.#options.log.rowsOf(flow)
+    if (rows.length <= MAX_CANDIDATES) return rows
+
+    const start = 2 * this.#random.below(Math.ceil((rows.length - MAX_CANDIDATES) / 2) + 1)
+    return rows.slice(start, start + MAX_CANDIDATES)
   }
 
   #generate({ mayBeNull, generate }: Field, step: Step): string | null {
