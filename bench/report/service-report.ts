@@ -61,6 +61,11 @@ export function serviceSections({ cases }: Report, service: ServiceResult): read
       ...paced
         .filter(isUnreached)
         .map(({ name }) => `${name} exceeds the capacity, so its latency keeps growing`),
+      ...paced.flatMap(({ name, lowerBound }) =>
+        lowerBound === undefined
+          ? []
+          : `${name}: the latency is an upper bound, because of ${lowerBound}`,
+      ),
       ...(sinkIntervalMs === null
         ? []
         : [

@@ -88,8 +88,8 @@ export async function runServiceBenchmark(
   const cases = [
     ...measurements.map((each, index) => drainResult({ ...drainCases[index]!, links }, each)),
     ...last.paced.map((paced, index) => {
-      const sideRuns = paced.map((it) => toRun(it, latencyFigures('endToEnd', it.latency)))
-      return caseResult(pacedCases[index]!, [{ name: SIDE, warmUp: null, runs: sideRuns }])
+      const sideRuns = paced.runs.map((it) => toRun(it, latencyFigures('endToEnd', it.latency)))
+      return resultOf(pacedCases[index]!, sideRuns, paced.lowerBound)
     }),
   ]
   const service = {
@@ -169,6 +169,10 @@ function drainResult(
     const proxyCpuPercent = (100 * drain.proxyCpuMs) / drain.elapsedMs
     return toRun(drain, heading.links === undefined ? {} : { proxyCpuPercent })
   })
+  return resultOf(heading, runs, lowerBound)
+}
+
+function resultOf(heading: Heading, runs: readonly Run[], lowerBound: string | null): CaseResult {
   const result = caseResult(heading, [{ name: SIDE, warmUp: null, runs }])
   return lowerBound === null ? result : { ...result, lowerBound }
 }

@@ -73,6 +73,11 @@ export class ServiceLoad {
     this.#tally = tally
   }
 
+  /** The longest time between two reads of a sink so far, or 0. */
+  get resolutionMs(): number {
+    return this.#arrivals.resolutionMs
+  }
+
   /** A backlog must not queue behind the inputs that started the service. Throws `RunEnded`. */
   async finishStart(onWaiting: (count: number) => void): Promise<void> {
     const { flow } = this.#run

@@ -16,7 +16,14 @@ import { spreadOf, type Diagnosis, type Experiment } from '../report/report.ts'
 import { Arrivals } from './arrivals.ts'
 import { conclude, delayOf, listSuspects, type Suspect } from './experiments.ts'
 import { RequestTally } from './request-tally.ts'
-import { RunEnded, ServiceLoad, type Drain, type DrainOptions, type Paced } from './service-load.ts'
+import {
+  RunEnded,
+  ServiceLoad,
+  type Drain,
+  type DrainOptions,
+  type Paced,
+  type Window,
+} from './service-load.ts'
 
 /** The runner needs the rest of a run's IDs for its first and last inputs. */
 const RECORD_BUDGET = 0.9 * MAX_RECORDS
@@ -26,6 +33,7 @@ const FIRST_RECORDS_PER_INSTANCE = 12
 const MAX_GROWTH = 8
 /** The time until the first output is part of every drain, and should be 5% of it at most. */
 const DRAIN_PER_FIRST_OUTPUT = 20
+const MAX_BLUR_SHARE = 0.1
 const MAX_DURATION_FACTOR = 5
 /** A shorter drain mostly measures how fast this process reads outputs. */
 const MIN_DRAIN_MS = 400
@@ -57,12 +65,18 @@ export interface MeasurementOptions {
 
 export type ProxiedDrain = Drain & { readonly proxyCpuMs: number }
 
+export interface PacedRuns {
+  readonly runs: readonly Paced[]
+  /** Why the service may have done better than measured. */
+  readonly lowerBound: string | null
+}
+
 export interface Measurement {
   readonly drains: readonly ProxiedDrain[]
   /** Why the service may be faster than measured. */
   readonly lowerBound: string | null
   /** By load. */
-  readonly paced: readonly (readonly Paced[])[]
+  readonly paced: readonly PacedRuns[]
   readonly diagnosis: Diagnosis | null
   /** The longest time between two reads of a sink, or 0. */
   readonly resolutionMs: number
@@ -78,8 +92,8 @@ export async function measureService(
   using tally = proxy && new RequestTally(run.environment, proxy.limits.client.rttMs)
 
   try {
-    const steps = new Steps(run, options, new ServiceLoad(run, arrivals, tally))
-    return { ...(await steps.run()), resolutionMs: arrivals.resolutionMs }
+    const load = new ServiceLoad(run, arrivals, tally)
+    return { ...(await new Steps(run, options, load).run()), resolutionMs: load.resolutionMs }
   } catch (error) {
     if (error instanceof RunEnded) return null
     throw error
@@ -113,12 +127,11 @@ class Steps {
 
     const rate = medianOf(drains, (drain) => drain.recordsPerSecond)
     const ownLimit = this.#findOwnLimit(drains, size)
-    const isBlurred = firstMs * DRAIN_PER_FIRST_OUTPUT > 2 * medianOf(drains, (it) => it.elapsedMs)
-    const blur = `the ${formatNumber(firstMs)} ms until the first output; raise --duration`
-    const lowerBound = ownLimit ?? (isBlurred ? blur : null)
+    const drainMs = medianOf(drains, (drain) => drain.elapsedMs)
+    const lowerBound = ownLimit ?? findBlur(drainMs, firstMs, this.#load.resolutionMs)
     if (loads === null) return { drains, lowerBound, paced: [], diagnosis: null }
 
-    const paced: (readonly Paced[])[] = []
+    const paced: PacedRuns[] = []
     for (const load of loads) paced.push(await this.#pace(load, rate))
 
     const diagnosis = proxy && (await this.#diagnose(drains, size, ownLimit))
@@ -181,15 +194,13 @@ class Steps {
   }
 
   #findOwnLimit(drains: readonly ProxiedDrain[], size: number): string | null {
-    const saturated = this.#options.sharesThread ? SHARED_SATURATED_SHARE : SATURATED_SHARE
-    const parts = this.#options.proxy === null ? 'generator' : 'brokers and the generator'
-
     if (medianOf(drains, (drain) => Number(drain.isInputLimited)) > 0) {
       return 'the generator, which could not build a backlog'
     }
-    if (medianOf(drains, (drain) => drain.ownBusyShare) >= saturated) {
-      return `the one thread of the ${this.#options.sharesThread ? 'Connect workers, the ' : ''}${parts}`
-    }
+
+    const thread = this.#findBusyThread(drains)
+    if (thread !== null) return thread
+
     if (medianOf(drains, (drain) => drain.proxyCpuMs / drain.elapsedMs) >= SATURATED_SHARE) {
       return 'the network proxy'
     }
@@ -198,7 +209,16 @@ class Steps {
     return size === this.#maxSize && isShort ? `the largest backlog, ${size} records` : null
   }
 
-  async #pace(load: PacedLoad, drainRate: number): Promise<readonly Paced[]> {
+  #findBusyThread(windows: readonly Window[]): string | null {
+    const { sharesThread, proxy } = this.#options
+    const saturated = sharesThread ? SHARED_SATURATED_SHARE : SATURATED_SHARE
+    if (medianOf(windows, (each) => each.ownBusyShare) < saturated) return null
+
+    const parts = proxy === null ? 'generator' : 'brokers and the generator'
+    return `the one thread of the ${sharesThread ? 'Connect workers, the ' : ''}${parts}`
+  }
+
+  async #pace(load: PacedLoad, drainRate: number): Promise<PacedRuns> {
     const { runs, durationMs, loads, progress } = this.#options
     const rate = 'rate' in load ? load.rate : (drainRate * load.loadPercent) / 100
     const wanted = (rate * durationMs * PACED.durationFactor) / 1000
@@ -212,7 +232,7 @@ class Steps {
 
     const latencyMs = medianOf(results, ({ latency }) => latency?.p99 ?? Number.NaN)
     progress(`  At ${formatNumber(rate)} records/s: end-to-end p99 ${formatNumber(latencyMs)} ms`)
-    return results
+    return { runs: results, lowerBound: this.#findBusyThread(results) }
   }
 
   async #diagnose(
@@ -294,6 +314,16 @@ class Steps {
     const { result } = await this.#onNetwork(() => this.#load.pace(rate / 4, count))
     return shareOf(result) >= SPINNING_SHARE * share ? 0 : share
   }
+}
+
+/** Describes a delay that is part of every drain, if it lowers the rate by more than a tenth. */
+export function findBlur(drainMs: number, firstMs: number, sinkIntervalMs: number): string | null {
+  if (firstMs > MAX_BLUR_SHARE * drainMs) {
+    return `the ${formatNumber(firstMs)} ms until the first output; raise --duration`
+  }
+  return sinkIntervalMs > MAX_BLUR_SHARE * drainMs
+    ? `the ${formatNumber(sinkIntervalMs)} ms between two reads of the sink`
+    : null
 }
 
 /** NaN if no value is available. */

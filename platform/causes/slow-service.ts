@@ -144,7 +144,8 @@ export const SLOW_SERVICE: readonly Row[] = [
     cause: 'benchmark',
     needs: [hasOwnLimit],
     describe: ({ ownLimit }) => `not the service, but ${ownLimit}`,
-    remedy: 'The service is at least this fast. For a higher figure, use --bootstrap-server.',
+    remedy:
+      'The service is at least this fast. A command may reach a higher figure with --bootstrap-server.',
   },
   {
     cause: 'idle-instances',

@@ -1,0 +1,13 @@
+import { expect, it } from 'vitest'
+import { findBlur } from '../../../../bench/service/service-measurement.ts'
+
+it.each([
+  [100, 100, null],
+  [400, 0, 'the 400 ms until the first output; raise --duration'],
+  [20, 900, 'the 900 ms between two reads of the sink'],
+])(
+  'judges a drain of 3 s with a first output after %i ms and reads every %i ms',
+  (firstMs, intervalMs, blur) => {
+    expect(findBlur(3000, firstMs, intervalMs)).toBe(blur)
+  },
+)
