@@ -64,9 +64,15 @@ export class ChildCalls<Served extends Methods> {
       signal,
       killSignal: 'SIGKILL',
     })
+
+    // Bun's channel has neither `ref` nor `unref`.
+    const channel: Partial<ChildProcess['channel']> = this.#child.channel
+    channel?.unref?.()
+
     const fail = (reason: unknown): void => {
-      // A caller may wait for `ended`.
+      // A caller may wait for `ended`, which follows both the exit and the end of the channel.
       this.#child.ref()
+      channel?.ref?.()
       this.#failure ??= new ConnectionError(`The process ${entry} ended: ${messageOf(reason)}`)
       for (const { reject } of this.#pending.values()) reject(this.#failure)
     }
@@ -78,10 +84,6 @@ export class ChildCalls<Served extends Methods> {
       if (error === undefined) this.#pending.get(id)?.resolve(result)
       else this.#pending.get(id)?.reject(Object.assign(new Error('The call failed'), error))
     })
-
-    // Bun's channel has no `unref`.
-    const channel: Partial<ChildProcess['channel']> = this.#child.channel
-    channel?.unref?.()
 
     for (const input of [this.#child.stdout, this.#child.stderr]) {
       if (input && onLine) createInterface({ input }).on('line', onLine)
