@@ -37,6 +37,7 @@ const LIMITS = [
       { file: 'test/unit/platform/streams/dsl/golden.test.ts', name: /on LMDB/ },
       { file: 'test/unit/platform/streams/state/lmdb-storage.test.ts', name: /./ },
       { file: 'test/unit/platform/streams/state/store-model.test.ts', name: /^lmdb / },
+      { file: 'test/unit/scenarios/sandbox/files/lmdb-module.test.ts', name: /^lmdb / },
     ],
   },
 ]
