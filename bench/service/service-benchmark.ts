@@ -11,7 +11,7 @@ import { UNLIMITED, type LinkLimits } from '../network/link.ts'
 import { Network } from '../network/network.ts'
 import { formatNumber, latencyFigures, type Figures } from '../report/metrics.ts'
 import { caseResult, type CaseResult, type Report, type Run } from '../report/report.ts'
-import type { Window } from './service-load.ts'
+import type { Drain, Paced } from './service-load.ts'
 import {
   measureService,
   medianOf,
@@ -177,9 +177,10 @@ function resultOf(heading: Heading, runs: readonly Run[], lowerBound: string | n
   return lowerBound === null ? result : { ...result, lowerBound }
 }
 
-function toRun({ records, elapsedMs, usage, ownCpuMs }: Window, more: Figures): Run {
+function toRun(window: Drain | Paced, more: Figures): Run {
+  const { records, elapsedMs, recordsPerSecond, usage, ownCpuMs } = window
   const figures = {
-    recordsPerSecond: (1000 * records) / elapsedMs,
+    recordsPerSecond,
     serviceCpuPercent: (100 * usage.cpuMs) / elapsedMs,
     serviceRssMib: usage.rssMib,
     generatorCpuPercent: (100 * ownCpuMs) / elapsedMs,

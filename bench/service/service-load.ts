@@ -51,6 +51,8 @@ export interface Drain extends Window {
 }
 
 export interface Paced extends Window {
+  /** The rate at which the inputs were written. */
+  readonly recordsPerSecond: number
   readonly latency: Percentiles | null
 }
 
@@ -153,6 +155,7 @@ export class ServiceLoad {
         else await clock.sleep(Math.floor(items.length * intervalMs - elapsedMs))
       }
     })
+    const recordsPerSecond = Math.min(rate, (1000 * count) / (performance.now() - startMs))
 
     const expected = this.#arrivals.expect(items)
     const isComplete = await this.#await(expected, false)
@@ -163,7 +166,7 @@ export class ServiceLoad {
     expected.doneMs.forEach((doneMs, index) => {
       if (!Number.isNaN(doneMs)) histogram.record(doneMs - startMs - index * intervalMs)
     })
-    return { ...window, latency: histogram.percentiles() }
+    return { ...window, recordsPerSecond, latency: histogram.percentiles() }
   }
 
   /** `end` takes the times at which inputs were completed in the window. */

@@ -56,13 +56,18 @@ describe('kafkette bench service', { timeout: 180_000 }, () => {
       void send([message])
       await consumer.commitOffsets([{ topic, partition, offset: String(+message.offset + 1) }])
     }`)
-    const options = `${TOPICS} --no-baseline --client-rtt 60ms --rate 8 --json`
+    const options = `${TOPICS} --no-baseline --client-rtt 60ms --rate 8,400 --json`
     const { stdout } = await bench(options, ...commitsEach)
     const { service, cases } = JSON.parse(stdout) as Report
 
     expect(service!.limit!.cause).toBe('commit-per-record')
     expect(service!.recordsPerSecond).toBeLessThan(1000 / 50)
     expect(cases[1]!.sides[0]!.summary.endToEndP50Ms!.median).toBeGreaterThanOrEqual(60)
+
+    // A fixed rate is that of the inputs, however long their outputs take.
+    const inputRate = cases[2]!.sides[0]!.summary.recordsPerSecond!.median
+    expect(inputRate).toBeGreaterThan(1000 / 50)
+    expect(inputRate).toBeLessThanOrEqual(400)
   })
 
   it('names a slow dependency', async ({ expect }) => {
