@@ -73,7 +73,9 @@ function describe(header: CampaignHeader): string {
 async function readJsonLines(path: string): Promise<readonly unknown[]> {
   await using file = await open(path)
   const values: unknown[] = []
-  for await (const line of file.readLines()) {
+
+  // Nothing would wait for the stream's own close, and Windows cannot replace an open file.
+  for await (const line of file.readLines({ autoClose: false })) {
     const value = attempt((): unknown => JSON.parse(line, withInvariantNames))
     if (value === null) break
     values.push(value)

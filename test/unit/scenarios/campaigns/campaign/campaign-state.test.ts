@@ -1,8 +1,16 @@
-import { appendFileSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
+import {
+  appendFileSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  readlinkSync,
+  rmSync,
+} from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { CampaignState } from '../../../../../scenarios/campaigns/campaign/campaign-state.ts'
+import { attempt } from '../../../../../src/base/attempt.ts'
 import { outcome } from '../../../../support/simulator/fake-seed-runner.ts'
 
 const HEADER = { profile: 'data', size: 'full', commit: 'abc' } as const
@@ -57,6 +65,19 @@ describe('CampaignState', () => {
     CampaignState.create(folder, HEADER).add(outcome(1))
     CampaignState.create(folder, HEADER)
     expect((await CampaignState.resume(folder, HEADER)).done).toEqual([])
+  })
+
+  // Windows cannot replace a file that is open. The close is a race, so it gets many chances.
+  it.runIf(process.platform === 'linux')('closes the file before it replaces it', async () => {
+    CampaignState.create(folder, HEADER)
+
+    for (let count = 0; count < 100; count += 1) {
+      await CampaignState.resume(folder, HEADER)
+      const paths = readdirSync('/proc/self/fd').map((fd) =>
+        attempt(() => readlinkSync(`/proc/self/fd/${fd}`)),
+      )
+      expect(paths.filter((path) => path?.includes(folder))).toEqual([])
+    }
   })
 
   it('rejects the state of another profile, size or commit', async () => {
