@@ -25,6 +25,7 @@ process.once('SIGTERM', async () => {
 async function forward({ message: { key, value } }) {
   const sent = producer.send({ topic: 'invoices', messages: [{ key, value }] })
   if (process.argv.includes('--unawaited')) sent.catch(console.error)
+  else if (process.argv.includes('--ignore-errors')) await sent.catch(console.error)
   else await sent
 }
 
@@ -64,13 +65,25 @@ describe('@confluentinc/kafka-javascript', () => {
   })
 
   it('is rejected by a simulation, whose next command finds an ignored send error', async () => {
-    const rest = '--faults fatal-error -- node relay.cjs --unawaited'
+    const rest = '--faults fatal-error -- node relay.cjs --ignore-errors'
     const rejection = await project.run(`${CHAOS} --simulate --jobs 1 --pairs 0 ${rest}`, 2)
     expect(rejection).toMatch(/needs .*native addon/)
 
     const next = /(?<=^Next: ).*/m.exec(rejection)?.[0] ?? rejection
     expect(next).toBe(`${CHAOS} ${rest}`)
     expect(await project.run(next, 1)).toMatch(/was lost[^]*Cause: ignored-send-error/)
+  })
+
+  // The missing await is part of the evidence only if the client's timer commits during a send.
+  it('loses a record if it neither awaits the send nor checks it', async () => {
+    const report = await project.run(
+      `${CHAOS} --faults fatal-error -- node relay.cjs --unawaited`,
+      1,
+    )
+
+    expect(report).toMatch(
+      /was lost[^]*(Cause:|several causes:\n {2}unawaited-send: .*\n ) ignored-send-error/,
+    )
   })
 
   it('passes in real time if it awaits the send', async () => {
