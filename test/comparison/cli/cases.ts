@@ -365,7 +365,7 @@ export const CASES: Readonly<Record<ToolName, readonly string[]>> = {
     '{s} list word',
     '{s} list',
     '{s} list --duration-filter x',
-    '{s} list --duration-filter 100000',
+    '{s} list --duration-filter 86400000',
     '{s} list --transactional-id-pattern done-own',
     '{s} list --transactional-id-pattern done',
     '{s} --command-config /no/such list',

@@ -1,6 +1,9 @@
 import type { ToolOutcome } from '../../support/process/tool-run.ts'
 import type { ToolName } from './kafka-tools.ts'
 
+/** In an address, or in the next column of a table. */
+const PORT_AFTER_HOST = /(?<=127\.0\.0\.1(?::|[ \t]+))\d+\b/g
+
 /**
  * Normalizes a tool's output by removing the reviewed differences:
  * - Java stack traces, and our "Caused by" lines, hints and warnings;
@@ -31,6 +34,11 @@ export function normalizeOutput(
     return isList ? plain.split('\n').sort().join('\n') : plain
   }
   return { code: outcome.code, out: tidy(outcome.out), err: tidy(outcome.err) }
+}
+
+/** Replaces a port only after a host, because a duration or an offset can have the same digits. */
+export function namePorts(text: string, names: ReadonlyMap<number, string>): string {
+  return text.replaceAll(PORT_AFTER_HOST, (port) => names.get(Number(port)) ?? port)
 }
 
 export function withoutHelp(text: string): string {

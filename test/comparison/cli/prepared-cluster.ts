@@ -14,7 +14,7 @@ import type { ToolOutcome } from '../../support/process/tool-run.ts'
 import { FILES } from './cases.ts'
 import type { ToolName } from './kafka-tools.ts'
 import { createStreamsGroups, LiveGroups } from './live-groups.ts'
-import { normalizeOutput } from './normalize-output.ts'
+import { namePorts, normalizeOutput } from './normalize-output.ts'
 
 export const RECORDS = 3
 const LOST_PRODUCER = 4711
@@ -102,13 +102,13 @@ export class PreparedCluster implements AsyncDisposable {
       .replaceAll(this.#unreachable, '{x}')
       .replaceAll(this.#directory, '{d}')
       .replaceAll(/Local controller \d/g, 'Local controller <leader>')
+
+    const portNames = new Map<number, string>()
     for (const [index, { id, port, controllerPort }] of ports.entries()) {
-      result = result
-        .replaceAll(logDirs[index]!, `<log directory ${id}>`)
-        .replaceAll(new RegExp(`\\b${port}\\b`, 'g'), `<port ${id}>`)
-        .replaceAll(new RegExp(`\\b${controllerPort}\\b`, 'g'), `<controller port ${id}>`)
+      result = result.replaceAll(logDirs[index]!, `<log directory ${id}>`)
+      portNames.set(port, `<port ${id}>`).set(controllerPort, `<controller port ${id}>`)
     }
-    return result
+    return namePorts(result, portNames)
   }
 
   async #fill(): Promise<void> {
