@@ -46,32 +46,39 @@ export interface TableReading {
   readonly problems: readonly string[]
 }
 
+interface FlowRows {
+  readonly inOrder: Row[]
+  readonly byIdentity: Map<string, Row>
+}
+
 export class ChangeLog {
   readonly changes = new Map<string, Change>()
   /** The first wrong value in the topic of each flow. */
   readonly topicProblems = new Map<Flow, string>()
-  readonly #rows = new Map<Flow, Map<string, Row>>()
-  readonly #rowsInOrder = new Map<Flow, Row[]>()
+  readonly #rows = new Map<Flow, FlowRows>()
   /** A tombstone has only the key, in a form that depends on the transforms and the converter. */
   readonly #byRecordKey = new Map<string, Set<Row>>()
   readonly #byPosition = new Map<string, { record: RecordContent; ids: readonly string[] }>()
 
   rowsOf(flow: Flow): readonly Row[] {
-    return this.#rowsInOrder.get(flow) ?? []
+    return this.#rows.get(flow)?.inOrder ?? []
   }
 
   hasRow(flow: Flow, values: Values): boolean {
-    return this.#rows.get(flow)?.has(identityOf(flow, values)) === true
+    return this.#rows.get(flow)?.byIdentity.has(identityOf(flow, values)) === true
   }
 
   /** Knows the change during `write`, because its record can arrive before the database responds. */
   async add(change: Change, write: () => Promise<void>): Promise<void> {
     const { id, row, values } = change
-    const rows = this.#rows.get(row.flow) ?? new Map<string, Row>()
-    const inOrder = getOrInsert(this.#rowsInOrder, row.flow, () => [])
+    const { inOrder, byIdentity } = getOrInsert(this.#rows, row.flow, (): FlowRows => ({
+      inOrder: [],
+      byIdentity: new Map(),
+    }))
+
     if (row.changes.length === 0) inOrder.push(row)
     row.changes.push(change)
-    this.#rows.set(row.flow, rows.set(identityOf(row.flow, values), row))
+    byIdentity.set(identityOf(row.flow, values), row)
     this.changes.set(id, change)
 
     try {
@@ -79,7 +86,7 @@ export class ChangeLog {
     } catch (error) {
       row.changes.pop()
       if (row.changes.length === 0) {
-        rows.delete(identityOf(row.flow, values))
+        byIdentity.delete(identityOf(row.flow, values))
         inOrder.splice(inOrder.lastIndexOf(row), 1)
       }
       this.changes.delete(id)
@@ -197,7 +204,7 @@ export class ChangeLog {
     const cellOf = ({ name }: Field): unknown =>
       cells[findName(names, trace.fields.get(name) ?? name) ?? '']
     const key = flow.identity.map((field) => interpret(field.type, cellOf(field))[0])
-    const row = this.#rows.get(flow)?.get(JSON.stringify(key))
+    const row = this.#rows.get(flow)?.byIdentity.get(JSON.stringify(key))
     if (row === undefined) return undefined
 
     const compared = flow.fields.filter((field) => field.isCompared && cellOf(field) !== undefined)
