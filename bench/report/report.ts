@@ -89,8 +89,8 @@ export interface CaseResult {
   readonly settings: Readonly<Record<string, string | number | boolean | null>>
   /** The links that the case limits. */
   readonly links?: readonly LinkCheck[]
-  /** For a service: why it may be faster than measured. */
-  readonly lowerBound?: string
+  /** For a service: why a backlog's rate is a lower bound, or a fixed rate's latency an upper bound. */
+  readonly boundReason?: string
   readonly sides: readonly (Side & { readonly summary: Summary })[]
   /** Per pair of runs, oriented so that above 1 favours the first side. Null with one side. */
   readonly ratios: Summary | null

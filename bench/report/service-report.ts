@@ -39,7 +39,7 @@ export function serviceSections({ cases }: Report, service: ServiceResult): read
   const { settings, links = [] } = backlogs.at(-1)!
   const { limit, sinkIntervalMs, recordsPerSecond } = service
   const isUnreached = ({ settings: { rate } }: CaseResult): boolean =>
-    Number(rate) > recordsPerSecond
+    service.lowerBound === null && Number(rate) > recordsPerSecond
 
   const backlog = {
     ...tableOf('Draining a backlog', backlogs, BACKLOG_METRICS),
@@ -47,10 +47,10 @@ export function serviceSections({ cases }: Report, service: ServiceResult): read
     notes: [
       'Every input had its outputs.',
       ...links.map(describeLink),
-      ...backlogs.flatMap(({ name, lowerBound }) =>
-        lowerBound === undefined
+      ...backlogs.flatMap(({ name, boundReason }) =>
+        boundReason === undefined
           ? []
-          : `${name}: the rate is a lower bound, because of ${lowerBound}`,
+          : `${name}: the rate is a lower bound, because of ${boundReason}`,
       ),
     ],
   }
@@ -61,10 +61,10 @@ export function serviceSections({ cases }: Report, service: ServiceResult): read
       ...paced
         .filter(isUnreached)
         .map(({ name }) => `${name} exceeds the capacity, so its latency keeps growing`),
-      ...paced.flatMap(({ name, lowerBound }) =>
-        lowerBound === undefined
+      ...paced.flatMap(({ name, boundReason }) =>
+        boundReason === undefined
           ? []
-          : `${name}: the latency is an upper bound, because of ${lowerBound}`,
+          : `${name}: the latency is an upper bound, because of ${boundReason}`,
       ),
       ...(sinkIntervalMs === null
         ? []

@@ -89,7 +89,7 @@ export async function runServiceBenchmark(
     ...measurements.map((each, index) => drainResult({ ...drainCases[index]!, links }, each)),
     ...last.paced.map((paced, index) => {
       const sideRuns = paced.runs.map((it) => toRun(it, latencyFigures('endToEnd', it.latency)))
-      return resultOf(pacedCases[index]!, sideRuns, paced.lowerBound)
+      return resultOf(pacedCases[index]!, sideRuns, paced.boundReason)
     }),
   ]
   const service = {
@@ -172,9 +172,9 @@ function drainResult(
   return resultOf(heading, runs, lowerBound)
 }
 
-function resultOf(heading: Heading, runs: readonly Run[], lowerBound: string | null): CaseResult {
+function resultOf(heading: Heading, runs: readonly Run[], boundReason: string | null): CaseResult {
   const result = caseResult(heading, [{ name: SIDE, warmUp: null, runs }])
-  return lowerBound === null ? result : { ...result, lowerBound }
+  return boundReason === null ? result : { ...result, boundReason }
 }
 
 function toRun(window: Drain | Paced, more: Figures): Run {

@@ -67,8 +67,8 @@ export type ProxiedDrain = Drain & { readonly proxyCpuMs: number }
 
 export interface PacedRuns {
   readonly runs: readonly Paced[]
-  /** Why the service may have done better than measured. */
-  readonly lowerBound: string | null
+  /** Why the latency may be lower than measured. */
+  readonly boundReason: string | null
 }
 
 export interface Measurement {
@@ -92,8 +92,7 @@ export async function measureService(
   using tally = proxy && new RequestTally(run.environment, proxy.limits.client.rttMs)
 
   try {
-    const load = new ServiceLoad(run, arrivals, tally)
-    return { ...(await new Steps(run, options, load).run()), resolutionMs: load.resolutionMs }
+    return await new Steps(run, options, new ServiceLoad(run, arrivals, tally)).run()
   } catch (error) {
     if (error instanceof RunEnded) return null
     throw error
@@ -113,7 +112,7 @@ class Steps {
     this.#maxSize = Math.floor(RECORD_BUDGET / (BUDGET.fixed + options.runs * (1 + BUDGET.paced)))
   }
 
-  async run(): Promise<Omit<Measurement, 'resolutionMs'>> {
+  async run(): Promise<Measurement> {
     const { runs, loads, proxy, progress } = this.#options
     await this.#awaitMembers()
     await this.#load.finishStart((count) => progress(`  Waiting for ${count} earlier inputs`))
@@ -129,13 +128,12 @@ class Steps {
     const ownLimit = this.#findOwnLimit(drains, size)
     const drainMs = medianOf(drains, (drain) => drain.elapsedMs)
     const lowerBound = ownLimit ?? findBlur(drainMs, firstMs, this.#load.resolutionMs)
-    if (loads === null) return { drains, lowerBound, paced: [], diagnosis: null }
 
     const paced: PacedRuns[] = []
-    for (const load of loads) paced.push(await this.#pace(load, rate))
+    for (const load of loads ?? []) paced.push(await this.#pace(load, rate))
 
-    const diagnosis = proxy && (await this.#diagnose(drains, size, ownLimit))
-    return { drains, lowerBound, paced, diagnosis }
+    const diagnosis = loads && proxy && (await this.#diagnose(drains, size, ownLimit))
+    return { drains, lowerBound, paced, diagnosis, resolutionMs: this.#load.resolutionMs }
   }
 
   /** The first outputs can come from one instance while the others are still starting. */
@@ -232,7 +230,10 @@ class Steps {
 
     const latencyMs = medianOf(results, ({ latency }) => latency?.p99 ?? Number.NaN)
     progress(`  At ${formatNumber(rate)} records/s: end-to-end p99 ${formatNumber(latencyMs)} ms`)
-    return { runs: results, lowerBound: this.#findBusyThread(results) }
+
+    const writtenRate = medianOf(results, (result) => result.recordsPerSecond)
+    const boundReason = findShortfall(rate, writtenRate) ?? this.#findBusyThread(results)
+    return { runs: results, boundReason }
   }
 
   async #diagnose(
@@ -324,6 +325,12 @@ export function findBlur(drainMs: number, firstMs: number, sinkIntervalMs: numbe
   return sinkIntervalMs > MAX_BLUR_SHARE * drainMs
     ? `the ${formatNumber(sinkIntervalMs)} ms between two reads of the sink`
     : null
+}
+
+/** Latency counts from an input's scheduled time, so it includes the delay of a late generator. */
+export function findShortfall(scheduledRate: number, writtenRate: number): string | null {
+  if (writtenRate >= (1 - MAX_BLUR_SHARE) * scheduledRate) return null
+  return `the generator, which wrote only ${formatNumber(writtenRate)} of ${formatNumber(scheduledRate)} records/s`
 }
 
 /** NaN if no value is available. */

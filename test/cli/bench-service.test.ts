@@ -70,6 +70,22 @@ describe('kafkette bench service', { timeout: 180_000 }, () => {
     expect(inputRate).toBeLessThanOrEqual(400)
   })
 
+  it('marks a fixed rate that the generator cannot reach', async ({ expect }) => {
+    // The inputs are scheduled over 100 ms, which is less than one response takes.
+    const code = `const kafka = new (require('kafkajs').Kafka)({ brokers: process.env.KAFKA_BOOTSTRAP_SERVERS.split(',') })
+      const producer = kafka.producer()
+      const server = require('node:http').createServer(async (request, response) => {
+        const value = await require('node:stream/consumers').text(request)
+        await producer.send({ topic: 'invoices', messages: [{ value }] })
+        setTimeout(() => response.end(), 200)
+      })
+      producer.connect().then(() => server.listen(process.env.PORT, '127.0.0.1'))`
+    const options = '--workload-http http://127.0.0.1:{port}/ --output invoices --no-baseline'
+    const { stdout } = await bench(`${options} --rate 200`, '--', process.execPath, '-e', code)
+
+    expect(stdout).toContain('the latency is an upper bound, because of the generator, which wrote')
+  })
+
   it('names a slow dependency', async ({ expect }) => {
     await using api = createServer((_, response) => void setTimeout(() => response.end(), 100))
     await once(api.listen(0, '127.0.0.1'), 'listening')

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { caseResult, type Report } from '../../../../bench/report/report.ts'
+import { caseResult, type CaseResult, type Report } from '../../../../bench/report/report.ts'
 import { serviceSections } from '../../../../bench/report/service-report.ts'
 
 function caseOf(name: string, settings: Record<string, number>) {
@@ -8,20 +8,34 @@ function caseOf(name: string, settings: Record<string, number>) {
   ])
 }
 
-it('marks a latency that the benchmark itself may have raised', () => {
-  const cases = [
-    caseOf('backlog', {}),
-    caseOf('slow', { rate: 10 }),
-    { ...caseOf('fast', { rate: 900 }), lowerBound: 'the generator' },
-  ]
+/** The notes on the latency of a service that drains 1,000 records per second. */
+function latencyNotes(paced: readonly CaseResult[], lowerBound: string | null = null) {
+  const cases = [caseOf('backlog', {}), ...paced]
   const service = {
     name: 'relay',
     recordsPerSecond: 1000,
-    lowerBound: null,
+    lowerBound,
     sinkIntervalMs: null,
     limit: null,
   }
-  const [, latency] = serviceSections({ cases } as unknown as Report, service)
 
-  expect(latency!.notes).toEqual(['fast: the latency is an upper bound, because of the generator'])
+  return serviceSections({ cases } as unknown as Report, service)[1]!.notes
+}
+
+it('marks a latency that the benchmark itself may have raised', () => {
+  const paced = [
+    caseOf('slow', { rate: 10 }),
+    { ...caseOf('fast', { rate: 900 }), boundReason: 'the generator' },
+  ]
+
+  expect(latencyNotes(paced)).toEqual([
+    'fast: the latency is an upper bound, because of the generator',
+  ])
+})
+
+it('says that a rate exceeds the capacity only if the capacity is known', () => {
+  const paced = [caseOf('fast', { rate: 2000 })]
+
+  expect(latencyNotes(paced)).toEqual(['fast exceeds the capacity, so its latency keeps growing'])
+  expect(latencyNotes(paced, 'the generator')).toEqual([])
 })

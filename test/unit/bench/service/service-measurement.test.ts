@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { findBlur } from '../../../../bench/service/service-measurement.ts'
+import { findBlur, findShortfall } from '../../../../bench/service/service-measurement.ts'
 
 it.each([
   [100, 100, null],
@@ -11,3 +11,11 @@ it.each([
     expect(findBlur(3000, firstMs, intervalMs)).toBe(blur)
   },
 )
+
+it.each([
+  [500, null],
+  [460, null],
+  [370, 'the generator, which wrote only 370 of 500 records/s'],
+])('judges a fixed rate of 500 records/s, of which %i were written', (writtenRate, shortfall) => {
+  expect(findShortfall(500, writtenRate)).toBe(shortfall)
+})
