@@ -9,6 +9,11 @@ import { nodeDirectory } from './support/workspace.ts'
 
 const LIBRDKAFKA = 'librdkafka=2.14.1'
 const CHAOS = 'npx kafkette chaos --input orders --output invoices --shrink 0'
+/**
+ * After a rejected Produce request, librdkafka fails later sends itself. A run ends at the first
+ * partition with a proven loss, so with several the report may lack the one record that was sent.
+ */
+const SEND_ERROR = '--partitions 1 --faults fatal-error'
 
 function relay(client: string) {
   return `const { Kafka } = require(${JSON.stringify(client)}).KafkaJS
@@ -65,7 +70,7 @@ describe('@confluentinc/kafka-javascript', () => {
   })
 
   it('is rejected by a simulation, whose next command finds an ignored send error', async () => {
-    const rest = '--faults fatal-error -- node relay.cjs --ignore-errors'
+    const rest = `${SEND_ERROR} -- node relay.cjs --ignore-errors`
     const rejection = await project.run(`${CHAOS} --simulate --jobs 1 --pairs 0 ${rest}`, 2)
     expect(rejection).toMatch(/needs .*native addon/)
 
@@ -76,10 +81,7 @@ describe('@confluentinc/kafka-javascript', () => {
 
   // The missing await is part of the evidence only if the client's timer commits during a send.
   it('loses a record if it neither awaits the send nor checks it', async () => {
-    const report = await project.run(
-      `${CHAOS} --faults fatal-error -- node relay.cjs --unawaited`,
-      1,
-    )
+    const report = await project.run(`${CHAOS} ${SEND_ERROR} -- node relay.cjs --unawaited`, 1)
 
     expect(report).toMatch(
       /was lost[^]*(Cause:|several causes:\n {2}unawaited-send: .*\n ) ignored-send-error/,
