@@ -97,7 +97,7 @@ export function startConsumer(
 
 export function startShareConsumer(
   context: ComponentContext,
-  onRecord: (partition: number) => void,
+  onRecord: (partition: number, offset: number) => void,
 ): Stop {
   const { name, connection, ledger, topic } = context
   const receive = ledger.reader(name, topic)
@@ -105,9 +105,9 @@ export function startShareConsumer(
   consumer.subscribe([topic])
 
   const poll = async (): Promise<void> => {
-    for (const { partition, value } of await consumer.poll(LOAD_INTERVAL_MS)) {
+    for (const { partition, offset, value } of await consumer.poll(LOAD_INTERVAL_MS)) {
       receive(String(value))
-      onRecord(partition)
+      onRecord(partition, offset)
     }
   }
   return repeat(context, poll, () => consumer.close())

@@ -47,9 +47,10 @@ export class Ledger {
     for (const each of this.#written) each.isExcused ||= each.topic === topic
   }
 
-  /** Counts the records so far as delivered to this reader. */
-  forgive(reader: string): void {
-    for (const { value } of this.#written) this.#readers.get(reader)?.counts.set(value, 1)
+  /** Counts the records before `end` as delivered to this reader. */
+  forgive(reader: string, end: number): void {
+    const counts = this.#readers.get(reader)?.counts
+    for (const { value } of this.#written.slice(0, end)) counts?.set(value, 1)
   }
 
   wasDestroyed(topic: string): boolean {

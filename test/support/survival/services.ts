@@ -13,6 +13,7 @@ import { NodeClock } from '../../../src/real/node-clock.ts'
 import { repeat, type ComponentContext, type Stop } from './clients.ts'
 
 export const STREAMS_OUTPUT = 'counted'
+export const SINK = { reader: 'Connect sink', group: 'connect-sink' }
 
 const STRING_CONVERTER = 'org.apache.kafka.connect.storage.StringConverter'
 const STRINGS = { 'key.converter': STRING_CONVERTER, 'value.converter': STRING_CONVERTER }
@@ -32,7 +33,7 @@ export async function startConnect(context: ComponentContext, directory: string)
   const { connection, ledger, topic } = context
   const from = join(directory, 'source')
   const to = join(directory, 'sink')
-  const receive = ledger.reader('Connect sink', topic)
+  const receive = ledger.reader(SINK.reader, topic)
   const connect = new ConnectWorkers(
     { workers: 2, properties: { ...STRINGS, ...PATIENT, ...addPrefix('consumer.', SESSION) } },
     connection,

@@ -13,6 +13,7 @@ import { RACK_AWARE } from '../../../scenarios/chaos/faults/maintenance-cluster.
 import type { Properties } from '../../../src/client/index.ts'
 import { poll } from '../../../src/real/until.ts'
 import * as clients from './clients.ts'
+import { ClusterChanges } from './cluster-changes.ts'
 import { Ledger } from './ledger.ts'
 import * as services from './services.ts'
 
@@ -36,8 +37,8 @@ export class Site {
   readonly #hasNewProtocols: boolean
   readonly #ledger = new Ledger()
   readonly #directory = mkdtempSync(join(tmpdir(), 'kafkette-survival-'))
-  /** The partitions from which the share consumer has received records. */
-  readonly #shared = new Set<number>()
+  /** The offset that the share consumer has last received, by partition. */
+  readonly #shared = new Map<number, number>()
   readonly #running: clients.Stop[] = []
 
   constructor(k: Cluster, other: Cluster, hasNewProtocols: boolean) {
@@ -85,12 +86,13 @@ export class Site {
       settle: () => fromPromise(this.expectFlow()),
     }
     const cluster = fixtureFaultCluster(this.#k)
+    const changes = new ClusterChanges(this.#k)
     const outcome = await toPromise(
       applyFault(cluster, { kind, target, params }, [target], observer),
     )
     if (!isApplied(outcome)) throw new Error(`${kind} did not apply, because ${outcome.missed}`)
 
-    if (FAULTS[kind].harm === 'elects-unclean') await this.#awaitShareGroup()
+    if (FAULTS[kind].harm === 'elects-unclean') await this.#passReusedOffsets(changes)
     await this.expectFlow()
 
     if (outcome.undo === undefined) return
@@ -133,15 +135,29 @@ export class Site {
     await this.#startComponents()
   }
 
-  /** As in Kafka, a share group never moves back, so it skips the offsets that are used again. */
-  async #awaitShareGroup(): Promise<void> {
+  /**
+   * As in Kafka, two readers can skip offsets that are used again. A share group skips those that it
+   * has completed, and may deliver others between them. A sink task commits no leader epoch, so it
+   * cannot detect the truncation once it has restarted.
+   */
+  async #passReusedOffsets(changes: ClusterChanges): Promise<void> {
     this.#shared.clear()
-    const findIdle = (): number[] => PARTITIONS.filter((each) => !this.#shared.has(each))
+    const isBehind = (partition: number): boolean =>
+      (this.#shared.get(partition) ?? -1) < changes.oldEndOf(INPUT, partition)
 
     await expectNone(() =>
-      findIdle().map((each) => `the share group is stalled on ${INPUT}-${each}`),
+      PARTITIONS.filter(isBehind).map((each) => `the share group is stalled on ${INPUT}-${each}`),
     )
-    this.#ledger.forgive(SHARE_GROUP)
+
+    // Every later write has an offset that no old log had.
+    const end = this.#ledger.position
+    this.#ledger.forgive(SHARE_GROUP, end)
+
+    await expectNone(() => {
+      if (changes.hasRebalanced(services.SINK.group))
+        this.#ledger.forgive(services.SINK.reader, end)
+      return this.#ledger.findProblems(end)
+    })
   }
 
   /** A client that compares the epochs of a new topic with these would ignore its metadata. */
@@ -189,7 +205,9 @@ export class Site {
 
     running.push(
       consume(onMain('KIP-848 consumer'), INPUT, false, { 'group.protocol': 'consumer' }),
-      clients.startShareConsumer(onMain(SHARE_GROUP), (partition) => this.#shared.add(partition)),
+      clients.startShareConsumer(onMain(SHARE_GROUP), (partition, offset) =>
+        this.#shared.set(partition, offset),
+      ),
     )
   }
 
