@@ -113,6 +113,7 @@ it('keeps the run in its URL across views, a reload and the back button', async 
   const page = await openPlayground(BUSY, { permissions: ['clipboard-read', 'clipboard-write'] })
   await whenStatus(page, 'Paused')
   await page.getByRole('link', { name: 'Groups' }).click()
+  await page.locator('.flow').waitFor({ state: 'detached' })
   await performAction(page, { kind: 'kill', target: 'b2' })
   await step(page, 'ArrowRight')
   const killed = await readTrace(page)
