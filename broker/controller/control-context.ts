@@ -51,6 +51,8 @@ export interface ControlContext {
   readonly image: MetadataImage
   /** See `NodeOptions.hasExited`. */
   readonly hasExited?: (broker: BrokerId) => boolean
+  /** See `NodeOptions.initialLeaderEpoch`. */
+  readonly initialLeaderEpoch?: (topic: string) => number
 }
 
 /** Whether a replica outside the ISR may be elected when no ISR member is available. */

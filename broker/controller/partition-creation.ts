@@ -86,7 +86,12 @@ function addPartitions(
     const isr = initialIsr(context, assigned)
     if (isr.length === 0) return allFenced(request, partition)
     records.push(
-      partitionRecord(context, { topicId: topic.id, partition, replicas: assigned, isr }),
+      partitionRecord(context, topic.name, {
+        topicId: topic.id,
+        partition,
+        replicas: assigned,
+        isr,
+      }),
     )
   }
   return records

@@ -63,7 +63,11 @@ export interface NewPartition {
   readonly isr: readonly BrokerId[]
 }
 
-export function partitionRecord(context: ControlContext, created: NewPartition): MetadataRecord {
+export function partitionRecord(
+  context: ControlContext,
+  topic: string,
+  created: NewPartition,
+): MetadataRecord {
   return metadataRecord(
     'PartitionRecord',
     {
@@ -72,7 +76,7 @@ export function partitionRecord(context: ControlContext, created: NewPartition):
       replicas: created.replicas,
       isr: created.isr,
       leader: created.isr[0],
-      leaderEpoch: 0,
+      leaderEpoch: context.initialLeaderEpoch?.(topic) ?? 0,
       partitionEpoch: 0,
       directories: created.replicas.map((id) => defaultDirectory(context, id)),
     },

@@ -141,7 +141,9 @@ function createTopic(
     records: [
       metadataRecord('TopicRecord', { name: topic.name, topicId }),
       ...configRecords(topic),
-      ...layout.partitions.map((created) => partitionRecord(context, { ...created, topicId })),
+      ...layout.partitions.map((created) =>
+        partitionRecord(context, topic.name, { ...created, topicId }),
+      ),
     ],
   }
 }

@@ -18,6 +18,7 @@ export interface ControllerServerOptions {
   readonly ports: NodePorts
   readonly quorum: () => RaftManager
   readonly hasExited?: (broker: number) => boolean
+  readonly initialLeaderEpoch?: (topic: string) => number
 }
 
 /** The controller role. The controller is active while this node leads the quorum. */
@@ -36,6 +37,7 @@ export class ControllerServer {
       configRules: configRules(config, options.brokerConfigs),
       policy: policyOf(config),
       hasExited: options.hasExited,
+      initialLeaderEpoch: options.initialLeaderEpoch,
       clock: ports.clock,
       random: ports.random.fork('controller'),
       events: ports.events,

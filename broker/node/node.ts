@@ -54,6 +54,8 @@ export interface NodeOptions {
    * then accepts the next one without waiting for the session to expire.
    */
   readonly hasExited?: (broker: number) => boolean
+  /** The leader epoch of a topic's new partitions. Default 0, as in Kafka. */
+  readonly initialLeaderEpoch?: (topic: string) => number
 }
 
 /** `controlled` leaves a running cluster. `whole-cluster` means that all nodes are stopping. */
@@ -118,6 +120,7 @@ export class BrokerNode {
           brokerConfigs: this.#configs,
           quorum: () => this.#quorum,
           hasExited: options.hasExited,
+          initialLeaderEpoch: options.initialLeaderEpoch,
         })
       : null
     this.#registrar = isController ? this.#createRegistrar(toControllers) : null
