@@ -42,6 +42,7 @@ export const ERROR_CODES = {
     REAL_CLOCK: ['The clock cannot be advanced, because it is the real clock.', "Use `startCluster({ clock: 'virtual' })`."],
     THREAD_POOL: ["Brokers that run in this process cannot write to disk, because every thread of libuv's thread pool is blocked, for example by native Kafka consumers.", "Start Node with a larger `UV_THREADPOOL_SIZE`, or use `storage: 'memory'` or `isolation: 'process'`."],
     STOPPED: ['The cluster, link or scenario run has already stopped.', 'Await every operation before the test ends or `stop()` is called.'],
+    TEST_ENDED: ['A test that has failed or timed out is still running, and has called the cluster.', 'Correct the first failure of that test. A helper that outlives a test should use the fixture `cluster` of vitest instead of its `k`.'],
     TOPIC_ALREADY_EXISTS: ['A broker rejected a duplicate topic, or a client kept recreating a topic during `k.reset()`.', 'Use another name, or disconnect that client before the reset.'],
     UNSUPPORTED: ['A broker process or a Java worker cannot be paused on Windows, every fault of a scenario needs a signal that Windows lacks, a Java worker has no `metrics()`, a broker of a Compose project cannot change its address, disk or certificate, a method of `kafkette/testcontainers` needs a real container, or a feature does not work with Bun, Deno or Yarn PnP.', "Use `isolation: 'inline'` to pause a broker, JMX for the metrics, and `startCluster` or a container for the method. Otherwise, follow the message."],
   },

@@ -137,6 +137,7 @@ export const OPTIONAL_CODE: Readonly<Record<string, readonly string[]>> = {
   ],
   faults: [
     'fixture/faults/{cut,fault,fault-options,faulty-exchange,hit-count,idle-connections,request-observer,virtual-clock}.ts',
+    'fixture/brokers/fenced-responses.ts',
     'broker/server/request-split.ts',
     'src/wire/partial-errors.ts',
   ],
