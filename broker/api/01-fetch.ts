@@ -103,6 +103,7 @@ export const fetchHandler: HandlerOf<typeof fetchApi> = {
         replicaId,
         replicaEpoch: usesState ? request.replicaState.replicaEpoch : -1,
         maxWaitMs: request.maxWaitMs,
+        maxEmptyWaitMs: context.maxEmptyWaitMs,
         minBytes: request.minBytes,
         maxBytes: Math.min(request.maxBytes, context.quota?.maxFetchBytes ?? Infinity),
         isolationLevel: request.isolationLevel,

@@ -169,12 +169,14 @@ function fetch(
   }
   // Each request starts with a different partition, so that none is starved.
   const first = known.length === 0 ? 0 : Math.max(0, request.shareSessionEpoch) % known.length
+  // An expired request acquires records, so an early end would defeat a minimum size.
+  const maxEmptyWaitMs = request.minBytes <= 1 ? context.maxEmptyWaitMs : undefined
   services.shareLeader.partitions.fetch(
     {
       ...member,
       clientId,
       listenerName,
-      maxWaitMs: request.maxWaitMs,
+      maxWaitMs: Math.min(request.maxWaitMs, maxEmptyWaitMs ?? Infinity),
       minBytes: Math.min(request.minBytes, maxQuotaBytes),
       maxBytes: Math.min(request.maxBytes, services.config.int('fetch.max.bytes'), maxQuotaBytes),
       maxRecords: request.maxRecords,

@@ -142,6 +142,8 @@ export interface RequestContext {
   readonly onAppended?: (results: readonly AppendResult[]) => void
   /** Set by an interceptor that counts the traffic of clients. */
   counter?: RecordCounter
+  /** Set by an interceptor that shortens the wait of a fetch that has no records. */
+  maxEmptyWaitMs?: number
   /** Registers a callback for when the connection closes, replacing any earlier callback. */
   readonly whenDisconnected: (end: () => void) => void
   /** Absent for forwarded requests, which have no connection. */

@@ -137,6 +137,11 @@ export class RequestExchange {
     this.#context.counter = counter
   }
 
+  /** Limits the wait of a Fetch or ShareFetch that has no records. Call it before `handle`. */
+  limitEmptyWait(maxMs: number): void {
+    this.#context.maxEmptyWaitMs = maxMs
+  }
+
   /** The topics in the request, with ids resolved to names. An unknown id has the name ''. */
   topics(): readonly RequestedTopic[] {
     const topics = requestedTopics(this.#handler.api.request, this.request)

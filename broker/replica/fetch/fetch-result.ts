@@ -10,6 +10,8 @@ export interface FetchInput {
   /** The follower's broker epoch; -1 if the request has none. */
   readonly replicaEpoch: number
   readonly maxWaitMs: number
+  /** If there are no records after this time, the fetch responds before `maxWaitMs`. */
+  readonly maxEmptyWaitMs?: number
   readonly minBytes: number
   readonly maxBytes: number
   /** 0 read_uncommitted, 1 read_committed. */

@@ -100,6 +100,18 @@ export class FetchService {
     if (input.skipped !== undefined) keys.push(input.skipped.wakeKey)
     const { quota } = this.#options
     const { releases } = quota
+    const waitMs = Math.min(input.maxWaitMs, input.maxEmptyWaitMs ?? Infinity)
+    const finish: FetchRespond = (results) => {
+      const maxWaitMs = input.maxWaitMs - waitMs
+      const isDone =
+        canRespondNow(results, minBytes, maxWaitMs) ||
+        results.every(({ records }) => records.length === 0)
+      if (isDone) return respond(results)
+
+      // Records below `minBytes` wait for the rest of the time, as the consumer has asked.
+      const rest = { ...input, maxWaitMs, maxEmptyWaitMs: undefined }
+      this.#respondOrWait({ ...request, input: rest }, results)
+    }
     const operation = new DelayedFetch({
       reader,
       entries: input.entries,
@@ -109,9 +121,9 @@ export class FetchService {
       find: (entry) => this.#find(entry).partition,
       isReleased: this.#isMetered(input) ? () => quota.releases !== releases : undefined,
       hasSkippedChange: input.skipped?.hasChanged,
-      finish: () => this.#read(withChangedEntries(request), false, (results) => respond(results)),
+      finish: () => this.#read(withChangedEntries(request), false, finish),
     })
-    this.#options.purgatory.watch(operation, keys, input.maxWaitMs)
+    this.#options.purgatory.watch(operation, keys, waitMs)
   }
 
   #isMetered({ replicaId }: FetchInput): boolean {
