@@ -23,10 +23,7 @@ export async function startOrderService({
   const decodeOrder = createDecoder(registryUrl, ORDER)
   const encodeInvoice = await createEncoder(registryUrl, 'invoices-value', INVOICE)
 
-  async function fulfil(record, send) {
-    const order = await decodeOrder(record.value)
-    validate(order)
-
+  async function fulfil(order, record, send) {
     const invoice = { orderId: order.id, customer: order.customer, totalCents: totalOf(order) }
     const shipment = { orderId: order.id, skus: order.items.map(({ sku }) => sku) }
     await send('invoices', { ...record, value: encodeInvoice(invoice) })
@@ -41,7 +38,9 @@ export async function startOrderService({
     topics: ['orders', 'orders.retry'],
     async onRecord(record, transact) {
       try {
-        await transact((send) => fulfil(record, send))
+        const order = await decodeOrder(record.value)
+        validate(order)
+        await transact((send) => fulfil(order, record, send))
       } catch (error) {
         await transact((send) => retryOrGiveUp(record, error, send))
       }
