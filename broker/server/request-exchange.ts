@@ -67,7 +67,7 @@ export class RequestExchange {
   readonly frame: Buffer | null
   /** See `countWith`. */
   counter: RequestCounter | null = null
-  readonly #handler: RequestHandler<unknown, unknown>
+  #handler: RequestHandler<unknown, unknown>
   readonly #context: RequestContext
   readonly #queuedFrames: readonly Buffer[]
 
@@ -140,6 +140,18 @@ export class RequestExchange {
   /** Limits the wait of a Fetch or ShareFetch that has no records. Call it before `handle`. */
   limitEmptyWait(maxMs: number): void {
     this.#context.maxEmptyWaitMs = maxMs
+  }
+
+  /** Runs `wrap` in place of the handler, and thus behind every interceptor. Call it before `handle`. */
+  wrapHandler(
+    wrap: (handle: (respond: Respond<unknown>) => void, respond: Respond<unknown>) => void,
+  ): void {
+    const inner = this.#handler
+    this.#handler = {
+      ...inner,
+      handle: (context, request, respond) =>
+        wrap((done) => inner.handle(context, request, done), respond),
+    }
   }
 
   /** The topics in the request, with ids resolved to names. An unknown id has the name ''. */
