@@ -21,6 +21,13 @@ export interface NodeClockOptions {
   readonly steady?: Clock
 }
 
+let referencedTimeouts = 0
+
+/** How many of the `Timeout` entries in `process.getActiveResourcesInfo()` belong to a `NodeClock`. */
+export function countReferencedTimeouts(): number {
+  return referencedTimeouts
+}
+
 /** The system clock. Unlike `setTimeout`, its timers never fire early. */
 export class NodeClock implements Clock {
   readonly steady: Clock
@@ -79,14 +86,26 @@ class NodeTimer implements Timer {
       return
     }
     const timeoutMs = Math.min(Math.ceil(delayMs), LONGEST_TIMEOUT_MS)
-    this.#timeout = setTimeout(() => this.#fire(), timeoutMs)
+    this.#timeout = setTimeout(() => this.#onTimeout(), timeoutMs)
     if (this.#unref) this.#timeout.unref()
+    else referencedTimeouts += 1
   }
 
   cancel(): void {
     this.#fn = null
-    if (this.#timeout !== null) clearTimeout(this.#timeout)
     if (this.#immediate !== null) clearImmediate(this.#immediate)
+    if (this.#timeout === null) return
+
+    clearTimeout(this.#timeout)
+    this.#timeout = null
+    if (!this.#unref) referencedTimeouts -= 1
+  }
+
+  /** Node counts a timer until its callback has returned. */
+  #onTimeout(): void {
+    this.#timeout = null
+    this.#fire()
+    if (!this.#unref) referencedTimeouts -= 1
   }
 
   #fire(): void {
