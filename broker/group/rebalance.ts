@@ -258,7 +258,11 @@ export class Rebalance {
     }
     const member = group.members.get(memberId)
     if (member === undefined || isWaiting(group, member)) return NO_OUTCOME
-    this.#options.events.emit('group.member-expired', { group: groupId, member: memberId })
+    this.#options.events.emit('group.member-expired', {
+      group: groupId,
+      member: memberId,
+      ...(member.groupInstanceId !== null && { isStatic: true }),
+    })
     this.removeMember(group, memberId)
     return this.afterRemoval(group, reason)
   }

@@ -212,6 +212,7 @@ export class ConsumerGroups implements GroupKind {
       group: groupId,
       member: memberId,
       reason: deadline,
+      ...(member.instanceId !== null && { isStatic: true }),
     })
     return {
       ...this.withStateEvent(groupId, this.#remover.remove(group, [member])),

@@ -50,6 +50,7 @@ export interface CoordinatorEvents {
     group: string
     member: string
     reason?: 'session' | 'rebalance' | 'join' | 'sync'
+    isStatic?: true
   }
   /** A static member rejoined a classic group with a new member ID. */
   'group.static-member-replaced': { group: string; member: string }
