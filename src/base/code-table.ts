@@ -201,6 +201,7 @@ export const WARNING_CODES = {
   KAFKETTE_IGNORED_SETTING: ['A broker, topic, group or registry setting is unknown or has no effect.', 'Correct or remove it; see [settings](settings.md).'],
   KAFKETTE_LEAKS: ['The cluster stopped with connected clients, unfired faults, or leftover processes or handles.', "Disconnect clients before `k.stop()`, or set `leaks: 'ignore'`."],
   KAFKETTE_LOSSY_DATA: ['A key, value or header changed when it was converted, such as binary data that was read as text.', 'Use the raw bytes, or a format that can hold the data; see [data fidelity](data-fidelity.md).'],
+  KAFKETTE_LOST_TIME: ['The tests of a file have waited more than 10 s for empty fetches or session timeouts.', "Set `timing: 'fast'`, or `timing: 'realistic'` to keep the waits; see [fast timing](fixture.md#fast-timing)."],
   KAFKETTE_MIRROR: ['A mirror worker reported a problem, such as an ignored setting.', 'Correct the link option or setting that the message names.'],
   KAFKETTE_NO_FILE_LOCK: ['File locks are not available in the data directory.', 'Make sure that no other container or machine uses the directory.'],
   KAFKETTE_PORT_SHARED: ['Another program is listening on the same port of `::1`, so clients of `localhost` may reach it.', 'Stop that program, choose another port, or connect to 127.0.0.1.'],
