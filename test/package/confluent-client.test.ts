@@ -1,13 +1,10 @@
-// Confluent's client is a native addon, so it runs only in real time. The test builds it against
-// conda-forge's librdkafka, because its install script would download a binary from GitHub.
-import { existsSync } from 'node:fs'
-import { join } from 'node:path'
+// Confluent's client is a native addon, so it runs only in real time.
 import { beforeAll, describe, expect, it } from 'vitest'
-import { installNpmPackages } from '../launch/npm-packages.ts'
+import { buildConfluentClient } from '../launch/confluent-client.ts'
+import { runOrderSuite } from './support/order-service.ts'
 import { UserProject } from './support/user-project.ts'
 import { nodeDirectory } from './support/workspace.ts'
 
-const LIBRDKAFKA = 'librdkafka=2.14.1'
 const CHAOS = 'npx kafkette chaos --input orders --output invoices --shrink 0'
 /**
  * After a rejected Produce request, librdkafka fails later sends itself. A run ends at the first
@@ -41,32 +38,18 @@ producer.connect().then(async () => {
 })`
 }
 
-/** Builds the client for the project's Node release, once, and returns its directory. */
-async function buildClient(project: UserProject) {
-  const prefix = await installNpmPackages(join(import.meta.dirname, 'confluent-client'))
-  const client = join(prefix, 'node_modules/@confluentinc/kafka-javascript')
-  const library = join(prefix, 'librdkafka')
-  const marker = join(client, `built-for-${(await project.run('node --version')).trim()}`)
-  if (existsSync(marker)) return client
-
-  // npm may have set `npm_config_nodedir`, which takes precedence over the flag of node-gyp.
-  await project.run(`
-    micromamba create --yes --quiet --prefix '${library}' --channel conda-forge ${LIBRDKAFKA}
-    cd '${client}'
-    rm -f built-for-*
-    export BUILD_LIBRDKAFKA=0 CXXFLAGS='-O0 -I${library}/include/librdkafka'
-    export LDFLAGS='-L${library}/lib -Wl,-rpath,${library}/lib'
-    npm_config_nodedir='${nodeDirectory(22)}/..' '${prefix}/node_modules/.bin/node-gyp' rebuild --jobs 2
-    touch '${marker}'`)
-  return client
-}
-
 describe('@confluentinc/kafka-javascript', () => {
   let project: UserProject
+  let client: string
 
   beforeAll(async () => {
     project = await UserProject.shared(22)
-    project.write('relay.cjs', relay(await buildClient(project)))
+    client = await buildConfluentClient(nodeDirectory(22))
+    project.write('relay.cjs', relay(client))
+  })
+
+  it('passes the suite of examples/order-service', async () => {
+    expect(await runOrderSuite('confluent', client)).toMatch(/Tests +50 passed/)
   })
 
   it('is rejected by a simulation, whose next command finds an ignored send error', async () => {

@@ -4,6 +4,7 @@ import { expect, it } from 'vitest'
 import { ROOT } from '../../tools/build/manifest.ts'
 import { PATIENCE_MS } from '../support/eventually.ts'
 import { CORE } from '../support/tiers/core-tests.ts'
+import { runOrderSuite } from './support/order-service.ts'
 import { UserProject } from './support/user-project.ts'
 import { pinned, tarball } from './support/workspace.ts'
 
@@ -25,6 +26,14 @@ it.each(SUITES)('examples/%s passes', async (name, command, summary) => {
   const project = await UserProject.shared()
   project.copy(`examples/${name}`)
   expect(await project.run(command)).toMatch(summary)
+})
+
+it('examples/order-service passes on kafkajs', CORE, async () => {
+  expect(await runOrderSuite('kafkajs')).toMatch(/Tests +50 passed/)
+})
+
+it('examples/order-service passes on @platformatic/kafka', async () => {
+  expect(await runOrderSuite('platformatic')).toMatch(/Tests +50 passed/)
 })
 
 it('examples/mocha-kafkajs passes', async () => {
@@ -101,6 +110,7 @@ it('every example has a test', CORE, () => {
     'postgres-cdc',
     'lesson',
     'simulation',
+    'order-service',
   ]
   expect(readdirSync(join(ROOT, 'examples')).sort()).toEqual(
     ['README.md', ...here, ...elsewhere].sort(),
