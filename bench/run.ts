@@ -17,6 +17,7 @@ const COMMANDS = {
 const SCRIPTS = {
   fixture: 'Startup, reset, fork and memory of a test cluster',
   tests: 'Time of whole tests with kafkajs, Platformatic and librdkafka, including failures',
+  suite: 'Time of the 50 tests of examples/order-service, against a running Apache Kafka',
   recording: 'Cost of recording the requests of a command that only produces',
   bindings: 'Time until a Python, Java or Go test has its cluster',
   containers: 'Time until a container of kafkette containers is ready',
