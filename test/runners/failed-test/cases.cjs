@@ -42,8 +42,7 @@ async function relaysAlone(k) {
   await relay.close()
 }
 
-/** `test` passes `k` to each body. */
-function defineCases({ describe, test, beforeAll, afterAll }) {
+function defineSharedCases({ describe, test, beforeAll, afterAll }) {
   describe('a service for the whole suite', () => {
     let service, shared
     beforeAll(async () => {
@@ -73,7 +72,9 @@ function defineCases({ describe, test, beforeAll, afterAll }) {
       await k.until.lag('billing', 0, PATIENT)
     })
   })
+}
 
+function defineOwnCases({ describe, test }) {
   describe('a service for each test', () => {
     test('fails-before-its-cleanup', async (k) => {
       await startRelay('relay')
@@ -157,8 +158,11 @@ function defineHookCases({ describe, test, beforeEach, afterEach }) {
 
 module.exports = {
   OPTIONS,
+  /** The runner's `test` passes `k` to each body. */
   defineCases(runner) {
-    defineCases(runner)
+    defineOwnCases(runner)
     defineHookCases(runner)
+    // A native producer that shares its client ID with a running service is not fenced.
+    defineSharedCases(runner)
   },
 }
