@@ -50,7 +50,7 @@ export interface BrokerServerOptions {
   readonly ports: NodePorts
   readonly controllerNetwork: Network
   readonly quorum: RaftManager
-  /** Called once, when the broker has caught up with the metadata and loaded its logs. */
+  /** Called once, when the broker has loaded its logs and its own metadata shows it as unfenced. */
   readonly onServing: () => void
   /** Called each time the controller unfences the broker. */
   readonly onUnfenced: () => void
@@ -80,7 +80,7 @@ export class BrokerServer {
   readonly #assignments: DirectoryAssignments
   /** The coordinators use the value at startup, whenever they are created. */
   readonly #maxMessageBytes: number
-  #isCaughtUp = false
+  #startup: 'catching-up' | 'loading-logs' | 'fenced' | 'serving' = 'catching-up'
   #onShutdownAllowed: () => void = () => undefined
 
   constructor(options: BrokerServerOptions) {
@@ -142,7 +142,8 @@ export class BrokerServer {
 
   onPublished(): void {
     this.replicas.onPublished()
-    this.#serveWhenCaughtUp()
+    this.#loadLogsWhenCaughtUp()
+    this.#serveWhenUnfenced()
   }
 
   /** Applies changed broker configs, which also provide the defaults for topic configs. */
@@ -209,7 +210,7 @@ export class BrokerServer {
       metadataOffset: () => quorum.publisher.image.lastOffset,
       cordonedDirectories: () =>
         this.directories.all.flatMap(({ id, isCordoned }) => (isCordoned ? (id ?? []) : [])),
-      onRegistered: () => this.#serveWhenCaughtUp(),
+      onRegistered: () => this.#loadLogsWhenCaughtUp(),
       onUnfenced: () => {
         events.emit('broker.unfenced', { broker: nodeId })
         this.#options.onUnfenced()
@@ -322,13 +323,13 @@ export class BrokerServer {
    * Loads the logs once the image has this incarnation's registration, because older state is
    * stale. Heartbeats ask the controller to keep the broker fenced until the logs are recovered.
    */
-  #serveWhenCaughtUp(): void {
+  #loadLogsWhenCaughtUp(): void {
     const epoch = this.lifecycle.brokerEpoch
-    if (this.#isCaughtUp || epoch === -1) return
+    if (this.#startup !== 'catching-up' || epoch === -1) return
     const { nodeId, quorum } = this.#options
     const { publisher } = quorum
     if (publisher.image.brokers.get(nodeId)?.epoch !== epoch) return
-    this.#isCaughtUp = true
+    this.#startup = 'loading-logs'
     publisher.subscribe((delta, image) => {
       this.replicas.applyDelta(delta, image)
       this.groups.current?.onTopicsChanged(topicChanges(delta))
@@ -336,9 +337,29 @@ export class BrokerServer {
       this.shares.current?.onMetadataChanged(delta)
     })
     this.replicas.start(publisher.image, () => {
-      this.#options.onServing()
+      this.#startup = 'fenced'
+      this.#serveWhenUnfenced()
       this.lifecycle.ready()
     })
+  }
+
+  /**
+   * As in Kafka, a broker processes no request before it is first unfenced, and continues if it is
+   * fenced later. The heartbeat response can arrive before the records, so the image decides.
+   */
+  #serveWhenUnfenced(): void {
+    if (this.#startup !== 'fenced') return
+
+    const { nodeId, quorum, onServing } = this.#options
+    const { image } = quorum.publisher
+    const registration = image.brokers.get(nodeId)
+    if (registration?.epoch !== this.lifecycle.brokerEpoch || registration.isFenced) return
+
+    // The elections that follow the unfencing may be published in later slices.
+    if (image.lastOffset + 1 < quorum.raft.highWatermark) return
+
+    this.#startup = 'serving'
+    onServing()
   }
 }
 

@@ -46,7 +46,8 @@ export function createAcceptors(options: NodeListenersOptions): readonly Accepto
       name: listener.name,
       address,
       openRoute: (connection) => guard(router, connection),
-      // As in Kafka, clients wait during startup, or they would see an empty cluster.
+      // Kafka opens a broker's listeners once it is unfenced. Binding first finds a port conflict
+      // before the broker joins the cluster. The quorum needs the controller's listeners at once.
       isHeld: kind === 'broker',
       maxFrameBytes: config.int('socket.request.max.bytes'),
       budget,

@@ -92,7 +92,7 @@ export class BrokerLifecycle {
     onRegistered(resumedEpoch)
   }
 
-  /** Marks the broker as serving, so that heartbeats now request unfencing. */
+  /** Call when the logs are loaded. Heartbeats then request unfencing. */
   ready(): void {
     this.#isReady = true
     this.#heartbeatNow()
