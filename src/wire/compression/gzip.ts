@@ -6,6 +6,7 @@ const context = new ZlibContext({
   createStream: createGunzip,
   finish: constants.Z_FINISH,
   needsReset: true,
+  compressSync: gzipSync,
   decompressSync: gunzipSync,
 })
 

@@ -114,10 +114,10 @@ function createDecoder(blockBytesMax: number): BlockDecoder | null {
   try {
     const path = packageFilePath('@foxglove/wasm-lz4/dist/wasm-lz4.wasm')
     compiled ??= new WebAssembly.Module(readFileSync(path))
+
+    emscripten()(module)
+    return module.HEAPU8 === undefined ? null : new BlockDecoder(module as Library, blockBytesMax)
   } catch {
     return null
   }
-
-  emscripten()(module)
-  return module.HEAPU8 === undefined ? null : new BlockDecoder(module as Library, blockBytesMax)
 }

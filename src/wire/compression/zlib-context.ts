@@ -1,5 +1,7 @@
 import type { Gunzip, ZstdDecompress } from 'node:zlib'
-import { RETAINED_BYTES_MAX, type Output } from './output.ts'
+import { Output, RETAINED_BYTES_MAX } from './output.ts'
+
+const SAMPLE = Buffer.from('The context is tried on this text.')
 
 type Stream = (Gunzip | ZstdDecompress) & Internals
 
@@ -29,6 +31,7 @@ export interface ZlibFormat {
   readonly finish: number
   /** False if the context is ready for the next input without a reset. */
   readonly needsReset: boolean
+  readonly compressSync: (input: Buffer) => Buffer
   /** The documented function, which creates a context and its buffers for every call. */
   readonly decompressSync: (input: Buffer, options: { maxOutputLength: number }) => Buffer
 }
@@ -36,19 +39,46 @@ export interface ZlibFormat {
 /**
  * Decompresses with one context of `node:zlib`, because creating a context costs more than a
  * typical batch. Node documents no synchronous way to do so. The documented function therefore
- * repeats any input that the context does not read completely, and reports the error.
+ * repeats any input that the context does not read completely, and reports the error. It reads
+ * every input if the context fails on a sample.
  */
 export class ZlibContext {
   readonly #format: ZlibFormat
   #stream: Stream | null = null
+  /** Undefined until the first input. */
+  #isUsable: boolean | undefined
 
   constructor(format: ZlibFormat) {
     this.#format = format
   }
 
   decompress(input: Buffer, output: Output): void {
+    this.#isUsable ??= this.#trySample()
+
     const start = output.length
+    if (this.#isUsable && this.#decompressInContext(input, output)) return
+
+    output.length = start
+    const maxOutputLength = Math.max(1, output.allowedBytes)
+    output.append(this.#format.decompressSync(input, { maxOutputLength }))
+  }
+
+  /** Uses the context twice. It runs before the first input, so the caller's output is still empty. */
+  #trySample(): boolean {
+    const input = this.#format.compressSync(SAMPLE)
+    const output = new Output('sample', 2 * SAMPLE.length)
+    try {
+      const isRead = [input, input].every((each) => this.#decompressInContext(each, output))
+      return isRead && output.borrow().equals(Buffer.concat([SAMPLE, SAMPLE]))
+    } catch {
+      return false
+    }
+  }
+
+  /** Returns false unless the context has read the whole input. */
+  #decompressInContext(input: Buffer, output: Output): boolean {
     const stream = this.#stream ?? this.#format.createStream().on('error', () => undefined)
+    const start = output.length
 
     // After an error, the context is in the middle of its input.
     this.#stream = null
@@ -57,14 +87,10 @@ export class ZlibContext {
       isComplete = this.#write(stream, input, output)
     } finally {
       // A context keeps the window that its largest input needed.
-      if (isComplete && output.length <= RETAINED_BYTES_MAX) this.#stream = stream
+      if (isComplete && output.length - start <= RETAINED_BYTES_MAX) this.#stream = stream
       else stream.destroy()
     }
-    if (isComplete) return
-
-    output.length = start
-    const maxOutputLength = Math.max(1, output.allowedBytes)
-    output.append(this.#format.decompressSync(input, { maxOutputLength }))
+    return isComplete
   }
 
   #write(stream: Stream, input: Buffer, output: Output): boolean {
@@ -72,7 +98,6 @@ export class ZlibContext {
     if (handle?.writeSync === undefined || handle.reset === undefined || !unused) return false
 
     const { finish, needsReset } = this.#format
-    const start = output.length
     let inputBytes = input.length
     let isFull = true
     while (isFull) {
@@ -88,6 +113,6 @@ export class ZlibContext {
     }
 
     if (needsReset) handle.reset()
-    return inputBytes === 0 && output.length > start
+    return inputBytes === 0
   }
 }

@@ -17,6 +17,7 @@ const context = new ZlibContext({
   createStream: createZstdDecompress,
   finish: constants.ZSTD_e_end,
   needsReset: false,
+  compressSync: zstdCompressSync,
   decompressSync: zstdDecompressSync,
 })
 
