@@ -8,6 +8,8 @@ const IPPROTO_TCP = 6
 const TCP_CONGESTION = 13
 /** Every Linux kernel has this algorithm, and lets any process select it. */
 const UNPACED_ALGORITHM = 'reno'
+/** EPERM, EINVAL, ENOSYS and EOPNOTSUPP: a sandbox or the file system does not allow the call. */
+const UNSUPPORTED_ERRNOS: ReadonlySet<number> = new Set([1, 22, 38, 95])
 
 const koffi = lazyPackage<typeof Koffi>('koffi')
 
@@ -16,7 +18,7 @@ let setSocketOption: ((...args: readonly (number | string)[]) => unknown) | null
 
 /**
  * Linux's sendfile, which Node does not expose. Returns null on other systems, or if the optional
- * package koffi is not installed or cannot be loaded.
+ * package koffi is not installed or cannot be loaded, or once a call has shown that it does not work.
  */
 export function loadSendFile(): SendFile | null {
   if (loaded === undefined) loaded = process.platform === 'linux' ? bindSendFile() : null
@@ -29,7 +31,11 @@ export function loadSendFile(): SendFile | null {
  */
 export function disablePacing(socket: number): void {
   const name = UNPACED_ALGORITHM
-  setSocketOption?.(socket, IPPROTO_TCP, TCP_CONGESTION, name, name.length)
+  try {
+    setSocketOption?.(socket, IPPROTO_TCP, TCP_CONGESTION, name, name.length)
+  } catch {
+    setSocketOption = null
+  }
 }
 
 function bindSendFile(): SendFile | null {
@@ -42,7 +48,15 @@ function bindSendFile(): SendFile | null {
     const offset = new BigInt64Array(1)
     return (socket, file, position, length) => {
       offset[0] = BigInt(position)
-      return sendfile(socket, file, offset, length) as number
+      try {
+        const count = sendfile(socket, file, offset, length) as number
+        if (count >= 0 || !UNSUPPORTED_ERRNOS.has(koffi().errno())) return count
+      } catch {
+        // The addon rejected the arguments, and has sent nothing.
+      }
+
+      loaded = null
+      return -1
     }
   } catch {
     return null
