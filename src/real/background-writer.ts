@@ -1,7 +1,9 @@
 import type { MessagePort } from 'node:worker_threads'
 import { copyInto, POOLED_BYTES_MIN, requestPool } from '../base/buffer-pool.ts'
 import { totalBytes } from '../base/chunked-bytes.ts'
+import { messageOf } from '../base/errors.ts'
 import { startHelperThread } from './helper-thread.ts'
+import { allowReadsIntoSharedMemory } from './socket-reader.ts'
 
 const MIB = 1024 * 1024
 /** Bounds the bytes that are waiting to be written. */
@@ -10,20 +12,28 @@ const PENDING_BYTES_MAX = 8 * MIB
 const WRITE_BYTES_MIN = 512 * 1024
 /** V8 ignores shared memory when it decides to collect garbage, so its total needs a limit. */
 const SHARED_BYTES_MAX = 64 * MIB
+const EXIT_CHECK_MS = 100
 
 export type WriteCommand = readonly [fd: number, position: number, chunks: readonly Uint8Array[]]
-export type WriteResult = { readonly code: string; readonly message: string } | null
+
+/** The thread's first message. Each later one says whether a write was complete. */
+export interface WriteThreadReady {
+  readonly readsIntoSharedMemory: boolean
+}
 
 export interface WriteThreadData {
   readonly port: MessagePort
   /** Counts finished writes, so that the main thread can poll for them or block until the next. */
   readonly completed: Int32Array
+  /** Becomes 1 once the thread can write no more. */
+  readonly hasExited: Int32Array
 }
 
 interface PendingWrite {
   readonly chunks: readonly Uint8Array[]
   readonly length: number
-  readonly done: (error: Error | null) => void
+  /** `unwritten` is a copy of all the bytes if the thread failed. The caller must write them. */
+  readonly done: (unwritten: Buffer | null) => void
 }
 
 /**
@@ -37,6 +47,7 @@ class BackgroundWriter {
   #reported = 0
   #thread: WriteThreadData | null = null
   #isStarted = false
+  #isDisabled = false
 
   /**
    * Queues a write, or returns false if the caller must write the chunks itself. `wouldBlock` means
@@ -52,7 +63,7 @@ class BackgroundWriter {
     const length = totalBytes(chunks)
     if (length < WRITE_BYTES_MIN && !wouldBlock) return false
     if (!this.#isStarted) this.#start()
-    if (this.#thread === null) return false
+    if (this.#thread === null || this.#isDisabled) return false
     const { port, completed } = this.#thread
     // A busy event loop would report these only after it has read every other socket.
     while (((Atomics.load(completed, 0) - this.#reported) | 0) > 0) this.waitForNext()
@@ -74,45 +85,70 @@ class BackgroundWriter {
   /** Blocks until the oldest pending write has finished, and calls its `done`. */
   waitForNext(): void {
     if (this.#thread === null || this.#pending.length === 0) return
-    const { port, completed } = this.#thread
+    const { port, completed, hasExited } = this.#thread
     const { receiveMessageOnPort } = process.getBuiltinModule('node:worker_threads')
     for (;;) {
+      // Both are read first, so that no result can arrive unnoticed.
       const count = Atomics.load(completed, 0)
+      const isOver = Atomics.load(hasExited, 0) === 1
+
       const received = receiveMessageOnPort(port)
-      if (received !== undefined) return this.#complete(port, received.message as WriteResult)
-      Atomics.wait(completed, 0, count)
+      if (received !== undefined || isOver) return this.#complete(port, received?.message === true)
+      Atomics.wait(completed, 0, count, EXIT_CHECK_MS)
     }
+  }
+
+  /** Leaves all further writes to the callers. */
+  disable(reason: string): void {
+    if (this.#isDisabled) return
+    this.#isDisabled = true
+    requestPool.allocateWith((bytes) => Buffer.allocUnsafeSlow(bytes))
+    process.emitWarning(`Logs are written on the main thread: ${reason}`)
   }
 
   #start(): void {
     this.#isStarted = true
+    try {
+      this.#startThread()
+    } catch (error) {
+      this.disable(messageOf(error))
+    }
+  }
+
+  #startThread(): void {
     const { MessageChannel } = process.getBuiltinModule('node:worker_threads')
     const { port1: port, port2 } = new MessageChannel()
-    const completed = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT))
-    const workerData: WriteThreadData = { port: port2, completed }
+    const words = { completed: sharedWord(), hasExited: sharedWord() }
+    const workerData: WriteThreadData = { ...words, port: port2 }
     const worker = startHelperThread('write-thread', { workerData, transferList: [port2] })
     if (worker === null) return port.close()
 
-    // If the thread cannot start, all writes stay synchronous.
-    worker.on('error', (error) => {
-      if (this.#thread !== null) throw error
+    worker.on('error', (error) => this.disable(messageOf(error)))
+    worker.on('exit', () => {
+      Atomics.store(words.hasExited, 0, 1)
+      this.disable('the write thread has exited')
+      while (this.#pending.length > 0) this.waitForNext()
     })
-    port.on('message', (result: WriteResult) => {
-      // The first message says that the thread is ready.
-      if (this.#thread !== null) return this.#complete(port, result)
-      this.#thread = { port, completed }
+
+    port.on('message', (message: WriteThreadReady | boolean) => {
+      if (typeof message === 'boolean') return this.#complete(port, message)
+      if (this.#isDisabled) return
+
+      this.#thread = { ...words, port }
+      if (message.readsIntoSharedMemory) allowReadsIntoSharedMemory()
       requestPool.allocateWith(sharedAllocator())
     })
     port.unref()
   }
 
-  #complete(port: MessagePort, result: WriteResult): void {
+  #complete(port: MessagePort, isWritten: boolean): void {
     const { chunks, length, done } = this.#pending.shift() as PendingWrite
+    const unwritten = isWritten ? null : Buffer.concat(chunks, length)
     this.#reported = (this.#reported + 1) | 0
     this.#pendingBytes -= length
     for (const chunk of chunks) requestPool.release(chunk)
     if (this.#pending.length === 0) port.unref()
-    done(result === null ? null : Object.assign(new Error(result.message), result))
+    done(unwritten)
   }
 }
 
@@ -125,6 +161,10 @@ function hold(chunk: Uint8Array): Uint8Array {
   const block = requestPool.take(Math.max(chunk.length, POOLED_BYTES_MIN))
   copyInto(block, 0, chunk)
   return block.subarray(0, chunk.length)
+}
+
+function sharedWord(): Int32Array {
+  return new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT))
 }
 
 function isShared({ buffer }: Uint8Array): boolean {

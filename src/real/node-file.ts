@@ -138,13 +138,13 @@ export class NodeFile {
   ): boolean {
     if (this.#backgroundFailure !== null) return false
     const length = totalBytes(chunks)
+    const position = this.#size
     const isQueued = backgroundWriter.write(
-      [this.#fd, this.#size, chunks],
+      [this.#fd, position, chunks],
       this.#unwrittenBytes > 0 || diskPressure.isBusy,
-      (error) => {
+      (unwritten) => {
         this.#unwrittenBytes -= length
-        if (error !== null)
-          this.#backgroundFailure ??= diskErrorOf(error, `cannot append to ${this.#path}`)
+        if (unwritten !== null) this.#backgroundFailure ??= this.#repeatWrite(unwritten, position)
         const failure = this.#backgroundFailure
         // This may run inside another operation that is waiting for the write.
         nextTick(() => done(failure))
@@ -196,6 +196,18 @@ export class NodeFile {
   fsync(done: (error: DiskErrorCode | null) => void): void {
     this.#waiting.push(done)
     if (!this.#isSyncing) this.#sync()
+  }
+
+  /** Repeats a write that failed on the write thread, which shows whether the disk is at fault. */
+  #repeatWrite(bytes: Buffer, position: number): DiskError | null {
+    try {
+      this.#writeAll([bytes], position)
+    } catch (error) {
+      return diskErrorOf(error, `cannot append to ${this.#path}`)
+    }
+
+    backgroundWriter.disable(`the write thread could not write to ${this.#path}`)
+    return null
   }
 
   /** Blocks until the background writes of the bytes before `end` have finished. */

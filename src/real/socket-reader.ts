@@ -5,6 +5,7 @@ const SHARED_BUFFER_BYTES = 512 * 1024
 
 /** Reads are never nested, so all sockets of a thread can use the same buffer. */
 let sharedBuffer: Buffer | null = null
+let readsIntoSharedMemory = false
 
 /** Receives the reads of a socket that was created with `readOptions`. */
 export interface SocketReader {
@@ -14,11 +15,20 @@ export interface SocketReader {
   readTarget(): Buffer | null
 }
 
+/** Until this is called, bytes for a SharedArrayBuffer are read elsewhere, and the reader copies them. */
+export function allowReadsIntoSharedMemory(): void {
+  readsIntoSharedMemory = true
+}
+
 /** The `onread` option of a socket, which reads without allocating a buffer each time. */
 export function readOptions(reader: SocketReader): OnReadOpts {
   return {
-    buffer: () =>
-      reader.readTarget() ?? (sharedBuffer ??= Buffer.allocUnsafeSlow(SHARED_BUFFER_BYTES)),
+    buffer: () => {
+      const target = reader.readTarget()
+      const isUsable =
+        target !== null && (readsIntoSharedMemory || target.buffer instanceof ArrayBuffer)
+      return isUsable ? target : (sharedBuffer ??= Buffer.allocUnsafeSlow(SHARED_BUFFER_BYTES))
+    },
     callback: (count, buffer) => {
       reader.onRead((buffer as Buffer).subarray(0, count), count === buffer.length)
       return true

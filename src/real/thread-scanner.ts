@@ -1,5 +1,6 @@
 import { cpus } from 'node:os'
 import { copyInto } from '../base/buffer-pool.ts'
+import { messageOf } from '../base/errors.ts'
 import type { BatchScanner, RecordScan, SubmittedBatch } from '../ports/batch-scanner.ts'
 import { startHelperThread } from './helper-thread.ts'
 import { ScanMemory, SLOTS, SUBMITTED, WANTED } from './scan-memory.ts'
@@ -60,14 +61,22 @@ export class ThreadScanner implements BatchScanner {
   }
 
   #start(): void {
-    const memory = new ScanMemory()
-    const thread = startHelperThread('scan-thread', { workerData: memory.shared })
-    this.#memory = thread === null ? null : memory
+    try {
+      const memory = new ScanMemory()
+      const thread = startHelperThread('scan-thread', { workerData: memory.shared })
+      this.#memory = thread === null ? null : memory
 
-    thread?.on('error', (error: Error) => {
-      this.#memory = null
-      process.emitWarning(`Compressed batches are validated on one thread: ${error.message}`)
-    })
+      thread?.on('error', (error) => this.#disable(messageOf(error)))
+      thread?.on('exit', () => this.#disable('the scan thread has exited'))
+    } catch (error) {
+      this.#disable(messageOf(error))
+    }
+  }
+
+  #disable(reason: string): void {
+    if (this.#memory === null) return
+    this.#memory = null
+    process.emitWarning(`Compressed batches are validated on one thread: ${reason}`)
   }
 }
 
