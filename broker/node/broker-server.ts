@@ -132,6 +132,11 @@ export class BrokerServer {
     replicas.onChange((key) => this.shares.current?.leader.onPartitionChanged(key))
   }
 
+  /** Whether the broker processes requests, and the controller last reported it as unfenced. */
+  get isReady(): boolean {
+    return this.#startup === 'serving' && this.lifecycle.isUnfenced
+  }
+
   start(): void {
     this.lifecycle.start()
   }

@@ -392,8 +392,7 @@ export class BrokerNode {
   #maybeSignalReady(): void {
     if (this.#quorum.isCaughtUp) this.#authorizer?.onLoaded()
     if (this.#wasReady || this.#isStopping) return
-    const isReady =
-      this.#broker === null ? this.#quorum.isCaughtUp : this.#broker.lifecycle.isUnfenced
+    const isReady = this.#broker === null ? this.#quorum.isCaughtUp : this.#broker.isReady
     if (!isReady) return
     this.#wasReady = true
     this.#options.onReady()

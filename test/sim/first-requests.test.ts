@@ -85,6 +85,26 @@ describe.each([
     }
   })
 
+  it('a broker that is ready responds without the other nodes', () => {
+    for (let seed = 1; seed <= 8; seed += 1) {
+      const cluster = new SimCluster({ seed, ...size })
+      let waiting = cluster.ids
+      while (waiting.length > 1) {
+        const isOneReady = (): boolean => waiting.some((id) => cluster.isReady(id))
+        expect(cluster.world.runUntil(isOneReady, LIMIT_MS)).toBe(true)
+        waiting = waiting.filter((id) => !cluster.isReady(id))
+      }
+      const last = waiting[0]!
+      expect(cluster.waitReady()).toBe(true)
+      expect(cluster.view(last).image.brokers.get(last)?.isFenced).toBe(false)
+
+      for (const other of cluster.allIds) if (other !== last) cluster.crash(other)
+
+      const { brokers } = received(cluster, requestMetadata(cluster, last))
+      expect(brokers.map(({ nodeId }) => nodeId)).toContain(last)
+    }
+  })
+
   it('a restarted broker leads its partitions in its first Metadata response', () => {
     const properties = { 'kafkette.log.slice.bytes': '1' }
     const cluster = new SimCluster({ seed: 1, ...size, properties })
@@ -113,14 +133,4 @@ it('responds only on the controller listener until there is a quorum', () => {
 
   cluster.restart(2)
   received(cluster, fromBroker)
-})
-
-it('keeps responding after the broker has lost the controller', () => {
-  const cluster = new SimCluster({ seed: 1, brokers: 1, controllers: 1 })
-  expect(cluster.waitReady()).toBe(true)
-
-  cluster.crash(cluster.controllerIds[0]!)
-  cluster.world.runFor(5000)
-
-  expect(received(cluster, requestMetadata(cluster, 1)).brokers).toHaveLength(1)
 })
