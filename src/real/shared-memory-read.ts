@@ -1,4 +1,5 @@
-import { connect, createServer, type AddressInfo } from 'node:net'
+import { createServer, type AddressInfo } from 'node:net'
+import { createReadingSocket } from './direct-socket.ts'
 
 const HOST = '127.0.0.1'
 const SAMPLE = Buffer.from('abc')
@@ -19,14 +20,14 @@ export async function tryReadIntoSharedMemory(): Promise<boolean> {
     let filled = 0
 
     // As for a large request, each read has a new destination.
-    const onread = {
+    const socket = createReadingSocket(HOST, {
       buffer: (): Buffer => memory.subarray(filled, filled + 1),
       callback: (count: number): boolean => (filled += count) <= SAMPLE.length,
-    }
-    const { port } = server.address() as AddressInfo
-    const socket = connect({ host: HOST, port, onread, timeout: TIMEOUT_MS })
+    })
+    if (socket === null) return fail()
 
-    socket.on('error', fail).on('timeout', fail)
+    const { port } = server.address() as AddressInfo
+    socket.on('error', fail).setTimeout(TIMEOUT_MS, fail).connect({ host: HOST, port })
     socket.on('end', () => resolve(SAMPLE.equals(memory.subarray(0, filled))))
     void result.then(() => socket.destroy())
   })

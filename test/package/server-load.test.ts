@@ -23,7 +23,8 @@ it.each([22, 26] as const)(
     const started = await eventually(async () => {
       await server.produce(1)
       const report = await server.report()
-      expect(Math.min(report.threadWrites, report.threadScans), server.output).toBeGreaterThan(0)
+      expect(report.threadWrites).toBeGreaterThan(0)
+      expect(report.threadScans).toBeGreaterThan(0)
       return report
     })
 
