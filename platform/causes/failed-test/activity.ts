@@ -62,7 +62,7 @@ export interface Activity extends Period {
   readonly brokerIds: readonly number[]
   /** Code for the advice, in the language of the test. */
   readonly code: Record<'address' | 'clientConfig' | 'uniqueTopic' | 'reset', string> &
-    Record<'createTopic' | 'untilAssigned', (name: string) => string> &
+    Record<'createTopic' | 'untilAssigned' | 'untilConsuming', (name: string) => string> &
     Record<'startBroker' | 'resumeBroker' | 'brokers', (value: number) => string>
 }
 
