@@ -115,6 +115,8 @@ interface Heartbeat {
 export type RequestFact =
   | Sent
   | Fetching
+  /** An incremental Fetch also asks for the rest of its session, except these `topic-partition`s. */
+  | { readonly kind: 'continuing'; readonly forgotten: readonly string[] }
   | Heartbeat
   | (Commit & { readonly kind: 'committing' })
   | (TransactionEnd & { readonly kind: 'ending-transaction' })

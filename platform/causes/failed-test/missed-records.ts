@@ -70,7 +70,7 @@ export const MISSED_RECORDS: readonly Row[] = [
     text: (it) =>
       `${it.name} started at the latest offset (offset ${it.startOffset} of ${keyOf(it)}), after ${recordsOf(it)} had been written`,
     advice: (it, test) =>
-      `use ${settingsFor(test, it.clientId).earliest}, or produce only after the consumer has begun to fetch`,
+      `use ${settingsFor(test, it.clientId).earliest}, or produce only after ${it.group === null ? 'the consumer has begun to fetch' : test.code.untilConsuming(it.group)}`,
   }),
   row('offset-reset', examine.skippedRecords, {
     needs: ['isComplete', startedAt('other')],

@@ -3,6 +3,7 @@ import { readSubscription } from '../../../src/wire/embedded-protocol.ts'
 import type { ApiName, RequestOf } from '../../../src/wire/request.ts'
 import type { RequestedTopic } from '../../../src/wire/topic-layout.ts'
 import { METADATA_TOPIC } from '../../../src/base/topic-name.ts'
+import { topicPartitionKey } from '../../../src/base/topic-partition.ts'
 import type { Commit, Fetcher, InterpretedRequest, Join, RequestFact, Sent } from '../facts.ts'
 import { readSentBatch } from '../records/sent-batch.ts'
 import { METADATA_TOPIC_ID } from '../service-topics.ts'
@@ -157,11 +158,11 @@ function readBatches(
 }
 
 function readPositions(
-  { topics, isolationLevel, minBytes }: RequestOf<'Fetch'>,
+  { topics, isolationLevel, minBytes, sessionEpoch, forgottenTopicsData }: RequestOf<'Fetch'>,
   { nameOf }: Context,
 ): readonly RequestFact[] {
-  return topics.flatMap(({ topic, topicId, partitions }) =>
-    partitions.map(({ partition, fetchOffset, currentLeaderEpoch }) => ({
+  const positions = topics.flatMap(({ topic, topicId, partitions }) =>
+    partitions.map(({ partition, fetchOffset, currentLeaderEpoch }): RequestFact => ({
       kind: 'fetching',
       topic: topic || nameOf(topicId),
       partition,
@@ -171,6 +172,12 @@ function readPositions(
       isReadCommitted: isolationLevel === READ_COMMITTED,
     })),
   )
+  if (sessionEpoch <= 0) return positions
+
+  const forgotten = forgottenTopicsData.flatMap(({ topic, topicId, partitions }) =>
+    partitions.map((partition) => topicPartitionKey(topic || nameOf(topicId), partition)),
+  )
+  return [...positions, { kind: 'continuing', forgotten }]
 }
 
 function readCommits(

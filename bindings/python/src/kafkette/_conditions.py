@@ -28,6 +28,12 @@ class Waits:
         """Waits until every partition of the group's topics is assigned."""
         self._wait("assigned", timeout, group=group, members=members)
 
+    def consuming(
+        self, group: str, members: int | None = None, *, timeout: float | None = None
+    ) -> None:
+        """Waits until the group has fetched all its partitions, so it misses no later record."""
+        self._wait("consuming", timeout, group=group, members=members)
+
     def lag(self, group: str, at_most: int = 0, *, timeout: float | None = None) -> None:
         """Waits until the group has committed all but `at_most` records."""
         self._wait("lag", timeout, group=group, atMost=at_most)

@@ -30,6 +30,16 @@ public record Waits(Kafkette cluster, Duration timeout) {
     post("assigned", Map.of("group", group));
   }
 
+  /** Waits until the group has fetched all its partitions, so that it misses no later record. */
+  public void consuming(String group) {
+    post("consuming", Map.of("group", group));
+  }
+
+  /** Like {@link #consuming(String)}, for a group with exactly this many members. */
+  public void consuming(String group, int members) {
+    post("consuming", Map.of("group", group, "members", members));
+  }
+
   /** Waits until the group has committed all but this many records. */
   public void lag(String group, long atMost) {
     post("lag", Map.of("group", group, "atMost", atMost));
