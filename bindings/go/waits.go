@@ -71,23 +71,23 @@ func (w Waits) GroupStable(group string) Group {
 // number of members.
 func (w Waits) Assigned(group string, members ...int) Group {
 	w.k.t.Helper()
-	return w.forMembers("assigned", group, members)
+	return wait[Group](w, "assigned", w.groupArgs(group, members))
 }
 
 // Consuming waits like Assigned, and until the members have fetched all their partitions. A
 // consumer that starts at the latest offset then misses no later record.
 func (w Waits) Consuming(group string, members ...int) Group {
 	w.k.t.Helper()
-	return w.forMembers("consuming", group, members)
+	return wait[Group](w, "consuming", w.groupArgs(group, members))
 }
 
-func (w Waits) forMembers(name, group string, members []int) Group {
+func (w Waits) groupArgs(group string, members []int) Args {
 	w.k.t.Helper()
 	args := Args{"group": group}
 	if len(members) > 0 {
 		args["members"] = only(w.k.t, members)
 	}
-	return wait[Group](w, name, args)
+	return args
 }
 
 // Lag waits until the group has committed all but atMost records, and returns its lag.

@@ -54,6 +54,7 @@ func TestGroups(t *testing.T) {
 	k.Produce(topic, "a")
 	client := newClient(t, k, kgo.ClientID("shop"), kgo.ConsumerGroup(group), kgo.ConsumeTopics(topic), kgo.FetchMaxWait(10*time.Millisecond))
 	expectEqual(t, until.Assigned(group, 1).Members[0].Partitions, []kafkette.TopicPartition{{Topic: topic}})
+	expectEqual(t, len(until.Consuming(group, 1).Members), 1)
 	expectEqual(t, until.GroupStable(group).Members[0].ClientID, "shop")
 	expectEqual(t, client.CommitRecords(context.Background(), client.PollFetches(context.Background()).Records()...), nil)
 	until.OffsetsCommitted(group, kafkette.Offset{Topic: topic, Offset: 1})

@@ -122,6 +122,7 @@ def test_waits_for_a_group(kafka: Cluster) -> None:
         consumer.commit(message=message, asynchronous=False)
         kafka.until.group_stable("shop/é")
         kafka.until.assigned("shop/é", 1)
+        kafka.until.consuming("shop/é", 1)
         kafka.until.offsets_committed("shop/é", {("orders", 0): 1})
         kafka.until.lag("shop/é", 1)
         with raises("TIMEOUT"):

@@ -172,7 +172,7 @@ function readPositions(
       isReadCommitted: isolationLevel === READ_COMMITTED,
     })),
   )
-  if (sessionEpoch <= 0) return positions
+  if (!(sessionEpoch > 0)) return positions
 
   const forgotten = forgottenTopicsData.flatMap(({ topic, topicId, partitions }) =>
     partitions.map((partition) => topicPartitionKey(topic || nameOf(topicId), partition)),

@@ -1,8 +1,12 @@
 // Times in this file are monotonic, and a partition is formatted as `topic-partition`.
+import { setBounded } from '../../../src/base/bounded-map.ts'
 import { keyOf } from '../../../src/base/topic-partition.ts'
 import type { Fact, FactOf } from '../facts.ts'
 import type { Connection } from './consumer-log.ts'
 import { LimitedMap } from './limited-map.ts'
+
+/** The number of connections, and of groups, that are kept for each partition and client ID. */
+const KEPT_CONSUMERS = 200
 
 /** A group member's assignment as its client knows it, even if the member has been evicted. */
 export interface Assignment {
@@ -29,7 +33,7 @@ export interface Position {
 /** How the consumers with one client ID use one partition. */
 export interface PartitionUse {
   /** By connection. */
-  readonly positions: LimitedMap<Position>
+  readonly positions: Map<string, Position>
   /** When an offset was last returned to a group. Null stands for ListOffsets, which names none. */
   readonly lookupsMs: Map<string | null, number>
   /** When a member last gave up the partition. */
@@ -72,7 +76,8 @@ export class PositionLog {
         const assignment = this.assignmentOf(fact.group, fact.memberId)
         if (assignment !== undefined) assignment.isRejoining = true
       } else if (fact.kind === 'located' && fact.offset >= 0) {
-        this.#use(connection, keyOf(fact), atMs).lookupsMs.set(fact.group, atMs)
+        const { lookupsMs } = this.#use(connection, keyOf(fact), atMs)
+        setBounded(lookupsMs, fact.group, atMs, KEPT_CONSUMERS)
       }
     }
   }
@@ -109,12 +114,15 @@ export class PositionLog {
     for (const fact of facts) {
       if (fact.kind !== 'fetching') continue
 
-      const { offset } = fact
-      const known = this.#use(connection, keyOf(fact), atMs).positions
-      const position =
-        known.get(key) ?? known.add(key, { connection, offset, firstMs: atMs, lastMs: atMs })
-      position.offset = offset
-      positions.set(keyOf(fact), position)
+      const partition = keyOf(fact)
+      const known = this.#use(connection, partition, atMs).positions
+      const position = known.get(key) ?? { connection, offset: -1, firstMs: atMs, lastMs: atMs }
+      position.offset = fact.offset
+      positions.set(partition, position)
+
+      // This moves it to the end, so that the limit drops the connections that have fallen silent.
+      known.delete(key)
+      setBounded(known, key, position, KEPT_CONSUMERS)
     }
 
     for (const position of positions.values()) position.lastMs = atMs
@@ -125,7 +133,7 @@ export class PositionLog {
     return (
       this.useOf(clientId, partition) ??
       this.#uses.add(`${partition} ${clientId}`, {
-        positions: new LimitedMap(),
+        positions: new Map(),
         lookupsMs: new Map(),
         releasedMs: -Infinity,
         lastMs: atMs,

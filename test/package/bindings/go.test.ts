@@ -73,7 +73,7 @@ it('passes its own tests, and follows the OpenAPI document', async () => {
     ...find(/"\/check\/(\w+)"/g, '/check'),
     ...find(/b\.do\("(\w+)"/g, '/brokers/:broker'),
   ])
-  expect(others.size).toBe(20)
+  expect(others.size).toBe(21)
   expect(engine.routes()).toEqual(expect.arrayContaining([...ROUTES, ...others]))
 })
 

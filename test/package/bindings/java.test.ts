@@ -261,6 +261,6 @@ it('passes its own tests, and follows the OpenAPI document', async () => {
       ([, it]) => `POST /${prefix}/${it}`,
     )
   })
-  expect(new Set(others).size).toBe(20)
+  expect(new Set(others).size).toBe(21)
   expect([...ROUTES, ...others].filter((route) => !engine.routes().includes(route))).toEqual([])
 })

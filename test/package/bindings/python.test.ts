@@ -66,7 +66,7 @@ it('passes its own tests, and follows the OpenAPI document', async () => {
   const conditions = readFileSync(join(SOURCE, 'src/kafkette/_conditions.py'), 'utf8')
   const found = [...conditions.matchAll(/_wait\("(\w+)"|"(\/check\/\w+)"/g)]
   const others = found.map(([, wait, check]) => `POST ${check ?? `/until/${wait}`}`)
-  expect(others).toHaveLength(14)
+  expect(others).toHaveLength(15)
   expect([...ROUTES, ...others].filter((route) => !engine.routes().includes(route))).toEqual([])
 })
 

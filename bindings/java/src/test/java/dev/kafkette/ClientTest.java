@@ -141,6 +141,7 @@ class ClientTest {
       assertEquals(1, consumer.poll(Duration.ofSeconds(30)).count());
       kafka.until().groupStable(group);
       kafka.until().assigned(group);
+      kafka.until().consuming(group);
       assertFails("TIMEOUT", () -> kafka.until(SHORT).lag(group, 0));
       consumer.commitSync();
       kafka.until().lag(group, 0);
