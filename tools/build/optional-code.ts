@@ -143,7 +143,7 @@ export const OPTIONAL_CODE: Readonly<Record<string, readonly string[]>> = {
   waits: [
     'fixture/check/check-options.ts',
     'fixture/connect/connector-probe.ts',
-    'fixture/waits/{cluster-stability,group-lag,wait-arguments}.ts',
+    'fixture/waits/{cluster-stability,group-lag,group-positions,wait-arguments}.ts',
     'fixture/watch/{event-kinds,filter-values}.ts',
   ],
   'cluster-changes': [
