@@ -26,6 +26,11 @@ export function requestedTopics(schema: Pick<Field, 'fields'>, request: unknown)
   return topics
 }
 
+/** Whether a request with this schema can name a topic. */
+export function canNameTopics(schema: Pick<Field, 'fields'>): boolean {
+  return collector(schema.fields) !== NOTHING
+}
+
 /** Topics can be nested in groups, transactions, markers or log directories. */
 function collector(fields: readonly Field[] = []): Collect {
   const lists = fields.filter(isArray).flatMap((field) => {
