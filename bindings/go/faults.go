@@ -19,6 +19,9 @@ type FaultOptions struct {
 	ClientID  string `json:"clientId,omitempty"`
 	Topic     string `json:"topic,omitempty"`
 	Partition *int   `json:"partition,omitempty"`
+	// Group and TransactionalID require an API whose requests name them.
+	Group           string `json:"group,omitempty"`
+	TransactionalID string `json:"transactionalId,omitempty"`
 	// From is "clients", the default, or "brokers".
 	From string `json:"from,omitempty"`
 	// Nth is the first matching request to hit, and Times is how many to hit. Both default to 1.

@@ -47,6 +47,15 @@ public final class FaultOptions extends Arguments<FaultOptions> {
     return with("topic", name);
   }
 
+  /** Requires an API whose requests name a group, such as "OffsetCommit". */
+  public FaultOptions group(String id) {
+    return with("group", id);
+  }
+
+  public FaultOptions transactionalId(String id) {
+    return with("transactionalId", id);
+  }
+
   public FaultOptions times(int count) {
     return with("times", count);
   }
