@@ -142,11 +142,13 @@ function describeDiskFault({ options }: DiskFault): string {
 }
 
 function describeRequestFault({ options }: Fault): string {
-  const { api, from, broker, clientId, topic, partition } = options
+  const { api, from, broker, clientId, topic, partition, group, transactionalId } = options
   const usual = from === 'brokers' && 'from another broker'
   const parts = [
     clientId === undefined ? usual : `from ${describeClient(clientId)}`,
     broker !== undefined && `to broker ${broker}`,
+    group !== undefined && `of group "${group}"`,
+    transactionalId !== undefined && `with transactional ID "${transactionalId}"`,
     partition !== undefined && `for partition ${partition}`,
     topic !== undefined && `${partition === undefined ? 'for' : 'of'} topic "${topic}"`,
   ]
