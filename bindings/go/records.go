@@ -86,6 +86,13 @@ func (k *Cluster) Produce(topic string, values ...string) []Record {
 // ProduceRecords writes records with acks=all, and returns them with their partitions and offsets.
 func (k *Cluster) ProduceRecords(topic string, records ...NewRecord) []Record {
 	k.t.Helper()
+	return k.ProduceWithPartitioner(topic, "murmur2_random", records...)
+}
+
+// ProduceWithPartitioner is like [Cluster.ProduceRecords]. The partitioner "murmur2_random" hashes
+// keys as Java's client and franz-go do, and "consistent_random" as librdkafka does.
+func (k *Cluster) ProduceWithPartitioner(topic, partitioner string, records ...NewRecord) []Record {
+	k.t.Helper()
 	rows := make([]Args, len(records))
 	for i, r := range records {
 		for _, header := range r.Headers {
@@ -97,7 +104,7 @@ func (k *Cluster) ProduceRecords(topic string, records ...NewRecord) []Record {
 			rows[i]["timestampMs"] = r.Timestamp.UnixMilli()
 		}
 	}
-	written := recordsOf(call[[]row](k, "POST", topicPath(topic)+"/records", Args{"records": rows}))
+	written := recordsOf(call[[]row](k, "POST", topicPath(topic)+"/records", Args{"records": rows, "partitioner": partitioner}))
 	for i, r := range records {
 		written[i].Key, written[i].Value, written[i].Headers = r.Key, r.Value, r.Headers
 	}

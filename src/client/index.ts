@@ -39,6 +39,8 @@ export type { PartitionDescription, TopicDescription } from './admin/admin-topic
 export type { ProducerDescription, TransactionToAbort } from './admin/admin-transactions.ts'
 export { clientConfigDefs, parseClientConfig, type Properties } from './client-config.ts'
 export type { Summary } from './client-metrics.ts'
+export type { AdminCalls } from './admin/admin.ts'
+export type { PartitionerName } from './producer/partitioner.ts'
 export type { ClientPorts } from './client-ports.ts'
 export { Cluster } from './network/cluster.ts'
 export { Consumer, type RebalanceListener } from './consumer/consumer.ts'

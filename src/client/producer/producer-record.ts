@@ -1,6 +1,7 @@
 import type { Offset, TimestampMs } from '../../base/ids.ts'
 import { headerKeyBytes } from '../../wire/batch-records.ts'
 import type { RecordHeader, RecordInput } from '../../wire/record-batch.ts'
+import type { PartitionerName } from './partitioner.ts'
 
 /** Java's DefaultRecord.MAX_RECORD_OVERHEAD. */
 const MAX_RECORD_OVERHEAD = 21
@@ -17,8 +18,10 @@ export interface ProducerHeader {
 
 export interface ProducerRecord {
   readonly topic: string
-  /** Default: the murmur2 hash of the key, or the sticky partitioner if there is no key. */
+  /** Default: the hash of the key, or the sticky partitioner if there is no key. */
   readonly partition?: number | null
+  /** Default `murmur2_random`. */
+  readonly partitionerName?: PartitionerName
   readonly key?: RecordBytes
   /** Null is a tombstone. */
   readonly value: RecordBytes
@@ -43,6 +46,7 @@ export type SendDone = (error: Error | null, metadata: RecordMetadata | null) =>
 export interface PreparedRecord {
   readonly topic: string
   readonly partition: number | null
+  readonly partitionerName?: PartitionerName
   readonly input: RecordInput & { readonly timestampMs: TimestampMs }
   /** An upper bound on the record's size in a batch. */
   readonly sizeBytes: number
@@ -67,6 +71,7 @@ export function prepareRecord(
   return {
     topic: record.topic,
     partition: record.partition ?? null,
+    partitionerName: record.partitionerName,
     input: { key, value, headers, timestampMs: record.timestampMs ?? nowMs },
     sizeBytes,
     maxBatchBytes: record.maxBatchBytes,

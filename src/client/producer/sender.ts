@@ -11,7 +11,6 @@ import {
   type ProduceRequest,
   type ProduceResponse,
 } from '../../wire/messages/00-produce.ts'
-import { partitionOfKey } from '../../wire/murmur2.ts'
 import type { Input } from '../../wire/schema.ts'
 import type { ProducerMetrics } from '../client-metrics.ts'
 import type { VersionLimits } from '../network/api-versions.ts'
@@ -21,7 +20,7 @@ import { isRetriableError, KafkaError, needsMetadata } from '../kafka-error.ts'
 import { toMessageSet } from '../message-sets.ts'
 import type { TopicMetadata } from '../network/metadata.ts'
 import type { MetadataUpdater } from '../network/metadata-updater.ts'
-import { StickyPartitioner } from './partitioner.ts'
+import { hashPartition, StickyPartitioner } from './partitioner.ts'
 import { ProducerBatch, type Codec } from './producer-batch.ts'
 import type { ProducerIds } from './producer-identity.ts'
 import { ProducerPartition } from './producer-partition.ts'
@@ -160,8 +159,10 @@ export class Sender {
     if (record.partition !== null) return record.partition
     const { key } = record.input
     const isKeyed = key !== null && !this.#options.settings.ignoresKeys
-    if (isKeyed) return partitionOfKey(key, topic.partitions.length)
-    return this.#sticky.partitionFor(topic)
+    const hashed = isKeyed
+      ? hashPartition(key, topic.partitions.length, record.partitionerName)
+      : null
+    return hashed ?? this.#sticky.partitionFor(topic)
   }
 
   #partition(topic: string, partition: number): ProducerPartition {

@@ -269,11 +269,23 @@ class Cluster:
         return str(self.request(method, path, arguments)["name"])
 
     def produce(
-        self, topic: str, records: Records, *, value_schema: Mapping[str, object] | None = None
+        self,
+        topic: str,
+        records: Records,
+        *,
+        value_schema: Mapping[str, object] | None = None,
+        partitioner: Literal["murmur2_random", "consistent_random"] | None = None,
     ) -> list[RecordMetadata]:
-        """Produces records with acks=all. `value_schema={}` uses the latest registered schema."""
+        """Produces records with acks=all. `value_schema={}` uses the latest registered schema.
+
+        Keys are hashed as by Java's client, or with "consistent_random" as by confluent-kafka.
+        """
         rows = encode_records(records, has_schema=value_schema is not None)
-        arguments = {"records": rows, "valueSchema": _camel_case(value_schema)}
+        arguments = {
+            "records": rows,
+            "valueSchema": _camel_case(value_schema),
+            "partitioner": partitioner,
+        }
         written = self.request("POST", f"{_topic_path(topic)}/records", arguments)
         return [decode_metadata(row) for row in written]
 
@@ -328,6 +340,8 @@ class Cluster:
         client_id: str | None = None,
         topic: str | None = None,
         partition: int | None = None,
+        group: str | None = None,
+        transactional_id: str | None = None,
         sender: Literal["clients", "brokers"] | None = None,
         nth: int | None = None,
         times: float | None = None,
@@ -339,9 +353,10 @@ class Cluster:
         """
         effect = {"error": error, "disconnect": disconnect, "silence": silence, "applied": applied}
         match = {"broker": broker, "clientId": client_id, "topic": topic, "partition": partition}
+        ids = {"group": group, "transactionalId": transactional_id}
         count = {"nth": nth, "times": "Infinity" if times == math.inf else times}
         others = {"api": api, "from": sender, "delayMs": milliseconds(delay), "optional": optional}
-        return self._inject("/faults", {**effect, **match, **count, **others})
+        return self._inject("/faults", {**effect, **match, **ids, **count, **others})
 
     def cut(
         self,

@@ -90,9 +90,15 @@ public final class Kafkette implements AutoCloseable {
   }
 
   public void produce(String topic, List<KafkaRecord> records) {
+    produce(topic, records, "murmur2_random");
+  }
+
+  /** The partitioner "consistent_random" hashes keys as librdkafka does. */
+  public void produce(String topic, List<KafkaRecord> records, String partitioner) {
     var rows = records.stream().map(record -> new LinkedHashMap<>(record.values)).toList();
     rows.forEach(row -> row.keySet().removeAll(List.of("topic", "offset")));
-    request("POST", "/topics/" + Engine.escape(topic) + "/records", Map.of("records", rows));
+    var arguments = Map.of("records", rows, "partitioner", partitioner);
+    request("POST", "/topics/" + Engine.escape(topic) + "/records", arguments);
   }
 
   /** Returns the committed records of a topic, ordered by partition and offset. */
