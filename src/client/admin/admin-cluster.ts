@@ -34,6 +34,7 @@ export class AdminCluster extends AdminOperations {
     }
   }
 
+  /** Lists the controllers. Only a controller listener serves this request (KIP-919). */
   controllers(): Promise<EndpointsDescription> {
     return this.#describe(EndpointType.CONTROLLER, false)
   }

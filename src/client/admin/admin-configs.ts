@@ -79,6 +79,7 @@ export interface NamedConfigAlteration extends Omit<ConfigAlteration, 'operation
 
 /** Describes and alters the configs of one topic, broker or other resource. */
 export class AdminConfigs extends AdminOperations {
+  /** Returns every config of a resource, with its value and source. */
   async describe(given: NamedConfigResource): Promise<readonly ConfigEntry[]> {
     const resource = { ...given, type: codeOf(given.type, ConfigResourceType) }
     const { body } = await this.channel.request({
@@ -91,6 +92,7 @@ export class AdminConfigs extends AdminOperations {
     return (body.results[0]?.configs ?? []).map((config) => configEntryOf(resource, config))
   }
 
+  /** Applies these changes to the configs of a resource, and leaves its other configs unchanged. */
   async alter(
     given: NamedConfigResource,
     changes: readonly NamedConfigAlteration[],
@@ -128,6 +130,7 @@ interface ResourceAlteration {
  * resource is not retried, except NOT_CONTROLLER when altering.
  */
 export class AdminConfigResources extends AdminOperations {
+  /** Returns every config of a resource. `includeSynonyms` adds the values that each overrides. */
   async describe(
     resource: ConfigResource,
     options: { readonly includeSynonyms?: boolean } = {},

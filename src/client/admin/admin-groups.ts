@@ -103,6 +103,7 @@ export class AdminGroups extends AdminOperations {
     }
   }
 
+  /** Deletes a group and its offsets. Rejects with NON_EMPTY_GROUP while it has members. */
   async delete(groupId: string): Promise<void> {
     await this.channel.request({
       what: `delete group "${groupId}"`,

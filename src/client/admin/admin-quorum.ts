@@ -39,6 +39,7 @@ export interface QuorumDescription {
 
 /** Describes the metadata quorum, and adds and removes voters (KIP-853). */
 export class AdminQuorum extends AdminOperations {
+  /** Returns the leader of the metadata quorum, and the progress of its voters and observers. */
   async describe(): Promise<QuorumDescription> {
     const { body } = await this.channel.request({
       what: 'describe the metadata quorum',
@@ -62,6 +63,7 @@ export class AdminQuorum extends AdminOperations {
     }
   }
 
+  /** Makes an observer a voter. The quorum must be dynamic (`kraft.version` 1). */
   async addVoter(
     id: BrokerId,
     directoryId: Uuid,
@@ -82,6 +84,7 @@ export class AdminQuorum extends AdminOperations {
     })
   }
 
+  /** Removes a voter. The quorum must be dynamic (`kraft.version` 1). */
   async removeVoter(id: BrokerId, directoryId: Uuid): Promise<void> {
     await this.channel.request({
       what: `remove voter ${id}`,

@@ -119,6 +119,7 @@ export class AdminQuotas extends AdminOperations {
     })
   }
 
+  /** Sets and deletes the SCRAM credentials of a user. `deletions` lists mechanism codes. */
   async alterScram(
     user: string,
     upsertions: readonly ScramUpsertion[],

@@ -36,6 +36,7 @@ export interface RecordsToDelete extends TopicPartition {
  * `topic-partition`, so one failed partition does not fail the call.
  */
 export class AdminRecords extends AdminOperations {
+  /** Looks up the offset for each timestamp or `OffsetSpec`, keyed by `topic-partition`. */
   offsets(queries: readonly OffsetQuery[]): Promise<ReadonlyMap<string, OffsetFound | Error>> {
     const timeoutMs = this.channel.cluster.requestTimeoutMs
     const min = Math.max(

@@ -77,86 +77,91 @@ export interface RequestOptions {
 }
 
 /**
- * The admin client. Methods retry retriable errors until `default.api.timeout.ms` (60 s by default)
- * expires, and then reject with `TimeoutError`. Any other error code rejects with `KafkaError`.
+ * The calls of an admin client. They retry retriable errors until `default.api.timeout.ms` (60 s by
+ * default) expires, and then reject with `TimeoutError`. Any other error code rejects with `KafkaError`.
  */
-export class Admin {
-  /** The supplied properties that are not admin client configs. */
-  readonly unknownProperties: readonly UnknownName[]
+export class AdminCalls {
+  /** Describes topics in detail, and adds partitions to several topics at once. */
   readonly topics: AdminTopics
   readonly #channel: AdminChannel
   readonly #parts = new Map<unknown, unknown>()
 
-  /**
-   * `includeBroker` filters the recipients of requests that go to every broker. Throws
-   * `ConfigError` if a config is invalid.
-   */
-  constructor(
-    properties: Properties,
-    ports: ClientPorts,
-    includeBroker?: (broker: BrokerId) => boolean,
-  ) {
-    this.#channel = new AdminChannel(properties, ports, includeBroker)
-    this.unknownProperties = this.#channel.unknownProperties
-    this.topics = new AdminTopics(this.#channel)
+  constructor(channel: AdminChannel) {
+    this.#channel = channel
+    this.topics = new AdminTopics(channel)
   }
 
+  /** Lists, describes and deletes groups of any type, and reads or changes their committed offsets. */
   get groups(): AdminGroups {
     return this.#part(AdminGroups)
   }
 
+  /** Describes consumer groups of both protocols, with their assignments and lag. */
   get consumerGroups(): AdminConsumerGroups {
     return this.#part(AdminConsumerGroups)
   }
 
+  /** Describes share groups (KIP-932), and reads or changes their start offsets. */
   get shareGroups(): AdminShareGroups {
     return this.#part(AdminShareGroups)
   }
 
+  /** Describes streams groups (KIP-1071). */
   get streamsGroups(): AdminStreamsGroups {
     return this.#part(AdminStreamsGroups)
   }
 
+  /** Describes and alters the configs of one topic, broker or other resource. */
   get configs(): AdminConfigs {
     return this.#part(AdminConfigs)
   }
 
+  /** Lists config resources, describes configs with their synonyms, and alters several resources. */
   get configResources(): AdminConfigResources {
     return this.#part(AdminConfigResources)
   }
 
+  /** Looks up offsets, and counts or deletes records, in several partitions at once. */
   get records(): AdminRecords {
     return this.#part(AdminRecords)
   }
 
+  /** Describes brokers and controllers, and unregisters them. */
   get cluster(): AdminCluster {
     return this.#part(AdminCluster)
   }
 
+  /** Describes the controller quorum, and adds or removes voters (KIP-853). */
   get quorum(): AdminQuorum {
     return this.#part(AdminQuorum)
   }
 
+  /** Describes and updates feature levels (KIP-584), and lists the supported API versions. */
   get features(): AdminFeatures {
     return this.#part(AdminFeatures)
   }
 
+  /** Describes log directories, and moves replicas between those of one broker. */
   get logDirs(): AdminLogDirs {
     return this.#part(AdminLogDirs)
   }
 
+  /** Reassigns partitions and elects leaders. */
   get reassignments(): AdminReassignments {
     return this.#part(AdminReassignments)
   }
 
+  /** Manages client quotas and SCRAM credentials. */
   get quotas(): AdminQuotas {
     return this.#part(AdminQuotas)
   }
 
+  /** Manages ACLs. Without an authorizer in the cluster, calls reject with SECURITY_DISABLED. */
   get acls(): AdminAcls {
     return this.#part(AdminAcls)
   }
 
+  /** Describes transactions and producers, and aborts hanging transactions (KIP-664). */
   get transactions(): AdminTransactions {
     return this.#part(AdminTransactions)
   }
@@ -174,7 +179,7 @@ export class Admin {
     return this.#channel.request({ what: api.name, to, api, body: () => body, ...options })
   }
 
-  /** With `ifNotExists`, topics that already exist are left out of the result. */
+  /** Creates topics. With `ifNotExists`, those that already exist are left out of the result. */
   async createTopics(
     topics: readonly NewTopic[],
     options: { readonly validateOnly?: boolean; readonly ifNotExists?: boolean } = {},
@@ -199,7 +204,7 @@ export class Admin {
     }))
   }
 
-  /** With `ifExists`, a topic that does not exist is not an error. */
+  /** Deletes topics. With `ifExists`, a topic that does not exist is not an error. */
   async deleteTopics(
     names: readonly string[],
     options: { readonly ifExists?: boolean } = {},
@@ -256,6 +261,7 @@ export class Admin {
     return body.topics[0]?.partitions[0]?.lowWatermark ?? -1
   }
 
+  /** Lists the topics, sorted by name. Internal topics need `includeInternal`. */
   async listTopics(
     options: { readonly includeInternal?: boolean } = {},
   ): Promise<readonly TopicListing[]> {
@@ -264,13 +270,16 @@ export class Admin {
       .map(({ name, id, isInternal }) => ({ name, id, isInternal }))
   }
 
-  /** Includes internal topics, and sorts by name. */
+  /** Returns the partitions of every topic, including internal ones, sorted by name. */
   async describeAllTopics(): Promise<readonly TopicMetadata[]> {
     const metadata = await this.#metadata(null)
     return [...metadata.topics.values()].sort((a, b) => (a.name < b.name ? -1 : 1))
   }
 
-  /** Keeps the order of `names`. Rejects with UNKNOWN_TOPIC_OR_PARTITION if a topic is missing. */
+  /**
+   * Returns the partitions of these topics, in the order of `names`. Rejects with
+   * UNKNOWN_TOPIC_OR_PARTITION if a topic is missing.
+   */
   async describeTopics(names: readonly string[]): Promise<readonly TopicMetadata[]> {
     const metadata = await this.#metadata(names)
     return names.map((name) => {
@@ -303,16 +312,11 @@ export class Admin {
     })
   }
 
+  /** Returns the cluster ID, the controller ID that brokers report, and the unfenced brokers. */
   async describeCluster(): Promise<ClusterDescription> {
     const { clusterId, controllerId, endpoints } = await this.cluster.brokers()
     const brokers = endpoints.map(({ id, host, port, rack }) => ({ id, host, port, rack }))
     return { clusterId: clusterId === '' ? null : clusterId, controllerId, brokers }
-  }
-
-  /** Closes the connections and rejects pending calls. Safe to call twice. */
-  close(): Promise<void> {
-    this.#channel.close()
-    return Promise.resolve()
   }
 
   async #metadata(names: readonly string[] | null): Promise<Metadata> {
@@ -331,6 +335,34 @@ export class Admin {
   #part<Part>(type: new (channel: AdminChannel) => Part): Part {
     if (!this.#parts.has(type)) this.#parts.set(type, new type(this.#channel))
     return this.#parts.get(type) as Part
+  }
+}
+
+/** The admin client, which owns its connections. */
+export class Admin extends AdminCalls {
+  /** The supplied properties that are not admin client configs. */
+  readonly unknownProperties: readonly UnknownName[]
+  readonly #channel: AdminChannel
+
+  /**
+   * `includeBroker` filters the recipients of requests that go to every broker. Throws
+   * `ConfigError` if a config is invalid.
+   */
+  constructor(
+    properties: Properties,
+    ports: ClientPorts,
+    includeBroker?: (broker: BrokerId) => boolean,
+  ) {
+    const channel = new AdminChannel(properties, ports, includeBroker)
+    super(channel)
+    this.#channel = channel
+    this.unknownProperties = channel.unknownProperties
+  }
+
+  /** Closes the connections and rejects pending calls. Safe to call twice. */
+  close(): Promise<void> {
+    this.#channel.close()
+    return Promise.resolve()
   }
 }
 
