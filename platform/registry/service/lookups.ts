@@ -1,6 +1,7 @@
 // Finds subjects, versions and IDs, and throws the REST API's errors for those that do not exist.
 import { RegistryError } from '../client/registry-types.ts'
 import type { SchemaReference } from '../formats/schema-format.ts'
+import { guidOf } from '../store/content-hash.ts'
 import type { SchemaVersion } from '../store/records.ts'
 import type { RegistryState } from '../store/registry-state.ts'
 import {
@@ -70,6 +71,16 @@ export function findId(
     (a, b) => Number(isRetained(a.subject)) - Number(isRetained(b.subject)),
   )
   if (first === undefined) throw new RegistryError(40403, `Schema ${id} not found`)
+  return [first, ...others]
+}
+
+/** Throws `RegistryError` if no version has this GUID. */
+export function findGuid(
+  state: RegistryState,
+  guid: string,
+): readonly [SchemaVersion, ...SchemaVersion[]] {
+  const [first, ...others] = [...state.allVersions()].filter((each) => guidOf(each) === guid)
+  if (first === undefined) throw new RegistryError(40403, `Schema ${guid} not found`)
   return [first, ...others]
 }
 

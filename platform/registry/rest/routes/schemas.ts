@@ -1,8 +1,6 @@
-import { RegistryError } from '../../client/registry-types.ts'
 import { SCHEMA_TYPES } from '../../formats/schema-format.ts'
 import type { RegistryNode } from '../../registry-node.ts'
-import { findId } from '../../service/lookups.ts'
-import { guidOf } from '../../store/content-hash.ts'
+import { findGuid, findId } from '../../service/lookups.ts'
 import type { SchemaVersion } from '../../store/records.ts'
 import { contextOf, qualify } from '../../store/subject-name.ts'
 import { isListed, matchingSubjects, schemaJson, textOf, versionJson } from '../responses.ts'
@@ -87,8 +85,5 @@ function withId(request: RestRequest, node: RegistryNode): Found {
 }
 
 function withGuid(request: RestRequest, { state }: RegistryNode): Found {
-  const guid = request.param('guid').toLowerCase()
-  const [first, ...others] = [...state.allVersions()].filter((each) => guidOf(each) === guid)
-  if (first === undefined) throw new RegistryError(40403, `Schema ${guid} not found`)
-  return [first, ...others]
+  return findGuid(state, request.param('guid').toLowerCase())
 }
