@@ -1,15 +1,19 @@
-import { clearInterval, monotonicMs, setInterval } from './system-timers.ts'
+import { clearInterval, monotonicMs, setInterval, systemMonotonicMs } from './system-timers.ts'
 
 const SAMPLE_INTERVAL_MS = 50
 /** The most that one stall counts for: above the sampling interval, below any node timeout. */
 const LONGEST_STEP_MS = 100
 /** A client's timeout is rarely shorter. */
 const LONG_STALL_MS = 800
+const KEPT_STALLS = 100
 
 export interface Stall {
   readonly durationMs: number
   /** In running time. */
   readonly endMs: number
+  /** The time that running time excludes, on the monotonic clock that all processes share. */
+  readonly fromMs: number
+  readonly toMs: number
 }
 
 /**
@@ -19,7 +23,7 @@ export interface Stall {
 export class RunningTime {
   #sampledAtMs = monotonicMs()
   #stalledMs = 0
-  #lastLongStall: Stall | null = null
+  readonly #longStalls: Stall[] = []
   #sampler: NodeJS.Timeout | null = setInterval(
     () => this.#noteLoopTurn(),
     SAMPLE_INTERVAL_MS,
@@ -31,10 +35,10 @@ export class RunningTime {
     return machineMs - this.#stalledMs - this.#excessMs(machineMs)
   }
 
-  /** The last stall in which a client may have timed out. Unlike `nowMs`, this ends a stall. */
-  lastLongStall(): Stall | null {
+  /** The latest stalls in which a client may have timed out. Unlike `nowMs`, this ends a stall. */
+  longStalls(): readonly Stall[] {
     this.#noteLoopTurn()
-    return this.#lastLongStall
+    return this.#longStalls
   }
 
   /** Stops excluding stalls. Safe to call twice. */
@@ -49,10 +53,14 @@ export class RunningTime {
     const excessMs = this.#excessMs(machineMs)
     this.#stalledMs += excessMs
     if (excessMs >= LONG_STALL_MS) {
-      this.#lastLongStall = {
+      const toMs = systemMonotonicMs()
+      this.#longStalls.push({
         durationMs: machineMs - this.#sampledAtMs,
         endMs: machineMs - this.#stalledMs,
-      }
+        fromMs: toMs - excessMs,
+        toMs,
+      })
+      if (this.#longStalls.length > KEPT_STALLS) this.#longStalls.shift()
     }
     this.#sampledAtMs = machineMs
   }
