@@ -193,7 +193,7 @@ export const ERROR_CODES = {
 export const WARNING_CODES = {
   KAFKETTE_UNSUPPORTED_VERSION: ['A broker closed a connection because its release does not serve the API or version of a request.', 'Upgrade or configure the client, or select the release that the message names with `protocol`.'],
   KAFKETTE_ABSENT_TOPIC: ['A client keeps requesting a topic that does not exist.', 'Create the topic, correct its name, or set `auto.create.topics.enable`.'],
-  KAFKETTE_BLOCKED: ['A client gave up while the process, and with it the brokers, was blocked, for example in `execSync`.', "Use `isolation: 'process'`, or an asynchronous child process."],
+  KAFKETTE_BLOCKED: ['The brokers could not respond, because the thread that they share with the test was blocked, for example in `commitSync` or `execSync`.', "Use `isolation: 'process'`, or an asynchronous child process."],
   KAFKETTE_CONNECT: ['A Connect worker reported a problem, such as an ignored setting.', 'Correct the worker or connector configuration that the message names.'],
   KAFKETTE_HISTORY_INCOMPLETE: ['A list of requests or events lacks older entries, which were dropped.', 'Query it earlier, or send less traffic.'],
   KAFKETTE_IGNORED_OPTION: ['An option or argument is unknown or has no effect.', 'Correct or remove it.'],

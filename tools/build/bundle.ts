@@ -14,6 +14,7 @@ const PROGRAMS = [
   'src/real/scan-thread',
   'src/real/write-thread',
   'fixture/brokers/broker-process',
+  'fixture/watch/watchdog-thread',
   'cli/compose/server-process',
   'cli/compose/describe-process',
   'containers/network/routes-preload',
