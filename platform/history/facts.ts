@@ -100,6 +100,8 @@ export interface Join extends Member {
   /** `classic` and `consumer` (KIP-848) are the protocols of consumer groups. Connect's is `other`. */
   readonly protocol: 'classic' | 'consumer' | 'share' | 'streams' | 'other'
   readonly isStreams: boolean
+  /** Only in the classic protocol. */
+  readonly timeouts?: { readonly sessionMs: number; readonly rebalanceMs: number }
 }
 
 /** From a member or a broker, or in response to one. */

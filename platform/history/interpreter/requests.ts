@@ -220,7 +220,8 @@ function readJoin(request: RequestOf<'JoinGroup'>): readonly RequestFact[] {
   const topics = (assignor && readSubscription(assignor.metadata))?.topics ?? []
   const protocol = assignor === undefined ? 'other' : 'classic'
   const isStreams = STREAMS_ASSIGNORS.has(protocols[0]?.name ?? '')
-  return [{ kind: 'joining', group, memberId, topics, protocol, isStreams }]
+  const timeouts = { sessionMs: request.sessionTimeoutMs, rebalanceMs: request.rebalanceTimeoutMs }
+  return [{ kind: 'joining', group, memberId, topics, protocol, isStreams, timeouts }]
 }
 
 /** With KIP-848, one API joins and leaves, and omits the fields that have not changed. */
