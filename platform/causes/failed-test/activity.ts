@@ -60,10 +60,15 @@ export interface Activity extends Period {
   /** Brokers that were down or paused. `state` follows "broker 1". */
   readonly outages: readonly (Outage & { readonly state: string; readonly isOngoing: boolean })[]
   readonly brokerIds: readonly number[]
+  /** When the test's thread did not run its event loop. */
+  readonly pauses: readonly { readonly fromMs: number; readonly toMs: number }[]
+  /** Whether the brokers run on that thread. */
+  readonly sharesThread: boolean
   /** Code for the advice, in the language of the test. */
   readonly code: Record<'address' | 'clientConfig' | 'uniqueTopic' | 'reset', string> &
     Record<'createTopic' | 'untilAssigned', (name: string) => string> &
-    Record<'startBroker' | 'resumeBroker' | 'brokers', (value: number) => string>
+    Record<'startBroker' | 'resumeBroker' | 'brokers', (value: number) => string> &
+    Record<'option', (name: string, value: string) => string>
 }
 
 export interface Sent extends TopicPartition {
@@ -152,10 +157,14 @@ export function eventsOf<Kind extends EventKind>(events: Events, kind: Kind) {
 }
 
 /** The names of settings in the library of this client. */
-export function settingsFor({ clients }: Activity, clientId: string | null): ClientSettings {
+export function settingsFor(test: Activity, clientId: string | null): ClientSettings {
+  return settingsOf(libraryFor(test, clientId))
+}
+
+export function libraryFor({ clients }: Activity, clientId: string | null): string {
   const { software = null, apis } = clients.find((each) => each.clientId === clientId) ?? {}
   const hasSent = (api: string, version: number): boolean => apis?.get(api)?.version === version
-  return settingsOf(identifyLibrary({ clientId, software, hasSent }))
+  return identifyLibrary({ clientId, software, hasSent })
 }
 
 export function apisSince(clients: readonly LoggedClient[], sinceMs: number): readonly string[] {

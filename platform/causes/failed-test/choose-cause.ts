@@ -4,6 +4,7 @@ import { ErrorCode, errorMessage } from '../../../src/wire/error-codes.ts'
 import { ABSENCES } from './absences.ts'
 import { apisSince, namesInFailure, type Activity } from './activity.ts'
 import { MISSED_RECORDS } from './missed-records.ts'
+import { EXPIRED_IN_PAUSE, followsFromPause, TIMED_OUT_IN_PAUSE, TIMEOUT } from './pauses.ts'
 import { REJECTIONS } from './rejections.ts'
 import type { Finding, Row } from './row.ts'
 import { SERVER_ERRORS } from './server-errors.ts'
@@ -11,7 +12,9 @@ import { SERVER_ERRORS } from './server-errors.ts'
 /** An earlier cause can bring about a later one, as a failed login leaves a topic without records. */
 export const FAILED_TEST: readonly Row[] = [
   SERVER_ERRORS,
+  EXPIRED_IN_PAUSE,
   REJECTIONS,
+  TIMED_OUT_IN_PAUSE,
   MISSED_RECORDS,
   ABSENCES,
 ].flat()
@@ -19,8 +22,6 @@ export const FAILED_TEST: readonly Row[] = [
 /** Negative tests provoke these on purpose. */
 const ERRORS = new Set([...SERVER_ERRORS, ...REJECTIONS].map(({ cause }) => cause))
 const HANDSHAKE_APIS = /^(ApiVersions|Sasl.*)$/
-/** How test runners and clients report that a wait has ended in vain. */
-const TIMEOUT = /timed.?out|timeout(error|exception| of | \(?>)|deadline exceeded/i
 /** These give a client no error code, so it can report only a failed connection. */
 const UNREACHABLE = new Set([
   'security-protocol',
@@ -66,7 +67,10 @@ export function chooseCause(findings: readonly Finding[], test: Activity): Choic
     return isError(first) && !isServed ? { finding: first, isLikely: false } : undefined
   }
 
-  const quoted = findings.find((each) => isError(each) && isQuoted(each, test.failure ?? ''))
+  const quoted = findings.find(
+    (each) =>
+      isError(each) && isQuoted(each, test.failure ?? '') && !followsFromPause(each, findings),
+  )
   if (quoted !== undefined) return { finding: quoted, isLikely: true }
 
   // If the period has other tests, only a name in the failure ties a finding to this one.

@@ -63,13 +63,22 @@ export function* expiries({ consumers, errors, events }: Activity) {
   const expired = new Set(eventsOf(events, 'group.member-expired').map(({ group }) => group))
 
   for (const it of consumers) {
-    const hasLeft = it.members.some(({ left }) => POLL_TIMEOUT.test(left?.reason ?? ''))
+    const hasLeft = it.members.some(hasPollTimeout)
     if (!hasLeft && !expired.has(it.group ?? '')) continue
 
     // A consumer that was killed on purpose expires too, but sends no further request.
-    const eviction = errors.find(({ group, error }) => group === it.group && EVICTED.has(error))
+    const eviction = findEviction(it.group, errors)
     yield { ...it, eviction, wasRunning: hasLeft || eviction !== undefined }
   }
+}
+
+export function hasPollTimeout({ left }: LoggedMember): boolean {
+  return POLL_TIMEOUT.test(left?.reason ?? '')
+}
+
+/** The error with which a member learned that it had been removed from its group. */
+export function findEviction(group: string | null, errors: Activity['errors']) {
+  return errors.find((it) => it.group === group && EVICTED.has(it.error))
 }
 
 /** The latest member of each group, if it joined during the test and was not the first. */
