@@ -200,6 +200,8 @@ export class Segment {
     const problem = this.#scanTail()
     if (problem !== null) return problem
     if (!timeIndex.isSane(this.endOffset)) return 'time index'
+    // A lost write can leave only zeros, which look like an entry for timestamp 0.
+    if (timeIndex.last()?.timestampMs === 0 && this.#firstTimestampMs > 0) return 'time index'
     return this.aborted.isSane(this.baseOffset, this.endOffset) ? null : 'transaction index'
   }
 

@@ -446,6 +446,19 @@ describe('indexes', () => {
     }
   })
 
+  it('that a lost write has filled with zeros are rebuilt, if they are time indexes', async () => {
+    const { files, end } = await closed()
+    const zeroed = [...files].map(
+      ([name, bytes]) =>
+        [name, name.endsWith('.timeindex') ? Buffer.alloc(bytes.length) : bytes] as const,
+    )
+    const disk = diskWith(new Map(zeroed))
+
+    openLog(disk, { config: CONFIG, recoveryPoint: end, isCleanShutdown: true }).close()
+
+    expect(filesOf(disk)).toEqual(files)
+  })
+
   it('with the zero tail of a preallocated file are accepted', async () => {
     const { files, before, end } = await closed()
     const padded = new Map(
