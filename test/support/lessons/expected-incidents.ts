@@ -15,7 +15,7 @@ export const EXPECTED_INCIDENTS: Readonly<Record<string, Readonly<Record<string,
   },
   // The killed worker's tasks, 1 and 3, repeat their records. The last ones arrive in round 2.
   connect: {
-    [DEFAULTS]: ['duplicated 3@3 3@4', 'duplicated 1@3 1@4', 'duplicated 1@5', 'duplicated 3@5'],
+    [DEFAULTS]: ['duplicated 1@3 1@4', 'duplicated 3@3 3@4', 'duplicated 1@5', 'duplicated 3@5'],
     'connector.tasks.max=2': ['duplicated 1@3 1@4', 'duplicated 1@5'],
   },
   delivery: { [DEFAULTS]: CRASHES, 'receipt reader.isolation.level=read_uncommitted': CRASHES },
