@@ -4,6 +4,8 @@ import type { StepRunner } from './step-runner.ts'
 export interface PeriodicTask {
   /** `Number.MAX_SAFE_INTEGER` or more disables the task, like Long.MAX_VALUE in Kafka. */
   readonly everyMs: number
+  /** The time until the first run, if that is shorter than `everyMs`. */
+  readonly firstMs?: number
   readonly tag: string
   readonly run: () => void
 }
@@ -20,9 +22,9 @@ export class PeriodicTasks {
     this.#steps = steps
   }
 
-  repeat(task: PeriodicTask): void {
+  repeat({ firstMs = Infinity, ...task }: PeriodicTask): void {
     if (this.#isClosed || task.everyMs >= Number.MAX_SAFE_INTEGER) return
-    const timer = this.#clock.after(task.everyMs, task.tag, () => {
+    const timer = this.#clock.after(Math.min(firstMs, task.everyMs), task.tag, () => {
       this.#steps.run(task.run)
       this.repeat(task)
     })

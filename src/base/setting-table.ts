@@ -225,8 +225,8 @@ export const SETTING_TABLE: readonly SettingRow[] = [
   },
   {
     scopes: ['broker'],
-    support: 'not applicable',
-    reason: 'Log maintenance has no initial delay to shorten.',
+    support: 'implemented',
+    reason: 'It applies only to the first retention check, and only if it is shorter than the interval of that check.',
     names: 'log.initial.task.delay.ms',
   },
   {

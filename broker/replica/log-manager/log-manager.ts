@@ -81,6 +81,7 @@ export class LogManager {
       },
       {
         everyMs: config.long('log.retention.check.interval.ms'),
+        firstMs: config.long('log.initial.task.delay.ms'),
         tag: 'replica.retention',
         run: () => slicer.run((budget) => this.deleteOldSegments(budget)),
       },
