@@ -80,8 +80,8 @@ export const REQUEST_FAULTS: readonly FaultDefinition[] = [
     needs: ['requests'],
     params: { api: requestNames, error: string, topic: v.optional(nonEmptyString) },
     lasts: true,
-    findProblem: ({ api, error, topic }) => {
-      for (const name of [api].flat()) checkFilterValues({ api: name, topic })
+    findProblem: ({ api, error }) => {
+      for (const name of [api].flat()) checkFilterValues({ api: name })
       if (Object.hasOwn(ErrorCode, error)) return null
       return `unknown error "${error}"${didYouMean(error, Object.keys(ErrorCode))}`
     },
