@@ -2,6 +2,8 @@
 import { createDecoder, createEncoder, InvalidRecordError } from './avro.mjs'
 import { INVOICE, ORDER } from './schemas.mjs'
 
+const { connect } = await import(`./clients/${process.env.KAFKA_CLIENT ?? 'kafkajs'}.mjs`)
+
 const MAX_ATTEMPTS = 3
 const DISCOUNTS = new Map([
   [null, 0],
@@ -17,9 +19,7 @@ export async function startOrderService({
   charge,
   brokers = process.env.KAFKA_BOOTSTRAP_SERVERS,
   registryUrl = process.env.SCHEMA_REGISTRY_URL,
-  client = process.env.KAFKA_CLIENT ?? 'kafkajs',
 }) {
-  const { connect } = await import(`./clients/${client}.mjs`)
   const decodeOrder = createDecoder(registryUrl, ORDER)
   const encodeInvoice = await createEncoder(registryUrl, 'invoices-value', INVOICE)
 
