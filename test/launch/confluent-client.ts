@@ -17,13 +17,17 @@ export async function buildConfluentClient(nodeDirectory: string): Promise<strin
   const marker = join(client, `built-for-${version.trim()}`)
   if (existsSync(marker)) return client
 
+  // The `node` package has only a link to the binary. Its headers are in the platform's package.
+  const nested = join(nodeDirectory, `../node_modules/node-${process.platform}-${process.arch}`)
+  const release = existsSync(nested) ? nested : join(nodeDirectory, '..')
+
   // npm may have set `npm_config_nodedir`, which takes precedence over the flag of node-gyp.
   const script = `
     micromamba create --yes --quiet --prefix '${library}' --channel conda-forge ${LIBRDKAFKA}
     rm -f built-for-*
     export BUILD_LIBRDKAFKA=0 CXXFLAGS='-O0 -I${library}/include/librdkafka'
     export LDFLAGS='-L${library}/lib -Wl,-rpath,${library}/lib'
-    npm_config_nodedir='${nodeDirectory}/..' '${prefix}/node_modules/.bin/node-gyp' rebuild --jobs 2
+    npm_config_nodedir='${release}' '${prefix}/node_modules/.bin/node-gyp' rebuild --jobs 2
     touch '${marker}'`
   const env = { ...process.env, PATH: nodeDirectory + delimiter + process.env['PATH'] }
   await using build = new LaunchedProcess(['bash', '-e', '-c', script], { cwd: client, env })
