@@ -3,7 +3,7 @@
 // Both sides have one broker, one vitest worker and the clients' default timing. Kafkette's figure is
 // the wall time of vitest, including the start of a cluster for each file. Apache Kafka is already
 // running, with group.initial.rebalance.delay.ms=0, and has run the suite once. Its figure is only the
-// time of the tests, without starting vitest or loading the files. support/suite-on-kafka.ts
+// time of the tests, without starting vitest or loading the files. tools/suite-on-kafka.ts
 // implements `k` there. The figures are medians in seconds.
 //
 // Needs Java 17 and Maven. Confluent's client is built on first use, with micromamba and g++.
@@ -62,7 +62,7 @@ async function createProject(): Promise<void> {
   }
 
   // A slow test on Apache Kafka is a result, not a failure.
-  const alias = { 'kafkette/vitest': join(import.meta.dirname, 'support/suite-on-kafka.ts') }
+  const alias = { 'kafkette/vitest': join(ROOT, 'tools/suite-on-kafka.ts') }
   const test = { alias, testTimeout: 60_000, server: { deps: { external: [ROOT] } } }
   writeFileSync(join(project, 'kafka.config.mjs'), `export default ${JSON.stringify({ test })}`)
 }

@@ -82,7 +82,7 @@ const FIXTURE_LAYERS = [
   ['check', 'registry'],
   ['diagnosis'],
   ['cluster', 'test-failures'],
-  ['control', 'mirror'],
+  ['control', 'mirror', 'lost-time'],
   ['metrics'],
   ['start-cluster.ts', 'deprecated-types.ts'],
   ['runners', 'index.ts', 'internal.ts'],
@@ -121,7 +121,13 @@ const FIXTURE_ENTRIES = new Set([
 /** Loads the dashboard and the trace recorder on demand. No other published file imports upward. */
 const COMPOSITION_ROOT = 'fixture/start-cluster.ts'
 /** These are not published, so they may start the tests' servers. */
-const LAUNCHER_USERS = ['tools', 'bench/connectors.ts', 'bench/connectors', 'bench/mirror']
+const LAUNCHER_USERS = [
+  'tools',
+  'bench/connectors.ts',
+  'bench/connectors',
+  'bench/mirror',
+  'bench/suite.ts',
+]
 /** The browser shares only these files with the server. */
 const MODEL = [
   'dashboard/model',
@@ -709,7 +715,7 @@ describe('tidy', () => {
 
   // Both fail on non-ASCII Windows paths in supported Node releases; see src/real/remove-files.ts.
   it('calls rmSync and cpSync only in code that runs on the pinned Node, and in examples', () => {
-    const exempt = ['test', 'tools', 'examples', 'bench/bindings.ts']
+    const exempt = ['test', 'tools', 'examples', 'bench/bindings.ts', 'bench/suite.ts']
     const callers = files
       .filter((file) => !exempt.some((path) => isIn(file, path)))
       .filter((file) => /\b(rm|cp)Sync\(/.test(sources.get(file)!))
