@@ -72,6 +72,7 @@ export const SETTING_TABLE: readonly SettingRow[] = [
       log.cleaner.min.cleanable.ratio log.cleaner.min.compaction.lag.ms log.cleanup.policy log.dir
       log.dir.failure.timeout.ms log.dirs log.flush.interval.messages log.flush.interval.ms
       log.flush.scheduler.interval.ms log.index.interval.bytes log.index.size.max.bytes
+      log.initial.task.delay.ms
       log.message.timestamp.after.max.ms log.message.timestamp.before.max.ms
       log.message.timestamp.type log.retention.bytes log.retention.check.interval.ms
       log.retention.hours log.retention.minutes log.retention.ms log.roll.hours
@@ -222,12 +223,6 @@ export const SETTING_TABLE: readonly SettingRow[] = [
     names: `
       kafka.metrics.polling.interval.secs metrics.num.samples metrics.recording.level
       metrics.sample.window.ms`,
-  },
-  {
-    scopes: ['broker'],
-    support: 'implemented',
-    reason: 'It applies only to the first retention check, and only if it is shorter than the interval of that check.',
-    names: 'log.initial.task.delay.ms',
   },
   {
     scopes: ['worker'],
