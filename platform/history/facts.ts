@@ -66,6 +66,8 @@ export interface SentBatch extends TopicPartition, BatchSummary {
   readonly digests: string
   readonly payloadDigests?: string | undefined
   readonly preview: string | null
+  /** A small batch, one character per byte, so that a diagnosis can trace its records. */
+  readonly content?: string | undefined
 }
 
 /** Within a fetch session, a request lists only the partitions that have changed (KIP-227). */

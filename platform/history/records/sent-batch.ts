@@ -7,6 +7,8 @@ import { attempt } from '../../../src/base/attempt.ts'
 import { recordsOf } from './batches.ts'
 import { headerTexts } from './record-text.ts'
 
+const MAX_CONTENT_BYTES = 4096
+
 /** Reads the header of a producer's batch. Null if it is malformed, so that a broker rejects it. */
 export function readSentBatch(sent: Buffer): (BatchSummary & Pick<Sent, 'bytes' | 'codec'>) | null {
   return attempt(() => {
@@ -40,6 +42,7 @@ export function decodeSent(bytes: Buffer | null): readonly RecordContent[] {
 
 export function digestSent(sent: Sent, topicId: string, wantsDigests: boolean): SentBatch {
   const digested = wantsDigests ? digest(sent) : null
+  const isKept = digested !== null && (sent.bytes?.length ?? 0) <= MAX_CONTENT_BYTES
 
   return {
     topic: sent.topic,
@@ -48,6 +51,7 @@ export function digestSent(sent: Sent, topicId: string, wantsDigests: boolean): 
     digests: digested?.digests ?? '',
     payloadDigests: digested?.payloadDigests,
     preview: digested?.preview ?? null,
+    content: isKept ? sent.bytes?.toString('latin1') : undefined,
     // The header of a malformed batch can claim any number.
     records: wantsDigests && digested === null ? 0 : sent.records,
     timestampMs: sent.timestampMs,
