@@ -55,6 +55,7 @@ export interface Activity extends Period {
   readonly earlierWrites: readonly Write[]
   readonly failedSends: readonly FailedSend[]
   readonly consumers: readonly Consumer[]
+  readonly earlierTests: EarlierTests
   readonly registryRequests: readonly RegistryRequest[]
   readonly faults: readonly { readonly hits: number; name(): string }[]
   /** Brokers that were down or paused. `state` follows "broker 1". */
@@ -119,6 +120,33 @@ export interface Consumer {
   readonly isNew: boolean
 }
 
+/** Empty unless the tests are reported to the cluster, and one has ended before the period. */
+export interface EarlierTests {
+  /** The latest records, oldest first, also from before a reset. */
+  readonly records: readonly KnownRecord[]
+  /** The group members that earlier tests have started. */
+  readonly members: readonly (LoggedMember & { test: EarlierTest; isFenced: boolean })[]
+  /** Those of the period. */
+  readonly commits: readonly (TopicPartition & { group: string; offset: number; atMs: number })[]
+}
+
+/** Two tests can have the same name, so compare the objects. */
+export interface EarlierTest {
+  readonly name: string
+}
+
+export interface KnownRecord extends Omit<Sent, 'records'> {
+  readonly offset: number
+  /** Data with a registered schema is given as JSON. Null if the history lacks the content. */
+  readonly text: readonly [key: string, value: string] | null
+  /** The earlier test that was running when it was written. */
+  readonly during: EarlierTest | undefined
+  /** The earlier test that called `k.produce` for it, or that opened its connection. */
+  readonly author: EarlierTest | undefined
+  /** If false, only time ties the connection to its author, and later tests may share the client. */
+  readonly isAuthorKnown: boolean
+}
+
 /** The state of the cluster at the time of the diagnosis. */
 export interface ClusterView extends Pick<Cluster, 'nodes'> {
   /** Null if no broker has responded, as after the cluster has stopped. */
@@ -170,6 +198,11 @@ export function libraryFor({ clients }: Activity, clientId: string | null): stri
 export function apisSince(clients: readonly LoggedClient[], sinceMs: number): readonly string[] {
   const requests = clients.flatMap(({ apis }) => [...apis])
   return requests.filter(([, { atMs }]) => atMs >= sinceMs).map(([api]) => api)
+}
+
+/** Whether one of the clients has opened a connection in the period. */
+export function hasConnected(clients: readonly LoggedClient[], { sinceMs }: Period): boolean {
+  return apisSince(clients, sinceMs).includes('ApiVersions')
 }
 
 /** The distinct topics of calls, writes, errors or consumers. */

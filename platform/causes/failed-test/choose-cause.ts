@@ -3,6 +3,7 @@ import { exceptionClassOf } from '../../../src/client/exception-classes.ts'
 import { ErrorCode, errorMessage } from '../../../src/wire/error-codes.ts'
 import { ABSENCES } from './absences.ts'
 import { apisSince, namesInFailure, type Activity } from './activity.ts'
+import { EARLIER_TEST, FENCED_SERVICE, POSSIBLE_EARLIER_TEST } from './earlier-tests.ts'
 import { MISSED_RECORDS } from './missed-records.ts'
 import { EXPIRED_IN_PAUSE, followsFromPause, TIMED_OUT_IN_PAUSE, TIMEOUT } from './pauses.ts'
 import { REJECTIONS } from './rejections.ts'
@@ -15,8 +16,11 @@ export const FAILED_TEST: readonly Row[] = [
   EXPIRED_IN_PAUSE,
   REJECTIONS,
   TIMED_OUT_IN_PAUSE,
+  EARLIER_TEST,
   MISSED_RECORDS,
+  FENCED_SERVICE,
   ABSENCES,
+  POSSIBLE_EARLIER_TEST,
 ].flat()
 
 /** Negative tests provoke these on purpose. */

@@ -1,0 +1,82 @@
+// The work of an earlier test that reaches into this one, and a service that ended with such a test.
+import { keyOf } from '../../../src/base/topic-partition.ts'
+import { hasConnected, unmetCall, type Activity } from './activity.ts'
+import { clientName, quote } from './phrases.ts'
+import { examineOrigins, type Origin } from './record-origins.ts'
+import { always, row, type Finding, type Row } from './row.ts'
+import { findUnreadTopics } from './topic-use.ts'
+
+const WORDING = { text: describeOrigin, advice: adviseOnOrigin }
+
+export const EARLIER_TEST: Row = row('earlier-test', examineOrigins, {
+  needs: ['isTied'],
+  ...WORDING,
+})
+
+/** Other causes take precedence, because such a record need not have affected the test. */
+export const POSSIBLE_EARLIER_TEST: Row = row('earlier-test', examineOrigins, {
+  refutedBy: ['isTied'],
+  doubtedBy: [always],
+  ...WORDING,
+})
+
+export const FENCED_SERVICE: Row = row('fenced-service', examineFencedMembers, {
+  needs: ['isComplete', 'isMissed'],
+  doubtedBy: ['hasNewClient', ({ isWaiting }) => !isWaiting],
+  text: ({ group, test }) =>
+    `group ${quote(group)} has no consumer: the test ${quote(test.name)} started one and failed, so it was fenced`,
+  advice: 'if the service is meant for the whole file, start it in beforeAll instead of in a test',
+})
+
+/** For the summary. A client that an earlier test has connected may well serve all tests. */
+export function describeEarlierWork(test: Activity, others: readonly Finding[]): readonly string[] {
+  const finding = others.find(({ cause }) => cause === 'earlier-test')
+  if (finding !== undefined) return [finding.text()]
+  // Any other such finding is the headline.
+  if ([...examineOrigins(test)].length > 0) return []
+
+  const record = test.earlierTests.records.find((it) => it.author && it.atMs >= test.sinceMs)
+  if (record?.author === undefined) return []
+
+  const { author, clientId, topic } = record
+  return [`${writerOf(clientId)} of the test ${quote(author.name)} wrote to ${quote(topic)}`]
+}
+
+function describeOrigin({ record, test, input }: Origin): string {
+  const reason =
+    input === null
+      ? `, whose ${writerOf(record.clientId)} wrote it during this test`
+      : `: ${clientName(record.clientId)} wrote it for that test's record at offset ${input.offset} of ${keyOf(input)}`
+  return `the record at offset ${record.offset} of ${keyOf(record)} comes from the earlier test ${quote(test.name)}${reason}`
+}
+
+function adviseOnOrigin({ record, input }: Origin): string {
+  if (input !== null) return 'make that test wait for every result of its input, including retries'
+  return record.clientId === null
+    ? 'make that test await its calls and stop its timers'
+    : 'make that test await its sends and close its clients'
+}
+
+function writerOf(clientId: string | null): string {
+  return clientId === null ? 'produce call' : clientName(clientId)
+}
+
+/** A test that starts a consumer of its own does not count on that of a failed test. */
+function* examineFencedMembers(activity: Activity) {
+  const { earlierTests, consumers, clients, view } = activity
+  const call = unmetCall(activity)
+  const unread = findUnreadTopics(activity)
+  const hasNewClient = hasConnected(clients, activity)
+  const hasNewConsumer = consumers.some(({ isNew }) => isNew)
+
+  for (const { group, topics, test, isFenced } of earlierTests.members.toReversed()) {
+    if (!isFenced || consumers.some((it) => it.group === group)) continue
+
+    const isAwaited = call?.group === group && !view.groups.get(group)?.members
+    const hasInput = topics.some((topic) =>
+      unread.get(topic)?.some(({ clientId }) => clientId === null || call !== undefined),
+    )
+    const isMissed = isAwaited || (hasInput && !hasNewConsumer)
+    yield { group, topics, test, hasNewClient, isMissed }
+  }
+}
