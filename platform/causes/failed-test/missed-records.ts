@@ -43,8 +43,11 @@ export const MISSED_RECORDS: readonly Row[] = [
   }),
   row('shared-group', examine.newMembers, {
     needs: ['isComplete', 'losesToOldMember'],
-    text: (it) =>
-      `${it.name} is shared with another test or a setup hook: ${clientName(it.old?.clientId ?? '')} joined it before this test, and still takes records from this test's consumer`,
+    text: ({ name, old }, { earlierTests }) => {
+      const { test } = earlierTests.members.find((it) => it.memberId === old?.memberId) ?? {}
+      const owner = test ? `the earlier test ${quote(test.name)}` : 'another test or a setup hook'
+      return `${name} is shared with ${owner}: ${clientName(old?.clientId ?? '')} joined it before this test, and still takes records from this test's consumer`
+    },
     advice: "close each test's consumers, or give each test its own group ID",
   }),
   row('shared-group', examine.newMembers, {
