@@ -23,6 +23,8 @@ const ROUTES = [
   'PUT /topics/:topic',
   'GET /upgrade-check',
   'POST /diagnosis',
+  'POST /tests',
+  'POST /tests/:test/end',
   ...['/faults/:fault', '/cuts/:cut', '/disk-faults/:fault'].flatMap((path) => {
     const collection = path.replace(/\/:.*/, '')
     return [`POST ${collection}`, `GET ${collection}`, `POST ${path}/hit`, `DELETE ${path}`]
@@ -50,7 +52,7 @@ it('runs the examples, the guide and the command without Node', CORE, async () =
   writeFiles(readExample('python'), project, 'guide')
   expect(await inVenv('command -v node || kafkette --version')).toBe(`${manifest.version}\n`)
   expect(await inVenv('kafkette docs python')).toMatch('kafka_session')
-  expect(await inVenv('pytest --import-mode=importlib examples guide')).toMatch(/= 6 passed in/)
+  expect(await inVenv('pytest --import-mode=importlib examples guide')).toMatch(/= 7 passed in/)
   const licenses = `venv/lib/*/site-packages/kafkette-${manifest.version}.dist-info/licenses`
   expect(await project.run(`ls ${licenses}`)).toBe('LICENSE\nNOTICE\nTHIRD-PARTY-NOTICES.txt\n')
 })

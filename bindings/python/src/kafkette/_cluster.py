@@ -171,6 +171,8 @@ class Cluster:
 
     def __init__(self, engine: Engine) -> None:
         self._engine = engine
+        # The copy that a pytest test gets keeps its faults and its diagnosis in the original.
+        self._original = self
         self._faults: list[Fault] = []
         self._has_faults = False
         self.bootstrap_servers: str = engine.ready["bootstrapServers"]
@@ -382,7 +384,7 @@ class Cluster:
 
     def _inject(self, collection: str, arguments: Mapping[str, object]) -> Fault:
         fault = Fault(self._engine, collection, self.request("POST", collection, arguments)["id"])
-        self._faults.append(fault)
+        self._original._faults.append(fault)
         return fault
 
     def end_faults(self) -> None:
@@ -395,12 +397,13 @@ class Cluster:
             return
         self._engine.ensure_running()
         # Without a fault there is no request, which a test's HTTP mocks could intercept.
-        if self._has_faults:
+        if self._original._has_faults:
             self._forget_faults()
             self.request("POST", "/endFaults")
 
     def _forget_faults(self) -> None:
-        faults, self._faults, self._has_faults = self._faults, [], False
+        original = self._original
+        faults, original._faults, original._has_faults = original._faults, [], False
         for fault in faults:
             fault._retire()
 
@@ -458,13 +461,13 @@ class Cluster:
         method = method.upper()
         response = self._engine.request(method, path, **(arguments or {}))
         if method == "POST" and path.partition("?")[0] in _FAULT_COLLECTIONS:
-            self._has_faults = True
+            self._original._has_faults = True
         return response
 
     def stop(self) -> None:
         """Stops the cluster. Safe to call twice. Raises FAULT_NOT_FIRED like `end_faults`."""
         try:
-            if self._has_faults and self._engine.is_owned and not self._engine.has_died:
+            if self._original._has_faults and self._engine.is_owned and not self._engine.has_died:
                 self.end_faults()
         finally:
             self._close()
@@ -474,10 +477,10 @@ class Cluster:
             self._announce_discard()
         finally:
             with suppress(ValueError):
-                running_clusters.remove(self)
+                running_clusters.remove(self._original)
             self._engine.stop()
 
     def _announce_discard(self) -> None:
         if self._engine.is_owned:
             for listener in before_discard:
-                listener(self)
+                listener(self._original)
