@@ -22,7 +22,8 @@ record FailedTest(ExtensionContext context, Throwable error) {
       return;
     }
 
-    var arguments = Map.of("test", name(), "failure", messages(), "concurrent", isConcurrent);
+    String name = nameOf(context);
+    var arguments = Map.of("test", name, "failure", messages(), "concurrent", isConcurrent);
     attach(kafka.diagnosisText(arguments));
   }
 
@@ -31,7 +32,7 @@ record FailedTest(ExtensionContext context, Throwable error) {
         .anyMatch(type -> ASSUMPTIONS.contains(type.getName()));
   }
 
-  private String name() {
+  static String nameOf(ExtensionContext context) {
     List<String> names = new ArrayList<>();
     for (var each = context; each.getParent().isPresent(); each = each.getParent().get()) {
       names.add(0, each.getDisplayName());

@@ -15,12 +15,25 @@ public final class Kafkette implements AutoCloseable {
   private static final long DIAGNOSIS_TIMEOUT_MS = 15_000;
 
   final Engine engine;
+  final boolean hasFixedPort;
   private final boolean hasDashboardToken;
+
+  /** Null unless this handle belongs to one test. */
+  private final RunningTest owner;
 
   private Kafkette(Map<String, Object> options, List<String> flags) {
     engine = new Engine(options, flags);
     hasDashboardToken =
         options.get("dashboard") instanceof Map<?, ?> dashboard && dashboard.containsKey("token");
+    hasFixedPort = Json.write(options).contains("\"port\":");
+    owner = null;
+  }
+
+  Kafkette(Kafkette original, RunningTest owner) {
+    engine = original.engine;
+    hasDashboardToken = original.hasDashboardToken;
+    hasFixedPort = original.hasFixedPort;
+    this.owner = owner;
   }
 
   /** Starts a cluster, and returns when it is ready. */
@@ -40,6 +53,7 @@ public final class Kafkette implements AutoCloseable {
   }
 
   public String bootstrapServers() {
+    checkNotRevoked();
     return engine.address("bootstrapServers");
   }
 
@@ -49,6 +63,11 @@ public final class Kafkette implements AutoCloseable {
 
   public String connectUrl() {
     return url("connectUrl", "connect");
+  }
+
+  /** Returns KAFKA_BOOTSTRAP_SERVERS and the other variables that point a program here. */
+  public Map<String, String> env() {
+    return Json.field(request("GET", "/", Map.of()), "env");
   }
 
   /** A link that logs a browser in to the dashboard, unless that has a token of its own. */
@@ -185,12 +204,17 @@ public final class Kafkette implements AutoCloseable {
 
   /** Calls any route of the control API. The response is a Map, a List, a scalar or null. */
   public Object request(String method, String path, Map<String, ?> arguments) {
-    return engine.request(method, path, arguments);
+    checkNotRevoked();
+    Object response = engine.request(method, path, arguments);
+    // A wait that outlives its test must not return the records of a later one.
+    checkNotRevoked();
+    return response;
   }
 
   /** Stops the cluster. Throws if a fault never fired. Safe to call twice. */
   @Override
   public void close() {
+    checkNotRevoked();
     try {
       if (!engine.isStopped) {
         endFaults();
@@ -202,6 +226,11 @@ public final class Kafkette implements AutoCloseable {
 
   void endFaults() {
     request("POST", "/endFaults", Map.of());
+  }
+
+  private void checkNotRevoked() {
+    RunningTest.check(owner);
+    RunningTest.check(RunningTest.OF_THREAD.get());
   }
 
   private String url(String field, String option) {

@@ -5,6 +5,7 @@ import static org.junit.platform.commons.support.AnnotationSupport.findRepeatabl
 
 import dev.kafkette.TestCluster.Config;
 import java.lang.reflect.Constructor;
+import java.lang.reflect.Method;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -122,6 +123,40 @@ public final class KafketteExtension
   @Override
   public void beforeTestExecution(ExtensionContext context) {
     joinCluster(context);
+
+    Scope scope = scopeOf(context);
+    for (TestCluster cluster : scope.used) {
+      // A @BeforeAll method or an application context may have started services for the class.
+      boolean isFirst = cluster.lastTestClass != context.getRequiredTestClass();
+      cluster.lastTestClass = context.getRequiredTestClass();
+      scope.test.begin(cluster, isFirst && scope.ownHandle == null);
+      if (isSpring(context)) {
+        scope.test.services = SpringSupport.servicesOf(context);
+      }
+    }
+  }
+
+  @Override
+  public void interceptTestMethod(
+      Invocation<Void> invocation,
+      ReflectiveInvocationContext<Method> method,
+      ExtensionContext context)
+      throws Throwable {
+    RunningTest.OF_THREAD.set(scopeOf(context).test);
+    try {
+      invocation.proceed();
+    } finally {
+      RunningTest.OF_THREAD.remove();
+    }
+  }
+
+  @Override
+  public void interceptTestTemplateMethod(
+      Invocation<Void> invocation,
+      ReflectiveInvocationContext<Method> method,
+      ExtensionContext context)
+      throws Throwable {
+    interceptTestMethod(invocation, method, context);
   }
 
   @Override
@@ -180,15 +215,23 @@ public final class KafketteExtension
 
   @Override
   public Object resolveParameter(ParameterContext parameter, ExtensionContext context) {
-    TestCluster cluster = clusterOf(context);
-    return parameter.getParameter().getType() == Kafkette.class ? cluster.kafka : cluster.broker;
+    boolean isHandle = parameter.getParameter().getType() == Kafkette.class;
+    return isHandle ? handleOf(context) : clusterOf(context).broker;
   }
 
   /** What a class or a test has to undo when it ends. */
   private static final class Scope {
     final Set<TestCluster> used = ConcurrentHashMap.newKeySet();
     final Deque<Runnable> cleanups = new ArrayDeque<>();
+    final RunningTest test;
     volatile Throwable explained;
+
+    /** Null unless a test has a cluster to itself. */
+    volatile Kafkette ownHandle;
+
+    Scope(ExtensionContext context) {
+      test = new RunningTest(FailedTest.nameOf(context));
+    }
   }
 
   private void enter(ExtensionContext context) {
@@ -214,6 +257,7 @@ public final class KafketteExtension
     }
 
     scope.explained = error;
+    scope.test.hasFailed = true;
     scope.used.forEach(cluster -> test.explain(cluster.kafka, false));
   }
 
@@ -248,7 +292,7 @@ public final class KafketteExtension
 
   private Runnable makeCurrent(ExtensionContext context) {
     Thread thread = Thread.currentThread();
-    Supplier<Kafkette> previous = current.put(thread, () -> clusterOf(context).kafka);
+    Supplier<Kafkette> previous = current.put(thread, () -> handleOf(context));
     return () -> current.compute(thread, (key, value) -> previous);
   }
 
@@ -259,6 +303,11 @@ public final class KafketteExtension
     }
   }
 
+  private Kafkette handleOf(ExtensionContext context) {
+    Kafkette shared = clusterOf(context).kafka;
+    return Objects.requireNonNullElse(scopeOf(context).ownHandle, shared);
+  }
+
   private TestCluster clusterOf(ExtensionContext context) {
     Scope scope = scopeOf(context);
     synchronized (scope) {
@@ -266,7 +315,9 @@ public final class KafketteExtension
       TestCluster cluster =
           isSpring(context) ? SpringSupport.clusterOf(context, config) : lease(context, scope);
       if (scope.used.add(cluster)) {
-        scope.cleanups.push(() -> cluster.end(error -> explain(context, error)));
+        boolean isExclusive = scope.ownHandle != null;
+        scope.cleanups.push(
+            () -> cluster.end(scope.test, isExclusive, error -> explain(context, error)));
         if (context.getTestMethod().isPresent()) {
           cluster.begin();
         } else {
@@ -285,6 +336,9 @@ public final class KafketteExtension
       TestCluster cluster = TestCluster.acquire(wanted);
       store.put(wanted, cluster);
       scope.cleanups.push(cluster::release);
+      if (context.getTestMethod().isPresent()) {
+        scope.ownHandle = new Kafkette(cluster.kafka, scope.test);
+      }
       if (cluster.broker != null) {
         scope.cleanups.push(EmbeddedSupport.publish(cluster.broker));
       }
@@ -295,7 +349,7 @@ public final class KafketteExtension
   private synchronized Scope scopeOf(ExtensionContext context) {
     Store store = context.getStore(Namespace.create(this, context.getUniqueId()));
     if (store.get(Scope.class) == null) {
-      store.put(Scope.class, new Scope());
+      store.put(Scope.class, new Scope(context));
     }
     return store.get(Scope.class, Scope.class);
   }

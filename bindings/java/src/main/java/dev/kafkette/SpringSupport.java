@@ -2,13 +2,16 @@ package dev.kafkette;
 
 import dev.kafkette.TestCluster.Config;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ParameterContext;
 import org.springframework.context.ApplicationContext;
 import org.springframework.kafka.config.KafkaListenerEndpointRegistry;
 import org.springframework.kafka.core.KafkaAdmin;
+import org.springframework.kafka.listener.MessageListenerContainer;
 import org.springframework.test.context.junit.jupiter.SpringExtension;
 import org.springframework.util.ClassUtils;
 
@@ -48,6 +51,27 @@ final class SpringSupport {
       }
     }
     return cluster;
+  }
+
+  /**
+   * An application creates its producers on first use, and a test may start one of its listeners.
+   * Both outlive that test.
+   */
+  static Supplier<Map<String, ?>> servicesOf(ExtensionContext context) {
+    ApplicationContext application = SpringExtension.getApplicationContext(context);
+    boolean hasListeners = ClassUtils.isPresent("org.springframework.kafka.core.KafkaAdmin", null);
+    return () ->
+        Map.of("consumersOnly", true, "keep", hasListeners ? listenerIds(application) : List.of());
+  }
+
+  private static List<String> listenerIds(ApplicationContext application) {
+    var listeners =
+        new ArrayList<>(application.getBeansOfType(MessageListenerContainer.class).values());
+    for (var registry : application.getBeansOfType(KafkaListenerEndpointRegistry.class).values()) {
+      listeners.addAll(registry.getAllListenerContainers());
+    }
+    // The metrics are grouped by client ID.
+    return listeners.stream().flatMap(each -> each.metrics().keySet().stream()).toList();
   }
 
   /** A reset keeps only the topics of listeners that have joined their groups. */

@@ -5,6 +5,7 @@ import java.util.Deque;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
@@ -53,6 +54,10 @@ final class TestCluster {
 
   private static final int MAX_IDLE = Math.max(4, Runtime.getRuntime().availableProcessors());
   private static final Deque<TestCluster> IDLE = new ArrayDeque<>();
+  private static final int MAX_ABANDONED = 4;
+
+  /** The references keep the standard input of these engines open. */
+  private static final Set<TestCluster> ABANDONED = ConcurrentHashMap.newKeySet();
 
   final Config config;
   final Kafkette kafka;
@@ -61,6 +66,7 @@ final class TestCluster {
   final EmbeddedBroker broker;
 
   final Set<Class<?>> testClasses = new HashSet<>();
+  volatile Class<?> lastTestClass;
   volatile Runnable afterReset = () -> {};
   private final ReentrantLock turn = new ReentrantLock();
   private volatile boolean isDirty;
@@ -92,6 +98,10 @@ final class TestCluster {
   }
 
   void release() {
+    if (ABANDONED.contains(this)) {
+      return;
+    }
+
     TestCluster surplus = this;
     if (config.reset() && !isDirty) {
       synchronized (IDLE) {
@@ -114,9 +124,10 @@ final class TestCluster {
 
   /**
    * Throws if a fault never fired, and passes that exception to onFailure before the reset. A
-   * work-stealing thread may run one test inside another.
+   * work-stealing thread may run one test inside another. The cluster is exclusive if no class or
+   * application context shares it.
    */
-  void end(Consumer<Throwable> onFailure) {
+  void end(RunningTest test, boolean isExclusive, Consumer<Throwable> onFailure) {
     try {
       if (closeFailure != null) {
         throw closeFailure;
@@ -128,7 +139,9 @@ final class TestCluster {
           throw e;
         } finally {
           kafka.engine.endTest();
-          reset();
+          if (!(test.end(this) && isExclusive && abandon())) {
+            reset();
+          }
         }
       }
     } finally {
@@ -144,6 +157,14 @@ final class TestCluster {
     } catch (KafketteException e) {
       closeFailure = e;
     }
+  }
+
+  /**
+   * Tries to leave the cluster to a failed test's clients, whose new connections would not be
+   * fenced. It keeps running, so that they get no errors and no other cluster gets its ports.
+   */
+  private boolean abandon() {
+    return !kafka.hasFixedPort && ABANDONED.size() < MAX_ABANDONED && ABANDONED.add(this);
   }
 
   private void reset() {

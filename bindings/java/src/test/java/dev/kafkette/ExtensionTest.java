@@ -30,7 +30,7 @@ import org.junit.platform.testkit.engine.EngineTestKit;
 
 /** Runs the static member classes, which Surefire skips, and looks at their results. */
 class ExtensionTest {
-  private static final Set<Kafkette> CLUSTERS = ConcurrentHashMap.newKeySet();
+  private static final Set<Engine> CLUSTERS = ConcurrentHashMap.newKeySet();
 
   /** Returns the number of tests that passed, followed by the code of each failure. */
   static List<String> run(boolean isParallel, Class<?>... classes) {
@@ -56,7 +56,7 @@ class ExtensionTest {
   }
 
   static void assertAlone(Kafkette kafka) {
-    CLUSTERS.add(kafka);
+    CLUSTERS.add(kafka.engine);
     String value = UUID.randomUUID().toString();
     kafka.produce("orders", value);
     assertEquals(List.of(value), values(kafka.read("orders")));
