@@ -14,10 +14,12 @@
 package kafkette
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
 	"os"
+	"runtime"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -47,6 +49,8 @@ type lease struct {
 	cancel  context.CancelFunc
 	isEnded atomic.Bool
 	watches watchList
+	// parents has the parent tests whose subtests have begun. It is nil for a cluster from Start.
+	parents map[string]bool
 }
 
 type reporter interface {
@@ -57,8 +61,9 @@ type reporter interface {
 }
 
 // Start returns a cluster that only this test uses. When the test ends, a fault that never fired
-// fails it, and the cluster is reset for the next test with the same options. Each test that runs
-// at the same time has its own engine, so call t.Parallel before Start.
+// fails it, and the cluster is reset for the next test with the same options. The clients that a
+// failed test leaves behind do not reach later tests. Each test that runs at the same time has its
+// own engine, so call t.Parallel before Start.
 func Start(t testing.TB, options ...Options) *Cluster {
 	t.Helper()
 	e, err := acquire(only(t, options), func(text string) { t.Log(text) })
@@ -73,12 +78,16 @@ func Start(t testing.TB, options ...Options) *Cluster {
 			return
 		}
 		k.explainFailures()
+		k.watch.revokeIfFailed()
 		k.cancel()
 		if err := e.endFaults(); err != nil && !t.Skipped() {
 			t.Error(err)
 			k.watch.explain(err)
 		}
 		k.watches.close()
+		if k.watch.end() && abandon(e) {
+			return
+		}
 		if err := release(e); err != nil && err.Code != "ENGINE_DIED" {
 			t.Log("The cluster is not reused, because its reset failed:", err)
 		}
@@ -98,7 +107,9 @@ func Launch(options ...Options) (*Cluster, error) {
 	if err != nil {
 		return nil, err
 	}
-	return newLease(e).bind(panicker{}, nil), nil
+	l := newLease(e)
+	l.parents = map[string]bool{}
+	return l.bind(panicker{}, nil), nil
 }
 
 // With returns the same cluster for another test, such as a subtest. Its methods fail t, its
@@ -129,7 +140,7 @@ func (k *Cluster) Try(f func(k *Cluster)) (err error) {
 // [Start] needs no Stop.
 func (k *Cluster) Stop() {
 	k.t.Helper()
-	if k.isEnded.Swap(true) {
+	if k.watch.revocation() != nil || k.isEnded.Swap(true) {
 		return
 	}
 	defer k.engine.stop()
@@ -144,6 +155,12 @@ func (k *Cluster) Addrs() []string { return strings.Split(k.BootstrapServers(), 
 
 // BootstrapServers returns [Cluster.Addrs] as the value of bootstrap.servers.
 func (k *Cluster) BootstrapServers() string { return k.engine.ready.BootstrapServers }
+
+// Env returns KAFKA_BOOTSTRAP_SERVERS and the other variables that point a program at the cluster.
+func (k *Cluster) Env() map[string]string {
+	k.t.Helper()
+	return call[struct{ Env map[string]string }](k, "GET", "/", nil).Env
+}
 
 // RegistryURL returns the URL of the schema registry, which requires [Options.Registry].
 func (k *Cluster) RegistryURL() string {
@@ -183,6 +200,7 @@ func (k *Cluster) AdvanceClock(d time.Duration) time.Time {
 // Reset returns the cluster to its state after the start, and fails if a fault never fired.
 func (k *Cluster) Reset() {
 	k.t.Helper()
+	k.must(k.watch.revocation())
 	k.explainFailures()
 	if err := k.engine.request(k.ctx, "POST", "/endFaults", nil, nil); err != nil {
 		// The reset follows the diagnosis of this failure.
@@ -196,7 +214,10 @@ func (k *Cluster) Reset() {
 // that is nil. Escape the names in path with url.PathEscape.
 func (k *Cluster) Request(method, path string, args Args, result any) {
 	k.t.Helper()
-	k.must(k.engine.request(k.watch.during(k.ctx), method, path, args, result))
+	k.must(k.watch.revocation())
+	err := k.engine.request(k.watch.during(k.ctx), method, path, args, result)
+	// A wait that outlives its test must not return the records of a later one.
+	k.must(cmp.Or(k.watch.revocation(), err))
 }
 
 func call[Result any](k *Cluster, method, path string, args Args) (result Result) {
@@ -211,6 +232,11 @@ func (k *Cluster) must(err *Error) {
 		return
 	}
 	if _, isTest := k.t.(testing.TB); isTest {
+		if k.watch.revocation() != nil {
+			// t.Fatal panics once its test has ended.
+			logToStderr(err.Error())
+			runtime.Goexit()
+		}
 		// The diagnosis precedes the deferred calls that close the test's clients.
 		err = k.watch.annotate(err)
 	}

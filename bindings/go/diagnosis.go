@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 )
@@ -42,6 +43,9 @@ func (k *Cluster) Diagnose() Diagnosis {
 type watch struct {
 	t     testing.TB
 	lease *lease
+	// id identifies the test in the engine.
+	id        int
+	isRevoked atomic.Bool
 	// since is zero for the start or the last reset.
 	since time.Time
 	// The lock of the lease's watchList guards these two.
@@ -77,6 +81,7 @@ func (l *lease) watchTest(t testing.TB) *watch {
 			w.isConcurrent, other.isConcurrent = true, true
 		}
 	}
+	w.begin()
 	l.watches.active = append(l.watches.active, w)
 
 	timer := w.explainBeforeDeadline()
@@ -87,6 +92,10 @@ func (l *lease) watchTest(t testing.TB) *watch {
 		}
 		w.explain(nil)
 		w.close()
+		if !l.isEnded.Load() {
+			w.end()
+		}
+		w.revokeIfFailed()
 		l.watches.remove(w)
 	})
 	return w

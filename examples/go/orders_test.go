@@ -47,6 +47,7 @@ func newProducer(t *testing.T, k *kafkette.Cluster, topic string) func(value str
 	if err != nil {
 		t.Fatal(err)
 	}
+	// A cleanup also runs after t.Fatal.
 	t.Cleanup(client.Close)
 	return func(value string) {
 		t.Helper()

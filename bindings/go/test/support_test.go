@@ -42,6 +42,7 @@ func (p *probe) Log(args ...any) {
 func (p *probe) Error(args ...any) { p.Log(args...); p.isFailed = true }
 func (p *probe) Fatal(args ...any) { p.Error(args...); runtime.Goexit() }
 func (p *probe) SkipNow()          { p.isSkipped = true; runtime.Goexit() }
+func (p *probe) Failed() bool      { return p.isFailed }
 func (p *probe) Skipped() bool     { return p.isSkipped }
 func (p *probe) Cleanup(f func())  { p.cleanups = append(p.cleanups, f) }
 

@@ -23,6 +23,8 @@ const ROUTES = [
   'PUT /topics/:topic',
   'GET /upgrade-check',
   'POST /diagnosis',
+  'POST /tests',
+  'POST /tests/:test/end',
   ...['/faults/:fault', '/cuts/:cut', '/disk-faults/:fault'].flatMap((path) => [
     `POST ${path.replace(/\/:.*/, '')}`,
     `POST ${path}/hit`,
