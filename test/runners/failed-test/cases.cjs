@@ -75,29 +75,6 @@ function defineSharedCases({ describe, test, beforeAll, afterAll }) {
 }
 
 function defineOwnCases({ describe, test }) {
-  describe('a service for each test', () => {
-    test('fails-before-its-cleanup', async (k) => {
-      await startRelay('relay')
-      await expectRelayed(k, 'relay')
-      assert.fail('a wrong expectation')
-    })
-    test('passes-after-a-failure', relaysAlone)
-
-    test('fails-before-it-joins', async () => {
-      await startRelay('relay')
-      assert.fail('a wrong expectation')
-    })
-    test('passes-after-an-early-failure', relaysAlone)
-
-    test('fails-after-a-broker-restart', async (k) => {
-      await startRelay('relay')
-      const { coordinator } = await k.until.assigned('relay', 1, PATIENT)
-      if (k.brokers.length > 1) await k.broker(coordinator.id).kill()
-      assert.fail('a wrong expectation')
-    })
-    test('passes-after-a-broker-restart', relaysAlone)
-  })
-
   describe('work that outlasts its test', () => {
     let resume, late, sendAgain
     const resumed = new Promise((resolve) => (resume = resolve))
@@ -136,6 +113,29 @@ function defineOwnCases({ describe, test }) {
       await assert.rejects(late, { code: 'TEST_ENDED' })
       assert.deepEqual(await values(k, 'audit'), [])
     })
+  })
+
+  describe('a service for each test', () => {
+    test('fails-before-its-cleanup', async (k) => {
+      await startRelay('relay')
+      await expectRelayed(k, 'relay')
+      assert.fail('a wrong expectation')
+    })
+    test('passes-after-a-failure', relaysAlone)
+
+    test('fails-before-it-joins', async () => {
+      await startRelay('relay')
+      assert.fail('a wrong expectation')
+    })
+    test('passes-after-an-early-failure', relaysAlone)
+
+    test('fails-after-a-broker-restart', async (k) => {
+      await startRelay('relay')
+      const { coordinator } = await k.until.assigned('relay', 1, PATIENT)
+      if (k.brokers.length > 1) await k.broker(coordinator.id).kill()
+      assert.fail('a wrong expectation')
+    })
+    test('passes-after-a-broker-restart', relaysAlone)
   })
 }
 
