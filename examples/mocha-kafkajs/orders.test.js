@@ -6,20 +6,23 @@ const { startCluster } = require('kafkette')
 describe('orders', function () {
   this.timeout(30_000)
   let k
+  let producer
 
   before(async () => {
-    k = await startCluster({ topics: { orders: { partitions: 1 } } })
+    k = await startCluster({ timing: 'fast', topics: { orders: { partitions: 1 } } })
+    producer = new Kafka(k.clientConfig('kafkajs')).producer()
+    await producer.connect()
   })
   afterEach(() => k.reset())
-  after(() => k.stop())
+  after(async () => {
+    await producer.disconnect()
+    await k.stop()
+  })
 
   it('retries an order that the broker rejects', async () => {
-    const producer = new Kafka(k.clientConfig('kafkajs')).producer()
-    await producer.connect()
     const fault = k.fault({ api: 'Produce', error: 'NOT_LEADER_OR_FOLLOWER' })
 
     await producer.send({ topic: 'orders', messages: [{ value: 'two books' }] })
-    await producer.disconnect()
 
     fault.assertFired()
     assert.deepEqual(

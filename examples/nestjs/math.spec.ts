@@ -13,10 +13,10 @@ let client: ClientKafka
 beforeAll(async () => {
   // Nest subscribes at startup and fails if a topic is missing. Declare the topic of each message
   // pattern, and its reply topic.
-  k = await startCluster({ topics: { sum: {}, 'sum.reply': {} } })
+  k = await startCluster({ timing: 'fast', topics: { sum: {}, 'sum.reply': {} } })
   const options = {
     client: k.clientConfig('kafkajs'),
-    consumer: { groupId: 'math', maxWaitTimeInMs: 100 },
+    consumer: { groupId: 'math' },
     subscribe: { fromBeginning: true },
   }
 

@@ -23,6 +23,10 @@ export async function buildConfluentClient(nodeDirectory: string): Promise<strin
 
   // npm may have set `npm_config_nodedir`, which takes precedence over the flag of node-gyp.
   const script = `
+    # Two test files may need the client at once.
+    exec 9>'${prefix}/build.lock'
+    flock 9
+    [ ! -e '${marker}' ] || exit 0
     micromamba create --yes --quiet --prefix '${library}' --channel conda-forge ${LIBRDKAFKA}
     rm -f built-for-*
     export BUILD_LIBRDKAFKA=0 CXXFLAGS='-O0 -I${library}/include/librdkafka'

@@ -1,9 +1,13 @@
 // Confluent's client is a native addon, so it runs only in real time.
+import { mkdirSync, symlinkSync } from 'node:fs'
+import { join } from 'node:path'
 import { beforeAll, describe, expect, it } from 'vitest'
 import { buildConfluentClient } from '../launch/confluent-client.ts'
+import { expectOnlyOwnFailures } from './support/failed-tests.ts'
+import { CONFLUENT_EXAMPLE, readExample, runExample } from './support/guide.ts'
 import { runOrderSuite } from './support/order-service.ts'
 import { UserProject } from './support/user-project.ts'
-import { nodeDirectory } from './support/workspace.ts'
+import { nodeDirectory, pinned } from './support/workspace.ts'
 
 const CHAOS = 'npx kafkette chaos --input orders --output invoices --shrink 0'
 /**
@@ -50,6 +54,22 @@ describe('@confluentinc/kafka-javascript', () => {
 
   it('passes the suite of examples/order-service', async () => {
     expect(await runOrderSuite('confluent', client)).toMatch(/Tests +50 passed/)
+  })
+
+  it.each(['classic', 'consumer'])('lets a failed test fail alone (%s)', async (protocol) => {
+    project.copy('test/runners', 'runners')
+    const variables = `BROKERS=3 GROUP_PROTOCOL=${protocol} CLIENT=confluent CLIENT_PATH='${client}'`
+    await expectOnlyOwnFailures(project, 'vitest', variables)
+  })
+
+  it("runs and type-checks the guide's example", async () => {
+    const own = await UserProject.install(pinned('vitest', 'typescript', '@types/node'))
+    mkdirSync(join(own.path, 'node_modules/@confluentinc'))
+    symlinkSync(client, join(own.path, 'node_modules/@confluentinc/kafka-javascript'))
+
+    await runExample(readExample(CONFLUENT_EXAMPLE), own)
+    const flags = '--noEmit --strict --skipLibCheck --module nodenext --types node'
+    expect(await own.run(`tsc ${flags} confluent.test.mts`)).toBe('')
   })
 
   it('is rejected by a simulation, whose next command finds an ignored send error', async () => {

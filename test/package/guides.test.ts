@@ -1,7 +1,14 @@
 import { spawnSync } from 'node:child_process'
 import { expect, it } from 'vitest'
 import { CORE, coreIf } from '../support/tiers/core-tests.ts'
-import { EXAMPLES, JAVA_WORKER_EXAMPLE, README, runExample, writeFiles } from './support/guide.ts'
+import {
+  CONFLUENT_EXAMPLE,
+  EXAMPLES,
+  JAVA_WORKER_EXAMPLE,
+  README,
+  runExample,
+  writeFiles,
+} from './support/guide.ts'
 import { expectFixtureExample, expectOtherExamples } from './support/readme.ts'
 import { UserProject } from './support/user-project.ts'
 
@@ -35,8 +42,11 @@ it("the README's other examples give the results that it describes", CORE, async
   await expectOtherExamples(project, (command, code) => project.run(command, code))
 })
 
+// confluent-client.test.ts builds that client, and checks its example.
+const PORTABLE = EXAMPLES.filter(({ name }) => name !== CONFLUENT_EXAMPLE)
+
 // languages.test.ts runs the examples that need Python or Java.
-for (const example of EXAMPLES.filter(
+for (const example of PORTABLE.filter(
   ({ needsPython, name }) => !needsPython && name !== JAVA_WORKER_EXAMPLE,
 )) {
   it(
@@ -68,7 +78,7 @@ it('the guides assert their results instead of showing them in unchecked comment
 
 it('the guides and the README type-check against the installed declarations', CORE, async () => {
   const project = await UserProject.shared()
-  for (const example of [README, ...EXAMPLES]) writeFiles(example, project, `pages/${example.name}`)
+  for (const example of [README, ...PORTABLE]) writeFiles(example, project, `pages/${example.name}`)
   project.write('tsconfig.json', {
     compilerOptions: {
       module: 'nodenext',

@@ -3,6 +3,7 @@ import { beforeAll, describe, expect, it } from 'vitest'
 import { PATIENCE_MS } from '../support/eventually.ts'
 import { CORE } from '../support/tiers/core-tests.ts'
 import { expectDiagnoses } from './support/diagnosed-tests.ts'
+import { expectOnlyOwnFailures } from './support/failed-tests.ts'
 import { UserProject } from './support/user-project.ts'
 import { pinned } from './support/workspace.ts'
 
@@ -29,6 +30,10 @@ describe('node:test', CORE, () => {
   it.each([22, 24, 26] as const)('diagnoses failed tests on Node %i', async (node) => {
     const project = withTests(await UserProject.shared(node))
     await expectDiagnoses(project, 'node')
+  })
+
+  it.each([22, 26] as const)('lets a failed test fail alone on Node %i', async (node) => {
+    await expectOnlyOwnFailures(withTests(await UserProject.shared(node)), 'node')
   })
 
   it('diagnoses failed tests of a KafkaContainer', async () => {
@@ -70,6 +75,11 @@ describe.each(['3.0.9', '3.2.7', '4.1.12'])('vitest %s', (version) => {
 
 describe('vitest 5.1.0', CORE, () => {
   defineVitestTests('5.1.0')
+
+  it('lets a failed test of @platformatic/kafka fail alone', async () => {
+    const variables = `BROKERS=3 CLIENT=platformatic CLIENT_PATH=@platformatic/kafka`
+    await expectOnlyOwnFailures(withTests(await UserProject.shared()), 'vitest', variables)
+  })
 })
 
 describe('jest 29.7.0', () => {
@@ -118,6 +128,15 @@ function defineVitestTests(version: string) {
     const output = await project.run('vitest run --root runners/timed-out vitest.test', 1)
     expect(output).toContain(PENDING_WAIT)
     expect(output).toMatch(/Tests +1 failed \| 2 passed/)
+  })
+
+  it('lets a failed test fail alone', async () => {
+    await expectOnlyOwnFailures(project, 'vitest')
+  })
+
+  it('starts the cluster before the tests, and shares it with the whole file', async () => {
+    const output = await project.run(`KAFKA_BROKERS=own vitest run --root runners/file-scope`)
+    expect(output).toMatch(version === '3.0.9' ? /Tests +3 passed \| 2 skipped/ : /Tests +5 passed/)
   })
 
   it('diagnoses failed tests', async () => {
@@ -179,6 +198,10 @@ function defineJestTests(version: string, typesVersion: string) {
     )
     expect(output).toMatch(/^Tests: +2 passed, 2 total$/m)
     expect(output).toContain('Voters after teardown: 1')
+  })
+
+  it('lets a failed test fail alone', async () => {
+    await expectOnlyOwnFailures(project, 'jest')
   })
 
   it('diagnoses failed tests', async () => {

@@ -27,6 +27,7 @@ const BLOCKS = [
 )
 
 export const JAVA_WORKER_EXAMPLE = 'connect-java'
+export const CONFLUENT_EXAMPLE = 'confluent'
 export const README = toExample('readme', readBlocks('README.md', 'readme'))
 export const EXAMPLES = [...new Set(BLOCKS.map(({ example }) => example))].map(readExample)
 

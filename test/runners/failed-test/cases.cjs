@@ -14,7 +14,7 @@ const PATIENT = { timeoutMs: 30_000 }
 /** jest's sandbox has its own `Array`. */
 async function values(k, topic, count) {
   const records = await k.read(topic, { count, ...PATIENT })
-  return Array.from(records, ({ value }) => value).sort()
+  return Array.from(records, ({ value }) => value).sort((a, b) => a.localeCompare(b))
 }
 
 async function startRelay(groupId, output = 'invoices') {
@@ -76,14 +76,15 @@ function defineSharedCases({ describe, test, beforeAll, afterAll }) {
 
 function defineOwnCases({ describe, test }) {
   describe('work that outlasts its test', () => {
-    let resume, late, sendAgain
-    const resumed = new Promise((resolve) => (resume = resolve))
+    const resumed = Promise.withResolvers()
+    const sendAgain = Promise.withResolvers()
+    let late
 
     async function continueLate(k) {
       const { admin } = k
       const producer = await client.producer()
       await producer.send('audit', 'in time')
-      await new Promise((resolve) => (sendAgain = resolve))
+      await sendAgain.promise
 
       await producer.send('audit', 'late')
       await producer.close()
@@ -98,18 +99,16 @@ function defineOwnCases({ describe, test }) {
     })
 
     test('passes-without-the-late-record', async (k) => {
-      // The record can be readable before its producer has the response.
-      while (sendAgain === undefined) await k.until.quiet()
-      sendAgain()
+      sendAgain.resolve()
       await late
       assert.deepEqual(await values(k, 'audit'), [])
     })
 
-    const timeOut = (k) => (late = resumed.then(() => k.produce('audit', ['late'])))
+    const timeOut = (k) => (late = resumed.promise.then(() => k.produce('audit', ['late'])))
     test('fails-by-timeout', timeOut, 100)
 
     test('passes-after-a-timeout', async (k) => {
-      resume()
+      resumed.resolve()
       await assert.rejects(late, { code: 'TEST_ENDED' })
       assert.deepEqual(await values(k, 'audit'), [])
     })
@@ -156,13 +155,12 @@ function defineHookCases({ describe, test, beforeEach, afterEach }) {
   })
 }
 
-module.exports = {
-  OPTIONS,
-  /** The runner's `test` passes `k` to each body. */
-  defineCases(runner) {
-    defineOwnCases(runner)
-    defineHookCases(runner)
-    // A native producer that shares its client ID with a running service is not fenced.
-    defineSharedCases(runner)
-  },
+/** The runner's `test` passes `k` to each body. */
+function defineCases(runner) {
+  defineOwnCases(runner)
+  defineHookCases(runner)
+  // A native producer that shares its client ID with a running service is not fenced.
+  defineSharedCases(runner)
 }
+
+module.exports = { OPTIONS, defineCases }
