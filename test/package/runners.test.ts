@@ -118,6 +118,13 @@ function defineVitestTests(version: string) {
     expect(await vitest('runners/shared-cluster')).toMatch(/Tests +2 passed/)
   })
 
+  it('says that the global setup replaces an inherited address', async () => {
+    const output = await project.run(
+      `KAFKA_BROKERS=own vitest run ${TIMEOUT} --root runners/shared-cluster`,
+    )
+    expect(output).toContain('replaces the inherited value of KAFKA_BROKERS')
+  })
+
   it('shares a cluster between the files of a worker, given worker-scoped fixtures', async () => {
     const clusters = (await vitest('runners/one-worker')).match(/^cluster \S+$/gm)
     expect(clusters).toHaveLength(2)
