@@ -7,8 +7,6 @@ export const PREFIX_BYTES = 5
 const GUID_MAGIC_BYTE = 1
 const GUID_PREFIX_BYTES = 17
 
-export const SCHEMA_HEADERS = { key: '__key_schema_id', value: '__value_schema_id' } as const
-
 /** A schema ID, or a GUID. `rest` has the message indexes of Protobuf. */
 export function readSchemaHeader(header: Buffer): { id: number | string; rest: Buffer } | null {
   if (hasSchemaPrefix(header))

@@ -1,7 +1,7 @@
 import { expect } from 'vitest'
 import type { UserProject } from './user-project.ts'
 
-const CASES = 16
+const CASES = 18
 
 /** Each command must exit by itself, although the failed tests have left clients behind. */
 const COMMANDS = {

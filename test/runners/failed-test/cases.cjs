@@ -74,7 +74,23 @@ function defineSharedCases({ describe, test, beforeAll, afterAll }) {
   })
 }
 
-function defineOwnCases({ describe, test }) {
+function defineOwnCases({ describe, test, afterAll }) {
+  describe('a producer that connects on first use', () => {
+    let connected
+    const send = async (value) => (await (connected ??= client.producer())).send('audit', value)
+    afterAll(async () => (await connected).close())
+
+    test('fails-as-the-first-user', async () => {
+      await send('first')
+      assert.fail('a wrong expectation')
+    })
+
+    test('passes-as-the-second-user', async (k) => {
+      await send('second')
+      assert.deepEqual(await values(k, 'audit'), ['second'])
+    })
+  })
+
   describe('work that outlasts its test', () => {
     const resumed = Promise.withResolvers()
     const sendAgain = Promise.withResolvers()
