@@ -75,14 +75,38 @@ describe('a chaos seed', () => {
   })
 })
 
+// Up to 0.4.0, the sandbox's restarted broker answered three clients while it was fenced, which Kafka
+// never does. The run is that of 0.4.0 until then, and differs from the samples afterward.
+const BEFORE_RESTART = {
+  atMs: 7100,
+  arrivals: [
+    { message: 329, atMs: 7102.015 },
+    { message: 331, atMs: 7141.158 },
+    { message: 330, atMs: 7143.102 },
+  ],
+}
+const AFTER_RESTART = [
+  { message: 452, atMs: 8482.541 },
+  { message: 451, atMs: 8483.344 },
+  { message: 453, atMs: 8486.778 },
+]
+
 describe.each(releasesSince('da99d549'))('a playground link of %s', (release) => {
   const links = readJson(samplePath(release, 'playground-links.json')) as {
     link: string
     atMs: number
+    setup: { kind: string }
   }[]
 
   it.each(links)('replays the same run of a $setup.kind', LONG, async (stored) => {
-    expect(await replayLink(new Playground(), stored.link, stored.atMs)).toEqual(stored)
+    const expected = { ...stored, ...(stored.setup.kind === 'sandbox' && BEFORE_RESTART) }
+    expect(await replayLink(new Playground(), stored.link, expected.atMs)).toEqual(expected)
+  })
+
+  it('continues a run after the restart of a broker', LONG, async () => {
+    const stored = links.find(({ setup }) => setup.kind === 'sandbox')!
+    const replayed = await replayLink(new Playground(), stored.link, stored.atMs)
+    expect(replayed).toEqual({ ...stored, arrivals: AFTER_RESTART })
   })
 })
 
