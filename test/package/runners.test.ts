@@ -189,6 +189,11 @@ function defineJestTests(version: string, typesVersion: string) {
     )
   })
 
+  it('warns of a cluster option in the wrong place', async () => {
+    const options = `--testEnvironmentOptions '{"brokers":3}'`
+    expect(await jest('examples/jest-kafkajs', options)).toContain('{ kafkette: { brokers: ... } }')
+  })
+
   it("supports require('kafkette') with the default environment", async () => {
     expect(await jest('runners/jest-require')).toMatch(/^Tests: +3 passed, 3 total$/m)
   })

@@ -70,7 +70,7 @@ async function runTrials(first: number, count: number): Promise<boolean> {
 
 async function runSuite(seed: number, victim: string): Promise<readonly Outcome[]> {
   const output = join(directory, `report-${seed}.json`)
-  const vitest = [process.execPath, join(ROOT, 'node_modules/vitest/vitest.mjs'), 'run']
+  const vitest = [process.execPath, join(ROOT, 'node_modules/vitest/vitest.mjs'), 'run'] as const
   const flags = ['--sequence.shuffle', `--sequence.seed=${seed}`, '--reporter=json']
   const env = { ...process.env, TRIAL_SEED: String(seed), TRIAL_VICTIM: victim }
 

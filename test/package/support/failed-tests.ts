@@ -20,10 +20,10 @@ export async function expectOnlyOwnFailures(
   const results = output.matchAll(/^ *([✓✔×✕✖]) .*?((?:fails|passes)-[\w-]+)/gm)
   const passed = new Map([...results].map(([, mark, name]) => [name!, '✓✔'.includes(mark!)]))
 
-  expect(passed.size, output).toBe(CASES)
-  expect(
-    [...passed].filter(([name, hasPassed]) => hasPassed !== name.startsWith('passes')),
-    output,
-  ).toEqual([])
+  const wrong = [...passed].filter(([name, hasPassed]) => hasPassed !== name.startsWith('passes'))
+  expect({ cases: passed.size, wrong }, `The output:\n${output}`).toEqual({
+    cases: CASES,
+    wrong: [],
+  })
   expect(output).not.toMatch(/Unhandled|did not exit|asynchronous activity/)
 }
