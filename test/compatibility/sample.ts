@@ -15,7 +15,7 @@ import type * as Chaos from '../../scenarios/chaos/index.ts'
 import type * as Streams from '../../platform/streams/index.ts'
 import type { PlaygroundApi, Update } from '../../teaching/model/playground.ts'
 
-const RELEASES = ['0.1.0', '08c8650b', 'da99d549', 'e8544078'] as const
+const RELEASES = ['0.1.0', '08c8650b', 'da99d549', 'e8544078', 'ebabd2137'] as const
 
 /** A sample also has a data directory that was written as each of these Kafka releases. */
 export const OLDER_PROTOCOLS: readonly string[] = ['2.8', '3.9']
@@ -35,11 +35,22 @@ export const ORDER_SCHEMAS = [[], [{ name: 'note', type: 'string', default: '' }
 
 export const BENCHMARK = 'bench throughput --warm-up 0 --max-bytes 1MiB --partitions 1'.split(' ')
 
+export const SERVICE_BENCHMARK = [
+  ...'bench service --input orders --output invoices --partitions 1'.split(' '),
+  ...'--duration 200ms --rate 20'.split(' '),
+]
+
 const RELAY: Chaos.Scenario = {
   input: 'orders',
   app: ['node', 'app.js'],
   faults: [],
   expect: { output: 'invoices', guarantee: 'at-least-once' },
+}
+
+const SINK: Chaos.Scenario = {
+  ...RELAY,
+  app: { connectors: [{ topics: 'orders' }] },
+  expect: { sink: { http: 0 }, guarantee: 'at-least-once' },
 }
 
 /** The samples that have a format, given the first release that wrote it. */
@@ -112,17 +123,12 @@ export function chaosSchedules({ randomFaults }: typeof Chaos) {
 
 /** The schedules behind `kafkette chaos --schedule 2` and `kafkette chaos --connector`. */
 export function productionSchedules({ connectorFaults, productionFaults }: typeof Chaos) {
-  const sink: Chaos.Scenario = {
-    ...RELAY,
-    app: { connectors: [{ topics: 'orders' }] },
-    expect: { sink: { http: 0 }, guarantee: 'at-least-once' },
-  }
   const selected = productionFaults({ kinds: ['app-kill'], duplicateInput: true })
 
   return {
     'seed 1': productionFaults()(1, RELAY),
     'seed 4000000000, two kinds': selected(4_000_000_000, RELAY),
-    'seed 7, a sink connector': connectorFaults()(7, sink),
+    'seed 7, a sink connector': connectorFaults()(7, SINK),
   }
 }
 
@@ -142,6 +148,21 @@ export function thirdSchedules({
     'seed 1': productionFaults({ schedule: 3 })(1, RELAY),
     'seed 4000000000, declared input': declared(4_000_000_000, RELAY),
     'seed 7, two kinds': selected(7, RELAY),
+  }
+}
+
+/** The schedules behind `kafkette chaos --faults maintenance`. */
+export function maintenanceSchedules({
+  connectorFaults,
+  productionFaults,
+}: typeof Chaos): Record<string, readonly Chaos.ScheduledFault[]> {
+  const all = productionFaults({ schedule: 3, kinds: ['maintenance'] })
+  const selected = productionFaults({ schedule: 3, kinds: ['rolling-upgrade', 'replace-broker'] })
+
+  return {
+    'seed 1': all(1, RELAY),
+    'seed 4000000007, two kinds': selected(4_000_000_007, RELAY),
+    'seed 7, a sink connector': connectorFaults({ kinds: ['maintenance'] })(7, SINK),
   }
 }
 

@@ -31,6 +31,7 @@ import {
   readJson,
   releasesSince,
   samplePath,
+  SERVICE_BENCHMARK,
 } from './sample.ts'
 
 const OPTIONS = { brokers: 1, dataDir: 'data', properties: NO_RETENTION }
@@ -131,6 +132,43 @@ it.each(OLDER_DIRECTORIES)(
     const configs = await k.admin.configs.describe({ type: 'TOPIC', name: 'older' })
     expect(Object.fromEntries(configs.map(({ name, value }) => [name, value]))).toMatchObject(
       OLDER_CONFIGS,
+    )
+  },
+)
+
+it.each(releasesSince('ebabd2137'))(
+  'keeps the feature levels, replicas and offsets of a cluster that %s upgraded',
+  async (release) => {
+    extract(samplePath(release, 'upgraded-cluster.json.gz'), '.')
+    const { clusterId, levels } = readJson('cluster.json') as {
+      clusterId: string
+      levels: { name: string; level: number }[]
+    }
+    expect(levels).toContainEqual({ name: 'metadata.version', level: 30 })
+
+    await using k = await startCluster({ ...OPTIONS, brokers: 3 })
+    expect(k.clusterId).toBe(clusterId)
+    const values = ['before', 'broker 1', 'broker 2', 'broker 3', 'after']
+
+    for (const { id } of k.brokers) {
+      const { features } = await k.admin.features.describe(id)
+      expect(features.map(({ name, level }) => ({ name, level }))).toEqual(
+        expect.arrayContaining(levels),
+      )
+
+      await k.moveLeader('orders', 0, id)
+      expect((await k.read('orders', { count: 5 })).map(({ value }) => value)).toEqual(values)
+    }
+    expect(await k.produce('orders', ['new'])).toMatchObject([{ offset: 5 }])
+
+    const admin = kafkaOf(k).admin()
+    await admin.connect()
+    const offsets = await admin.fetchOffsets({ groupId: 'billing', topics: ['orders'] })
+    await admin.disconnect()
+    expect(offsets).toMatchObject([{ partitions: [{ partition: 0, offset: '1' }] }])
+
+    await expect(k.broker(1).restart({ protocol: '3.9' })).rejects.toThrow(
+      'finalized metadata.version=30',
     )
   },
 )
@@ -256,6 +294,24 @@ describe.each(releasesSince('da99d549'))(
         expect(await consumer.end()).toMatchObject({ code: 0, stdout: 'a\nb\n' })
       })
     })
+  },
+)
+
+it.each(releasesSince('ebabd2137'))(
+  'matches a service baseline of %s with the command line that recorded it',
+  async (release) => {
+    extract(samplePath(release, 'user-files.json.gz'), '.')
+
+    // One deliberate mismatch makes the command list all mismatches instead of measuring.
+    const flags = '--baseline service-baseline.json --ignore-machine --set num.io.threads=2'
+    const { stderr } = await runKafkette(
+      ...SERVICE_BENCHMARK,
+      ...flags.split(' '),
+      '--',
+      'node',
+      'invoicer.mjs',
+    )
+    expect(stderr.match(/^ {2}.*/gm)).toEqual([expect.stringContaining('num.io.threads')])
   },
 )
 

@@ -3,6 +3,8 @@
 // the arguments of write-sample.ts, and needs the MongoDB server of `npm run test:connectors`.
 import { execFileSync } from 'node:child_process'
 import { writeFileSync } from 'node:fs'
+import { syncBuiltinESMExports } from 'node:module'
+import os from 'node:os'
 import { join } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
 import { MongoClient } from 'mongodb'
@@ -28,6 +30,10 @@ import {
   productionSchedules,
   replayLink,
 } from './sample.ts'
+
+// A mirror stores the host name in its status topic.
+os.hostname = () => 'localhost'
+syncBuiltinESMExports()
 
 const { linkClusters, startCluster } = (await load('fixture/index.ts')) as typeof Kafkette
 const streams = (await load('platform/streams/index.ts')) as typeof Streams

@@ -12,7 +12,13 @@ import type * as PlanFile from '../../scenarios/simulator/plan/plan-file.ts'
 import type * as Lmdb from '../../src/real/lmdb-store.ts'
 import { kafkaOf } from '../support/client/kafkajs.ts'
 import { load, output } from './release.ts'
-import { archive, enterTemporaryDirectory, OLDER_CONFIGS, OLDER_PROTOCOLS } from './sample.ts'
+import {
+  archive,
+  enterTemporaryDirectory,
+  NO_RETENTION,
+  OLDER_CONFIGS,
+  OLDER_PROTOCOLS,
+} from './sample.ts'
 
 const { startCluster } = (await load('fixture/index.ts')) as typeof Kafkette
 const { OffsetFile } = (await load('connect/main/offset-file.ts')) as typeof Offsets
@@ -26,6 +32,7 @@ for (const protocol of OLDER_PROTOCOLS) {
   rmSync('data', { recursive: true })
 }
 await writeDataDirectory('data-directory.json.gz')
+await writeUpgradedCluster()
 
 const store = LmdbStore.open('data/broker-1/.kafkette.mdb')
 const entries = Object.fromEntries(store.keys('').map((key) => [key, store.get(key)]))
@@ -109,4 +116,30 @@ async function writeDataDirectory(file: string, protocol?: string): Promise<void
   await k.stop()
 
   archive('data', join(output, file))
+}
+
+/** Stores three brokers after a rolling upgrade from 3.9, with a record from each step. */
+async function writeUpgradedCluster(): Promise<void> {
+  const k = await startCluster({
+    brokers: 3,
+    protocol: '3.9',
+    dataDir: 'upgraded/data',
+    properties: { ...NO_RETENTION, 'offsets.topic.num.partitions': '1' },
+    topics: { orders: { partitions: 1, replicationFactor: 3, records: ['before'] } },
+  })
+  await k.admin.groups.alterOffsets('billing', [{ topic: 'orders', partition: 0, offset: 1 }])
+
+  for (const broker of k.brokers) {
+    await broker.restart({ protocol: '4.4' })
+    await k.produce('orders', [`broker ${broker.id}`])
+  }
+  await k.upgradeFeatures()
+  await k.produce('orders', ['after'])
+
+  const { features } = await k.admin.features.describe()
+  const levels = features.map(({ name, level }) => ({ name, level }))
+  writeFileSync('upgraded/cluster.json', JSON.stringify({ clusterId: k.clusterId, levels }))
+  await k.stop()
+
+  archive('upgraded', join(output, 'upgraded-cluster.json.gz'))
 }

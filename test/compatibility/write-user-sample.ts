@@ -1,5 +1,7 @@
-// Adds to a sample what users keep outside a cluster: seeds of chaos schedule 3, simulation replays,
-// a policy file and course progress. It takes the arguments of write-sample.ts.
+// Adds to a sample what users keep outside a cluster: seeds of chaos schedule 3 and of maintenance,
+// simulation replays, a policy file, course progress and a baseline of `kafkette bench service`.
+// It takes the arguments of write-sample.ts.
+import { execFileSync } from 'node:child_process'
 import { copyFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type * as ConfigFile from '../../cli/start/config-file.ts'
@@ -10,7 +12,13 @@ import type * as Teaching from '../../teaching/playground/playground.ts'
 import { loadCourseHooks, renderWithStorage } from './course-hooks.ts'
 import { simulateBilling } from './commands.ts'
 import { load, output, release, releaseMain } from './release.ts'
-import { archive, enterTemporaryDirectory, thirdSchedules } from './sample.ts'
+import {
+  archive,
+  enterTemporaryDirectory,
+  maintenanceSchedules,
+  SERVICE_BENCHMARK,
+  thirdSchedules,
+} from './sample.ts'
 
 const chaos = (await load('scenarios/chaos/index.ts')) as typeof Chaos
 
@@ -18,9 +26,11 @@ const leaveDirectory = enterTemporaryDirectory()
 mkdirSync('user')
 
 writeFileSync('user/schedule-3.json', JSON.stringify(thirdSchedules(chaos)))
+writeFileSync('user/maintenance.json', JSON.stringify(maintenanceSchedules(chaos)))
 await writePolicy()
 await writeProgress()
 await writeReplays()
+writeServiceBaseline()
 
 archive('user', join(output, 'user-files.json.gz'))
 leaveDirectory()
@@ -70,4 +80,14 @@ async function writeReplays(): Promise<void> {
     return { value: formatReplay(replay), replay }
   })
   writeFileSync('user/replay-values.json', JSON.stringify(values))
+}
+
+/** Measures the service of the release's guide, with the kafkajs that `writeReplays` has copied. */
+function writeServiceBaseline(): void {
+  const page = readFileSync(join(release, 'docs/guides/benchmarking.md'), 'utf8')
+  writeFileSync('user/invoicer.mjs', /```js invoicer\.mjs\n(.*?)```/s.exec(page)![1]!)
+
+  const args = [releaseMain, ...SERVICE_BENCHMARK, '--json', '--', 'node', 'invoicer.mjs']
+  const report = execFileSync(process.execPath, args, { cwd: 'user' })
+  writeFileSync('user/service-baseline.json', report)
 }

@@ -24,6 +24,7 @@ import {
   chaosSchedules,
   enterTemporaryDirectory,
   extract,
+  maintenanceSchedules,
   productionSchedules,
   readJson,
   releasesSince,
@@ -72,6 +73,11 @@ describe('a chaos seed', () => {
   it.each(releasesSince('e8544078'))('of %s keeps its faults in schedule 3', (release) => {
     extract(samplePath(release, 'user-files.json.gz'), '.')
     expect(thirdSchedules(chaos)).toEqual(readJson('schedule-3.json'))
+  })
+
+  it.each(releasesSince('ebabd2137'))('of %s keeps its maintenance faults', (release) => {
+    extract(samplePath(release, 'user-files.json.gz'), '.')
+    expect(maintenanceSchedules(chaos)).toEqual(readJson('maintenance.json'))
   })
 })
 
@@ -137,6 +143,17 @@ describe.each(releasesSince('da99d549'))('the platform data of %s', (release) =>
     expect(tokenOf(debezium)).toEqual(token)
     expect(isInSnapshot(debezium)).toBe(false)
   })
+})
+
+it.each(releasesSince('ebabd2137'))('keeps the figures of a service baseline of %s', (release) => {
+  extract(samplePath(release, 'user-files.json.gz'), '.')
+  const file = 'service-baseline.json'
+  const { figures, notes } = new Baseline({ files: [file] }).compare(readJson(file) as Report)
+
+  expect(figures).toContainEqual(
+    expect.objectContaining({ figure: 'recordsPerSecond', changePercent: 0 }),
+  )
+  expect(notes).toEqual([])
 })
 
 describe.each(releasesSince('e8544078'))("a user's data of %s", (release) => {
