@@ -191,7 +191,9 @@ function defineJestTests(version: string, typesVersion: string) {
 
   it('warns of a cluster option in the wrong place', async () => {
     const options = `--testEnvironmentOptions '{"brokers":3}'`
-    expect(await jest('examples/jest-kafkajs', options)).toContain('{ kafkette: { brokers: ... } }')
+    // The option replaces those of the example, which then lacks its topic.
+    const output = await jest('examples/jest-kafkajs', options, 1)
+    expect(output).toContain('{ kafkette: { brokers: ... } }')
   })
 
   it("supports require('kafkette') with the default environment", async () => {
