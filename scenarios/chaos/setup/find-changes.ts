@@ -1,5 +1,6 @@
 // Derives the next command from everything that a run has shown, so that one command has all changes.
 import { ConfigError } from '../../../src/base/errors.ts'
+import { nearestName } from '../../../src/base/nearest-name.ts'
 import type { Application } from '../app/application.ts'
 import { HookError } from '../external/hook-output.ts'
 import { hasFired } from '../history/fault-record.ts'
@@ -150,7 +151,7 @@ function findInputChange(
   if (topics.includes(input) || (first !== undefined && isNamed)) return null
   if (first !== undefined) {
     const reason = `The application ${fetched.size > 0 ? 'fetches from' : 'asks for'} ${topics.map(quote).join(', ')}.`
-    return { reason, add: [['--input', first]] }
+    return { reason, add: [['--input', nearestName(input, topics) ?? first]] }
   }
 
   const [port] = surroundings.listeningPorts
