@@ -55,6 +55,12 @@ export function nextTurn(): Promise<void> {
   return new Promise((resolve) => void setImmediate(resolve))
 }
 
+/** Two turns of the event loop include a poll, which reads what is already in sockets and pipes. */
+export async function nextPoll(): Promise<void> {
+  await nextTurn()
+  await nextTurn()
+}
+
 /** How far a fake `Date` is ahead of the real time; 0 if `Date` is real. */
 export function fakeDateOffsetMs(): number {
   return Date.now === wallClockMs ? 0 : Date.now() - wallClockMs()
