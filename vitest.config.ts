@@ -91,7 +91,7 @@ export default defineConfig(({ mode }) => ({
     // For `npm run test:coverage`. Code that runs only in child processes is not counted.
     coverage: {
       include: [
-        '{src,broker,platform,connect,fixture,containers,dashboard/!(app),scenarios/simulator,scenarios/chaos,cli}/**/*.ts',
+        '{src,broker,platform,connect,connectors,failures,fixture,containers,dashboard/!(app),scenarios/simulator,scenarios/chaos,cli}/**/*.ts',
       ],
       exclude: ['src/wire/{messages,records}/**'],
       reporter: ['text-summary', 'html'],

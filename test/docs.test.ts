@@ -12,7 +12,7 @@ import { brokenLinks, linksOf, missingPaths, PAGE_PATH } from './support/markdow
 import { listFiles } from './support/repository-files.ts'
 
 const SOURCE_PATH =
-  /`((?:src|broker|connect|platform|fixture|containers|dashboard|scenarios|teaching|bench|cli|tools|test)\/(?:[\w./-]+(?:\.\w+|\/))?)`/g
+  /`((?:src|broker|connect|connectors|failures|platform|fixture|containers|dashboard|scenarios|teaching|bench|cli|tools|test)\/(?:[\w./-]+(?:\.\w+|\/))?)`/g
 
 const read = (file: string) => readFileSync(join(ROOT, file), 'utf8')
 const { files: packed } = JSON.parse(read('package.json')) as { files: string[] }

@@ -6,7 +6,7 @@ import { listFiles } from './support/repository-files.ts'
 
 /** The bundled connectors are left out, because a test may mock their external systems. */
 const RUNS_IN_TESTS =
-  /^(src|platform|fixture|containers(?!\/programs|\/docker)|dashboard(?!\/app)|scenarios\/chaos|connect(?!\/bundled|\/built-in))\//
+  /^(src|platform|failures|fixture|containers(?!\/programs|\/docker)|dashboard(?!\/app)|scenarios\/chaos|connect(?!\/built-in))\//
 
 const NETWORK_CALLS = [
   // A method named `fetch` is declared at the start of a line.
@@ -18,7 +18,7 @@ const NETWORK_CALLS = [
 ]
 
 const EXCEPTIONS = {
-  'dashboard/server/login-page.ts': 'runs in a browser',
+  'fixture/dashboard/login-page.ts': 'runs in a browser',
   'fixture/brokers/broker-child.ts': 'opens a pipe',
   'fixture/test-failures/vitest-setup-file.ts': 'only loads node:http',
   'scenarios/chaos/connect/systems/storage-systems.ts': "reads a connector's external system",

@@ -26,24 +26,24 @@ const TOP_LEVEL = [
 ]
 
 /** Components inside another component's folder. A rule that names the parent does not cover them. */
-const NESTED = ['connect/bundled', 'connect/mirror', 'fixture/launch']
+const NESTED = ['connectors', 'connect/mirror', 'fixture/launch']
 
 /** The same rule for the components. */
 const LAYERS = [
   ['src'],
   ['broker', 'connect', 'platform/registry', 'platform/monitor'],
   ['connect/mirror', 'platform/streams'],
-  ['connect/bundled'],
-  ['platform/history', 'platform/faults'],
-  ['platform/causes'],
+  ['connectors'],
+  ['failures/history', 'failures/faults'],
+  ['failures/causes'],
   ['dashboard/model'],
   ['dashboard/frames'],
   ['scenarios/simulator', 'scenarios/sandbox', 'fixture/launch/process'],
   ['fixture/launch/apache-kafka'],
   ['fixture/launch'],
   ['fixture'],
-  ['dashboard/server', 'dashboard/app'],
-  ['dashboard/trace', 'teaching/model', 'teaching/ledger'],
+  ['fixture/dashboard', 'dashboard/app'],
+  ['fixture/trace', 'teaching/model', 'teaching/ledger'],
   ['scenarios/chaos', 'scenarios/campaigns', 'containers'],
   ['scenarios/catalogue', 'teaching/lessons', 'bench'],
   ['teaching/playground', 'teaching/app'],
@@ -131,11 +131,11 @@ const LAUNCHER_USERS = [
 /** The browser shares only these files with the server. */
 const MODEL = [
   'dashboard/model',
-  'platform/history/traffic.ts',
-  'platform/history/traffic-counts.ts',
+  'failures/history/traffic.ts',
+  'failures/history/traffic-counts.ts',
 ]
-const FRAMES = ['platform/history', 'platform/causes', 'dashboard/model', 'dashboard/frames']
-const DASHBOARD = [...FRAMES, 'dashboard/server']
+const FRAMES = ['failures/history', 'failures/causes', 'dashboard/model', 'dashboard/frames']
+const DASHBOARD = [...FRAMES, 'fixture/dashboard']
 const DASHBOARD_SERVER = [
   'src/base',
   'src/ports',
@@ -144,14 +144,14 @@ const DASHBOARD_SERVER = [
   'broker/index.ts',
   'platform/monitor/index.ts',
   'platform/registry',
-  'connect/bundled/index.ts',
+  'connectors/index.ts',
   'connect/check/index.ts',
   'connect/config/config-infos.ts',
   'fixture',
   ...DASHBOARD,
 ]
 const SIMULATOR = [...CORE, 'src/client', 'src/sim', ...FRAMES, 'scenarios/simulator']
-const FAULTS = 'platform/faults'
+const FAULTS = 'failures/faults'
 
 /** Further limits on a folder's or file's external imports. The longest matching key applies. */
 const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
@@ -264,7 +264,7 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
     'platform/registry/service',
     'platform/registry/store',
   ],
-  'connect/bundled': [
+  connectors: [
     'src/base',
     'src/real',
     'src/wire/compression/snappy-block.ts',
@@ -276,13 +276,13 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
     'platform/registry/client',
     'platform/registry/formats',
   ],
-  'connect/bundled/debezium/signals/kafka-channel.ts': [
+  'connectors/debezium/signals/kafka-channel.ts': [
     'src/base',
     'src/client',
     'connect/api',
-    'connect/bundled',
+    'connectors',
   ],
-  'connect/bundled/index.ts': ['connect/bundled', 'connect/api', 'connect/mirror/plugins.ts'],
+  'connectors/index.ts': ['connectors', 'connect/api', 'connect/mirror/plugins.ts'],
   'connect/mirror': [...CONNECT, 'src/real'],
   'platform/streams': [...CORE, 'src/client', 'src/real'],
   // A separate entry point, so that `kafkette/streams` needs only the client.
@@ -293,31 +293,31 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
     'platform/registry/client',
     'platform/registry/formats',
   ],
-  'connect/bundled/testing.ts': ['connect/bundled', 'connect/testing/index.ts'],
+  'connectors/testing.ts': ['connectors', 'connect/testing/index.ts'],
   'platform/monitor': [...CORE, 'src/client'],
   'platform/monitor/http': [...CORE, 'src/real', 'platform/monitor'],
-  'platform/faults': ['src/base', 'src/ports', 'src/client'],
-  'platform/history': CORE,
-  'platform/history/records': [
+  'failures/faults': ['src/base', 'src/ports', 'src/client'],
+  'failures/history': CORE,
+  'failures/history/records': [
     ...CORE,
-    'platform/history',
+    'failures/history',
     'platform/registry/client/wire-format.ts',
     'platform/registry/formats/schema-format.ts',
   ],
-  'platform/causes/failed-test': [
+  'failures/causes/failed-test': [
     'src/base',
     'src/ports/events.ts',
     'src/client/exception-classes.ts',
     'src/wire/error-codes.ts',
     'src/wire/record-digests.ts',
-    'platform/history',
-    'platform/causes',
+    'failures/history',
+    'failures/causes',
   ],
-  'platform/causes': ['src/base', 'src/wire/error-codes.ts', 'platform/history'],
+  'failures/causes': ['src/base', 'src/wire/error-codes.ts', 'failures/history'],
   'dashboard/model': MODEL,
   'dashboard/frames': ['src/base', 'src/ports', 'broker/index.ts', ...FRAMES],
-  'dashboard/server': DASHBOARD_SERVER,
-  'dashboard/trace': [...DASHBOARD_SERVER, 'src/sim'],
+  'fixture/dashboard': DASHBOARD_SERVER,
+  'fixture/trace': [...DASHBOARD_SERVER, 'src/sim'],
   'dashboard/app': MODEL,
   'teaching/model': MODEL,
   'teaching/ledger': ['src/base', 'src/ports', 'broker/index.ts', ...FRAMES],
@@ -360,12 +360,12 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
     'broker/index.ts',
     'broker/config/config.ts',
     'platform/monitor/index.ts',
-    'platform/history',
-    'platform/causes',
+    'failures/history',
+    'failures/causes',
     FAULTS,
     'platform/registry',
     'connect/mirror',
-    'connect/bundled',
+    'connectors',
     'fixture/launch/process',
     'fixture/launch/apache-kafka',
     ...CONNECT_ENTRIES,
@@ -382,30 +382,30 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   ],
   'scenarios/chaos/connect/systems': [
     'src',
-    'platform/history',
+    'failures/history',
     'scenarios/chaos',
     'fixture',
-    'connect/bundled',
+    'connectors',
     'platform/registry/formats',
   ],
   // A sink's input is written with the worker's own converters.
   'scenarios/chaos/connect/systems/tables': [
     'src',
-    'platform/history',
+    'failures/history',
     'scenarios/chaos',
     'scenarios/chaos/connect/systems',
     'scenarios/chaos/external/sql-sink.ts',
     'fixture',
     'connect/api',
-    'connect/bundled',
+    'connectors',
     'connect/plugins',
     'connect/main',
   ],
   'scenarios/chaos/external/sql-sink.ts': [
     'src',
     'scenarios/chaos',
-    'connect/bundled/jdbc',
-    'connect/bundled/common',
+    'connectors/jdbc',
+    'connectors/common',
   ],
   'scenarios/chaos/simulation': [
     'src',
@@ -425,14 +425,14 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
     FAULTS,
     'scenarios/sandbox',
     'scenarios/simulator',
-    'dashboard/server/replay',
+    'fixture/dashboard/replay',
   ],
   containers: [
     'src',
     'fixture',
     'fixture/launch',
     'platform/registry',
-    'connect/bundled',
+    'connectors',
     ...CONNECT_ENTRIES,
   ],
   'scenarios/catalogue': [
@@ -476,7 +476,7 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
     'platform/registry',
     'connect/mirror',
     'platform/streams',
-    'connect/bundled',
+    'connectors',
     'bench',
     'scenarios/chaos',
     'containers',
@@ -484,33 +484,32 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
     'teaching/lessons',
     'teaching/model',
     'dashboard/model',
-    'dashboard/server/replay',
+    'fixture/dashboard/replay',
     'teaching/playground/page',
     'scenarios/simulator/invariants.ts',
     'connect/check/index.ts',
     ...CONNECT_ENTRIES,
   ],
   'cli/dump-log': ['src/base', 'src/wire', 'cli'],
-  'test/launch': ['src', 'fixture/launch'],
   examples: [
     'fixture/index.ts',
     'connect/index.ts',
     'connect/plugin-api.ts',
-    'connect/bundled/testing.ts',
+    'connectors/testing.ts',
     'scenarios/chaos/index.ts',
     'platform/streams/index.ts',
   ],
 }
 
-/** These learn what a message means only from the facts of platform/history/interpreter. */
+/** These learn what a message means only from the facts of failures/history/interpreter. */
 const HISTORY_READERS = [
-  'platform/causes',
-  'platform/history/journal',
-  'platform/history/logs',
-  'platform/history/messages/conversation.ts',
-  'platform/history/messages/failed-requests.ts',
-  'platform/history/messages/summary.ts',
-  'platform/history/traffic-history.ts',
+  'failures/causes',
+  'failures/history/journal',
+  'failures/history/logs',
+  'failures/history/messages/conversation.ts',
+  'failures/history/messages/failed-requests.ts',
+  'failures/history/messages/summary.ts',
+  'failures/history/traffic-history.ts',
   'fixture/check',
   'fixture/diagnosis',
   'fixture/watch',
@@ -533,10 +532,10 @@ const EDGES = [
   'platform/registry',
   'connect/mirror/maker',
   'platform/streams',
-  'connect/bundled',
+  'connectors',
   'fixture',
-  'dashboard/server',
-  'dashboard/trace',
+  'fixture/dashboard',
+  'fixture/trace',
   'cli',
   'connect/rest',
   'connect/built-in',
@@ -760,7 +759,7 @@ function filesOf(importer: string, specifier: string): readonly string[] {
 
 function isExempt(file: string, target: string): boolean {
   if (file === COMPOSITION_ROOT) return isIn(target, 'dashboard')
-  return isIn(target, 'test/launch') && LAUNCHER_USERS.some((user) => isIn(file, user))
+  return isIn(target, 'fixture/launch') && LAUNCHER_USERS.some((user) => isIn(file, user))
 }
 
 function pointsUpward(file: string, target: string, layers: typeof LAYERS): boolean {

@@ -1,6 +1,6 @@
 // Runs the lessons that need Node, and writes the recordings that the playground plays instead.
 import { writeFileSync } from 'node:fs'
-import { ClusterSource } from '../dashboard/server/cluster-source.ts'
+import { ClusterSource } from '../fixture/dashboard/cluster-source.ts'
 import type { Lesson } from '../teaching/lessons/api/lesson.ts'
 import { listSettings, type Configs } from '../teaching/lessons/api/settings.ts'
 import { NODE_LESSONS } from '../teaching/lessons/node/node-lessons.ts'

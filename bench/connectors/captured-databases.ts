@@ -4,12 +4,16 @@ import {
   startMongo,
   startMysql,
   startPostgres,
-} from '../../test/launch/servers/database-servers.ts'
-import { PASSWORD, USER, type ExternalServer } from '../../test/launch/servers/external-server.ts'
-import type { DatabaseAddress } from '../../connect/bundled/databases/database-address.ts'
-import { createMongoClient } from '../../connect/bundled/databases/mongodb.ts'
-import { connectMysql } from '../../connect/bundled/databases/mysql.ts'
-import { connectPostgres } from '../../connect/bundled/databases/postgres.ts'
+} from '../../fixture/launch/servers/database-servers.ts'
+import {
+  PASSWORD,
+  USER,
+  type ExternalServer,
+} from '../../fixture/launch/servers/external-server.ts'
+import type { DatabaseAddress } from '../../connectors/databases/database-address.ts'
+import { createMongoClient } from '../../connectors/databases/mongodb.ts'
+import { connectMysql } from '../../connectors/databases/mysql.ts'
+import { connectPostgres } from '../../connectors/databases/postgres.ts'
 import { STRING_CONVERTER } from '../support/measured-worker.ts'
 import { NOTE } from './orders.ts'
 

@@ -3,11 +3,11 @@
 import { generateKeyPairSync } from 'node:crypto'
 import { env } from 'node:process'
 import { setTimeout as pause } from 'node:timers/promises'
-import { USER } from '../../test/launch/servers/external-server.ts'
-import { startFakesnow } from '../../test/launch/servers/fakesnow.ts'
-import { loadDriver } from '../../connect/bundled/common/drivers.ts'
-import type { Connection, Driver } from '../../connect/bundled/snowflake/driver-types.ts'
-import { driverEnvironment } from '../../connect/bundled/snowflake/session.ts'
+import { USER } from '../../fixture/launch/servers/external-server.ts'
+import { startFakesnow } from '../../fixture/launch/servers/fakesnow.ts'
+import { loadDriver } from '../../connectors/common/drivers.ts'
+import type { Connection, Driver } from '../../connectors/snowflake/driver-types.ts'
+import { driverEnvironment } from '../../connectors/snowflake/session.ts'
 import type { SinkTarget } from './orders.ts'
 
 /** The default of `buffer.count.records`. */

@@ -1,11 +1,11 @@
 // Each bare loop turns a batch into JSON lines, and sends it as one bulk request or one file.
 import * as s3 from '@aws-sdk/client-s3'
-import { PASSWORD, USER } from '../../test/launch/servers/external-server.ts'
+import { PASSWORD, USER } from '../../fixture/launch/servers/external-server.ts'
 import {
   startHdfs,
   startMinio,
   startOpenSearch,
-} from '../../test/launch/servers/storage-servers.ts'
+} from '../../fixture/launch/servers/storage-servers.ts'
 import { KafketteError } from '../../src/base/errors.ts'
 import { exchange } from '../../src/real/http-exchange.ts'
 import type { Order, SinkTarget } from './orders.ts'

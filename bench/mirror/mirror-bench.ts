@@ -1,7 +1,7 @@
 import { join } from 'node:path'
 import type { Distribution } from '../../fixture/launch/process/distribution.ts'
 import type { LaunchedProcess } from '../../fixture/launch/process/launched-process.ts'
-import { launchMirrorMaker, SINGLE_REPLICA } from '../../test/launch/mirror-maker-process.ts'
+import { launchMirrorMaker, SINGLE_REPLICA } from '../../fixture/launch/mirror-maker-process.ts'
 import { HOST, type Properties } from '../../fixture/launch/process/properties.ts'
 import { removeDirectory, temporaryDirectory } from '../../src/real/data-directory.ts'
 import { endOffsets, leadersOf, primeTopic } from '../cluster/bench-topic.ts'

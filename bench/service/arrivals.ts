@@ -2,7 +2,7 @@
 // also works on an existing cluster. The runner's comparison has the last word on what was lost.
 import { OWN_CLIENT_ID, withOwnApis } from '../../fixture/internal.ts'
 import { realPorts } from '../../fixture/launch/real-ports.ts'
-import { headerTexts } from '../../platform/history/records/record-text.ts'
+import { headerTexts } from '../../failures/history/records/record-text.ts'
 import type { DrivenRun } from '../../scenarios/chaos/app-run.ts'
 import type { Item } from '../../scenarios/chaos/record-id.ts'
 import type { Target } from '../../scenarios/chaos/verdict/target.ts'

@@ -4,7 +4,7 @@ import {
   unseenShare,
   type SlowService,
   type Wait,
-} from '../../platform/causes/slow-service.ts'
+} from '../../failures/causes/slow-service.ts'
 import type { DrivenRun } from '../../scenarios/chaos/app-run.ts'
 import { groupsOf, type MemberReading } from '../../scenarios/chaos/history/reading.ts'
 import { MAX_RECORDS } from '../../scenarios/chaos/limits.ts'

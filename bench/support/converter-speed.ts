@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { Bench } from 'tinybench'
 import { jsonConverterPlugin } from '../../connect/converters/json-converter.ts'
 import * as data from '../../connect/plugin-api.ts'
-import { registryConverterPlugins } from '../../connect/bundled/converters/converter-plugins.ts'
+import { registryConverterPlugins } from '../../connectors/converters/converter-plugins.ts'
 import { startCluster } from '../../fixture/index.ts'
 import { median, rounded, type Figures } from './figures.ts'
 

@@ -3,7 +3,7 @@ import { hasVariablesOf } from '../../containers/images/identify.ts'
 import { CONNECT_READY_LINE } from '../../containers/images/ready-lines.ts'
 import { startDistributed, type DistributedPhase } from '../../connect/index.ts'
 import { HttpInterWorkerClient, RestServer } from '../../connect/rest/index.ts'
-import { bundle } from '../../connect/bundled/index.ts'
+import { bundle } from '../../connectors/index.ts'
 import { runWorker } from '../connect/worker-process.ts'
 import {
   addWorkerOptions,

@@ -1,6 +1,6 @@
 import { Command } from 'commander'
 import type { Properties, WorkerEvent } from '../../connect/index.ts'
-import { bundle } from '../../connect/bundled/index.ts'
+import { bundle } from '../../connectors/index.ts'
 import {
   flowName,
   startMirrorMaker,

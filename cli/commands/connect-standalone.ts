@@ -1,7 +1,7 @@
 import { Command } from 'commander'
 import { startStandalone, type StartPhase } from '../../connect/index.ts'
 import { RestServer } from '../../connect/rest/index.ts'
-import { bundle } from '../../connect/bundled/index.ts'
+import { bundle } from '../../connectors/index.ts'
 import { ConfigError } from '../../src/base/errors.ts'
 import {
   readConnectorFile,

@@ -76,7 +76,7 @@ const intercept: Intercept = ({ method, originalUrl, headers }, serve) => {
 async function startConnect({ properties, logLevel }: ServerSpec): Promise<RunningServer> {
   const { startDistributed } = await import('../../connect/index.ts')
   const { HttpInterWorkerClient, RestServer } = await import('../../connect/rest/index.ts')
-  const { bundle } = await import('../../connect/bundled/index.ts')
+  const { bundle } = await import('../../connectors/index.ts')
   const { workerLogging, workerPorts } = await import('../connect/worker-output.ts')
   const { logUncaughtErrors } = await import('../connect/worker-process.ts')
   const redactor = new Redactor()

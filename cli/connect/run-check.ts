@@ -4,7 +4,7 @@ import {
   type CheckOptions,
   type CheckReport,
 } from '../../connect/check/index.ts'
-import { bundledPlugins } from '../../connect/bundled/index.ts'
+import { bundledPlugins } from '../../connectors/index.ts'
 import { ConfigError } from '../../src/base/errors.ts'
 import { jsonText, type Json } from '../../src/base/exact-json.ts'
 import { parsePropertiesText } from '../../src/base/properties-text.ts'

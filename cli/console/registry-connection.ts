@@ -1,4 +1,4 @@
-import { rejectUnsupported } from '../../connect/bundled/converters/converter-settings.ts'
+import { rejectUnsupported } from '../../connectors/converters/converter-settings.ts'
 import {
   isClientSetting,
   registryClientOptions,

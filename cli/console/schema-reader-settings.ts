@@ -1,5 +1,5 @@
 // The properties of Confluent's SchemaMessageReader that select a schema.
-import { strategyOf, type SubjectOf } from '../../connect/bundled/converters/subject-names.ts'
+import { strategyOf, type SubjectOf } from '../../connectors/converters/subject-names.ts'
 import type { SchemaDefinition } from '../../platform/registry/client/registry-types.ts'
 import type { SchemaReference, SchemaType } from '../../platform/registry/formats/schema-format.ts'
 import { ConfigError, messageOf } from '../../src/base/errors.ts'

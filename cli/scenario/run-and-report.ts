@@ -1,4 +1,4 @@
-import type { RunViewer } from '../../dashboard/server/replay/run-viewer.ts'
+import type { RunViewer } from '../../fixture/dashboard/replay/run-viewer.ts'
 import { checkHttpOption } from '../../src/base/http-options.ts'
 import { formatEntry } from '../../scenarios/chaos/report-text.ts'
 import { formatJUnit, formatReport, runScenario } from '../../scenarios/chaos/index.ts'

@@ -1,6 +1,6 @@
 import { mkdirSync } from 'node:fs'
 import { join } from 'node:path'
-import type { RunViewer } from '../../dashboard/server/replay/run-viewer.ts'
+import type { RunViewer } from '../../fixture/dashboard/replay/run-viewer.ts'
 import {
   formatTestCases,
   toControlCase,

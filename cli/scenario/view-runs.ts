@@ -1,5 +1,5 @@
-import type { RunServer } from '../../dashboard/server/replay/run-server.ts'
-import type { RunViewer } from '../../dashboard/server/replay/run-viewer.ts'
+import type { RunServer } from '../../fixture/dashboard/replay/run-server.ts'
+import type { RunViewer } from '../../fixture/dashboard/replay/run-viewer.ts'
 import type { HttpOptions } from '../../src/base/http-options.ts'
 import { ConfigError } from '../../src/base/errors.ts'
 import { readToken } from '../secret-input.ts'
@@ -28,8 +28,8 @@ export async function viewRuns(flags: ViewFlags, context: ViewContext, runs: Run
         'add --dashboard-wait, or write the replay with --html',
     )
   }
-  const { RunViewer } = await import('../../dashboard/server/replay/run-viewer.ts')
-  const { RunServer } = await import('../../dashboard/server/replay/run-server.ts')
+  const { RunViewer } = await import('../../fixture/dashboard/replay/run-viewer.ts')
+  const { RunServer } = await import('../../fixture/dashboard/replay/run-server.ts')
   const server = http === null ? undefined : new RunServer(http)
   const file = html === undefined ? undefined : { path: html, option: '--html' }
   const viewer = new RunViewer({ file, server })

@@ -1,4 +1,4 @@
-// `connect/bundled/testing.ts` publishes these, with the bundled plugins added.
+// `connectors/testing.ts` publishes these, with the bundled plugins added.
 export {
   TestConnector,
   type SentRecord,

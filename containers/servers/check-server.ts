@@ -84,7 +84,7 @@ async function checkWorker({ properties }: Server, sources: ProviderSources): Pr
 
   const { checkDistributed } = await import('../../connect/index.ts')
   const { RestServer } = await import('../../connect/rest/index.ts')
-  const { bundle } = await import('../../connect/bundled/index.ts')
+  const { bundle } = await import('../../connectors/index.ts')
 
   const workerProperties = resolveSettings(properties, sources).properties
   const redactor = new Redactor()

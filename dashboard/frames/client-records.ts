@@ -2,7 +2,7 @@ import { cellText } from '../../src/base/cell-text.ts'
 import { topicPartitionKey, type TopicPartition } from '../../src/base/topic-partition.ts'
 import type { Frame } from '../model/frame.ts'
 import { hasExited } from '../model/process-state.ts'
-import type { ClientRecords, ClientState, RecordCell } from '../../platform/history/traffic.ts'
+import type { ClientRecords, ClientState, RecordCell } from '../../failures/history/traffic.ts'
 
 const MAX_SHOWN = 12
 

@@ -5,7 +5,7 @@ import { compareText, groupsOf, transactionsOf } from './coordinator-states.ts'
 import { findDescription } from './describe-event.ts'
 import { EventFeed } from './event-feed.ts'
 import { EventMarks } from './event-marks.ts'
-import { isConnectSecret, isInternal } from '../../platform/history/service-topics.ts'
+import { isConnectSecret, isInternal } from '../../failures/history/service-topics.ts'
 import { hasExited } from '../model/process-state.ts'
 import { EMPTY_FRAME, reuseUnchanged } from '../model/frame-patch.ts'
 import type {

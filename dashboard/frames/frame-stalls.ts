@@ -1,8 +1,8 @@
-import { FAILING_REQUESTS } from '../../platform/causes/failing-requests.ts'
-import { fits } from '../../platform/causes/rule.ts'
-import { findStall } from '../../platform/causes/stalled-partition.ts'
-import type { RequestFailure } from '../../platform/history/messages/request-failure.ts'
-import type { CutState } from '../../platform/history/traffic.ts'
+import { FAILING_REQUESTS } from '../../failures/causes/failing-requests.ts'
+import { fits } from '../../failures/causes/rule.ts'
+import { findStall } from '../../failures/causes/stalled-partition.ts'
+import type { RequestFailure } from '../../failures/history/messages/request-failure.ts'
+import type { CutState } from '../../failures/history/traffic.ts'
 import type { Frame } from '../model/frame.ts'
 
 /** Sets `stall` on each partition that cannot make progress. It uses no earlier frame. */

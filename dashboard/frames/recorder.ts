@@ -1,9 +1,9 @@
-import { replayedMessages } from '../../platform/history/messages/replayed-messages.ts'
+import { replayedMessages } from '../../failures/history/messages/replayed-messages.ts'
 import type { FeedItem } from '../model/feed-item.ts'
 import { applyPatch, diffFrames, EMPTY_FRAME } from '../model/frame-patch.ts'
 import type { Frame } from '../model/frame.ts'
 import { FAULT_INJECTED, type Outcome, type Recording, type Step } from '../model/recording.ts'
-import type { MessageDetail } from '../../platform/history/traffic.ts'
+import type { MessageDetail } from '../../failures/history/traffic.ts'
 import { RunFeed } from './run-feed.ts'
 import { shiftRecording } from './shift-recording.ts'
 

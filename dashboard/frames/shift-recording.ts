@@ -1,7 +1,7 @@
 import type { FramePatch } from '../model/frame-patch.ts'
 import type { GroupState } from '../model/frame.ts'
 import type { Recording } from '../model/recording.ts'
-import type { MessageState } from '../../platform/history/traffic.ts'
+import type { MessageState } from '../../failures/history/traffic.ts'
 
 const NOTE = 'As in the report, times count from the start of the fault schedule.'
 

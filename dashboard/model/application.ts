@@ -1,6 +1,6 @@
 // The response of GET /api/application: the evidence from which the page draws its map.
 // Times are the host's, in milliseconds since the epoch.
-import type { ClientError, FlowCount, GroupLink } from '../../platform/history/traffic-counts.ts'
+import type { ClientError, FlowCount, GroupLink } from '../../failures/history/traffic-counts.ts'
 
 export interface Application {
   readonly atMs: number

@@ -7,7 +7,7 @@ import type {
   CutState,
   MessageState,
   RecordCell,
-} from '../../platform/history/traffic.ts'
+} from '../../failures/history/traffic.ts'
 
 /** A cluster's state at one instant. Every item has an `id` that is unique within its list. */
 export interface Frame extends FrameLists {

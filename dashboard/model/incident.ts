@@ -1,4 +1,4 @@
-import type { RecordCell } from '../../platform/history/traffic.ts'
+import type { RecordCell } from '../../failures/history/traffic.ts'
 
 /**
  * - `lost`: the producer reported success, and the leader's log lacks the record.

@@ -1,7 +1,7 @@
 import type { FeedItem } from './feed-item.ts'
 import type { FramePatch } from './frame-patch.ts'
 import type { Trace } from './trace.ts'
-import type { MessageDetail } from '../../platform/history/traffic.ts'
+import type { MessageDetail } from '../../failures/history/traffic.ts'
 
 /** The feed kind of the moment when a fault is injected. The timeline marks these items. */
 export const FAULT_INJECTED = 'fault.injected'

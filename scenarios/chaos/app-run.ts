@@ -1,4 +1,4 @@
-import type { RunViewer } from '../../dashboard/server/replay/run-viewer.ts'
+import type { RunViewer } from '../../fixture/dashboard/replay/run-viewer.ts'
 import type { FaultState } from '../../dashboard/model/frame.ts'
 import { parseDurationMs } from '../../src/base/duration.ts'
 import type { RecordedEvent } from '../../fixture/index.ts'

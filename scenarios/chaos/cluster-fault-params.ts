@@ -6,7 +6,7 @@ import type {
   FaultNeeds,
   FaultParams,
   MaintenanceKind,
-} from '../../platform/faults/table.ts'
+} from '../../failures/faults/table.ts'
 
 type Capability = (typeof FIXTURE_CAPABILITIES)[number]
 

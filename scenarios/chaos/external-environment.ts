@@ -3,7 +3,7 @@
 import type { Broker, Cluster } from '../../fixture/index.ts'
 import { bootstrapVariables, OWN_CLIENT_ID, producerRecords } from '../../fixture/internal.ts'
 import { realPorts } from '../../fixture/launch/real-ports.ts'
-import { headerTexts } from '../../platform/history/records/record-text.ts'
+import { headerTexts } from '../../failures/history/records/record-text.ts'
 import { ConfigError, KafketteError, messageOf, TimeoutError } from '../../src/base/errors.ts'
 import { keyOf } from '../../src/base/topic-partition.ts'
 import { Admin, Consumer, Producer, type Properties } from '../../src/client/index.ts'

@@ -1,8 +1,8 @@
 // The public types of a scenario's result. A report is plain data, and is also the JSON output.
 
-import type { LaggingPartition } from '../../platform/causes/stalled-application.ts'
-import type { RecordPosition } from '../../platform/history/entries.ts'
-import type { Cause } from '../../platform/causes/record-rule.ts'
+import type { LaggingPartition } from '../../failures/causes/stalled-application.ts'
+import type { RecordPosition } from '../../failures/history/entries.ts'
+import type { Cause } from '../../failures/causes/record-rule.ts'
 import type { CommandChange } from './setup/command-change.ts'
 
 /**
@@ -271,8 +271,8 @@ export interface ViolatingRecord {
 }
 
 export type { Cause, LaggingPartition, RecordPosition }
-export type { StallPattern } from '../../platform/causes/lagging-consumer.ts'
-export type { LastRequest } from '../../platform/causes/stalled-application.ts'
+export type { StallPattern } from '../../failures/causes/lagging-consumer.ts'
+export type { LastRequest } from '../../failures/causes/stalled-application.ts'
 
 export interface TimelineEntry {
   readonly atMs: number

@@ -1,5 +1,5 @@
 import * as v from 'valibot'
-import type { RunViewer } from '../../dashboard/server/replay/run-viewer.ts'
+import type { RunViewer } from '../../fixture/dashboard/replay/run-viewer.ts'
 import {
   array,
   assertValid,
@@ -143,7 +143,7 @@ export async function assertScenario<State = unknown>(
 
 /** @internal */
 export async function createViewer(path: string): Promise<RunViewer> {
-  const { RunViewer } = await import('../../dashboard/server/replay/run-viewer.ts')
+  const { RunViewer } = await import('../../fixture/dashboard/replay/run-viewer.ts')
   return new RunViewer({ file: { path, option: 'options.html' } })
 }
 

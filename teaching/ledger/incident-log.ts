@@ -1,6 +1,6 @@
 import type { Frame, PartitionState } from '../../dashboard/model/frame.ts'
 import type { IncidentKind, IncidentState } from '../../dashboard/model/incident.ts'
-import type { RecordCell } from '../../platform/history/traffic.ts'
+import type { RecordCell } from '../../failures/history/traffic.ts'
 
 /** Findings with shorter gaps between them are one burst. */
 const BURST_GAP_MS = 5000

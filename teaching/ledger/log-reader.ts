@@ -6,10 +6,10 @@ import {
   recordsOf,
   type Batch,
   type BatchRecord,
-} from '../../platform/history/records/batches.ts'
+} from '../../failures/history/records/batches.ts'
 import { textOf } from '../../dashboard/frames/client-records.ts'
 import { attempt } from '../../src/base/attempt.ts'
-import type { RecordCell } from '../../platform/history/traffic.ts'
+import type { RecordCell } from '../../failures/history/traffic.ts'
 
 export type { NodeView }
 export type Replica = ReturnType<NodeView['partitions']>[number]

@@ -4,7 +4,7 @@ import type { FramePatch } from '../../dashboard/model/frame-patch.ts'
 import type { LessonAction, LessonState, LessonSummary } from './lesson-state.ts'
 import type { Outcome } from '../../dashboard/model/recording.ts'
 import type { SandboxAction, SandboxState } from './sandbox.ts'
-import type { MessageDetail } from '../../platform/history/traffic.ts'
+import type { MessageDetail } from '../../failures/history/traffic.ts'
 
 /** What a run begins with. */
 export type Setup =

@@ -1,6 +1,6 @@
 import { diffFrames, EMPTY_FRAME } from '../../dashboard/model/frame-patch.ts'
 import type { Action, Catalogue, PlaygroundApi, Setup, Update } from '../model/playground.ts'
-import type { MessageDetail } from '../../platform/history/traffic.ts'
+import type { MessageDetail } from '../../failures/history/traffic.ts'
 import { ConfigError } from '../../src/base/errors.ts'
 import { activityFactory, listActivities, type PlaygroundOptions } from './activities.ts'
 import { assertLinkable, decodeLink, encodeLink, MAX_TIME_US, type RunSpec } from './link.ts'

@@ -1,5 +1,5 @@
 import type { Action } from '../model/playground.ts'
-import type { MessageState } from '../../platform/history/traffic.ts'
+import type { MessageState } from '../../failures/history/traffic.ts'
 import type { Wait } from '../../scenarios/simulator/run/sim-run.ts'
 import { ConfigError, KafketteError, messageOf } from '../../src/base/errors.ts'
 import type { SimWorld } from '../../src/sim/sim-world.ts'

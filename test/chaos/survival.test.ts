@@ -1,7 +1,7 @@
 // Our clients, Connect, the registry, Streams and MirrorMaker survive every maintenance fault.
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import type { StartClusterOptions } from '../../fixture/index.ts'
-import { FAULT_KINDS, FAULTS, isMaintenance, type FaultKind } from '../../platform/faults/table.ts'
+import { FAULT_KINDS, FAULTS, isMaintenance, type FaultKind } from '../../failures/faults/table.ts'
 import { Site } from '../support/survival/site.ts'
 import { coreIf } from '../support/tiers/core-tests.ts'
 

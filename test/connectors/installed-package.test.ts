@@ -1,9 +1,9 @@
 // Uses the connectors as a new user would: from the packed tarball, outside the checkout.
 import { afterAll, beforeAll, expect, it } from 'vitest'
-import { startPostgres } from '../launch/servers/database-servers.ts'
-import { PASSWORD, USER } from '../launch/servers/external-server.ts'
-import snowflake from '../launch/servers/snowflake-driver/package.json' with { type: 'json' }
-import { startMinio, startOpenSearch } from '../launch/servers/storage-servers.ts'
+import { startPostgres } from '../../fixture/launch/servers/database-servers.ts'
+import { PASSWORD, USER } from '../../fixture/launch/servers/external-server.ts'
+import snowflake from '../../fixture/launch/servers/snowflake-driver/package.json' with { type: 'json' }
+import { startMinio, startOpenSearch } from '../../fixture/launch/servers/storage-servers.ts'
 import { installIntoWorkspace } from '../package/support/global-setup.ts'
 import { UserProject } from '../package/support/user-project.ts'
 import { pinned } from '../package/support/workspace.ts'

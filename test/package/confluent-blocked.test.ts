@@ -1,6 +1,6 @@
 // Confluent's client keeps running while the thread that it shares with the brokers is blocked.
 import { beforeAll, describe, expect, it } from 'vitest'
-import { buildConfluentClient } from '../launch/confluent-client.ts'
+import { buildConfluentClient } from '../../fixture/launch/confluent-client.ts'
 import { UserProject } from './support/user-project.ts'
 import { nodeDirectory } from './support/workspace.ts'
 

@@ -2,7 +2,7 @@
 import { mkdirSync, symlinkSync } from 'node:fs'
 import { join } from 'node:path'
 import { beforeAll, describe, expect, it } from 'vitest'
-import { buildConfluentClient } from '../launch/confluent-client.ts'
+import { buildConfluentClient } from '../../fixture/launch/confluent-client.ts'
 import { expectOnlyOwnFailures } from './support/failed-tests.ts'
 import { CONFLUENT_EXAMPLE, readExample, runExample } from './support/guide.ts'
 import { runOrderSuite } from './support/order-service.ts'

@@ -67,7 +67,7 @@ describe('a default cluster', CORE, () => {
 
   it('loads no connector, Streams, chaos runner, lesson or command', () => {
     const component =
-      /^(connect\/(bundled|check)|platform\/streams|dashboard|scenarios|teaching|bench|cli)\//
+      /^(connectors|connect\/check|platform\/streams|(fixture\/)?dashboard|scenarios|teaching|bench|cli)\//
     expect(loaded.modules.filter(({ path }) => component.test(path))).toEqual([])
   })
 

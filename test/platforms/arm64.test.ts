@@ -2,7 +2,7 @@
 // process, so these are only checks that start no other.
 import { join } from 'node:path'
 import { describe } from 'vitest'
-import { requireProgram } from '../launch/servers/server-software.ts'
+import { requireProgram } from '../../fixture/launch/servers/server-software.ts'
 import { runCommand } from './support/command.ts'
 import { downloadNode } from './support/downloads.ts'
 import { installPackage, type Platform } from './support/platform.ts'

@@ -6,7 +6,7 @@ import {
   FAULTS,
   findMissingCapability,
   type FaultKind,
-} from '../../platform/faults/table.ts'
+} from '../../failures/faults/table.ts'
 import type { Fault } from '../../scenarios/simulator/plan/fault.ts'
 import { SIMULATED_CAPABILITIES } from '../../scenarios/simulator/cluster/sim-fault-cluster.ts'
 import type { Plan } from '../../scenarios/simulator/plan/plan.ts'

@@ -1,6 +1,6 @@
 // Interprets messages as they are after a round trip through one version of their API.
-import { interpretRequest } from '../../platform/history/interpreter/requests.ts'
-import { interpretResponse } from '../../platform/history/interpreter/responses.ts'
+import { interpretRequest } from '../../failures/history/interpreter/requests.ts'
+import { interpretResponse } from '../../failures/history/interpreter/responses.ts'
 import { apiByKey } from '../../src/wire/messages/lookup.ts'
 import { writeBatch } from '../../src/wire/record-batch.ts'
 import { requestedTopics } from '../../src/wire/requested-topics.ts'

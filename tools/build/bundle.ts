@@ -21,11 +21,11 @@ const PROGRAMS = [
   'fixture/test-failures/vitest-setup-file',
   'connect/main/task-thread',
   'connect/main/connector-thread',
-  'connect/bundled/snowflake/driver-thread',
-  'connect/bundled/jdbc/dialects/sqlite-session-process',
+  'connectors/snowflake/driver-thread',
+  'connectors/jdbc/dialects/sqlite-session-process',
   'scenarios/chaos/external/sqlite-query-process',
   'scenarios/chaos/simulation/search/worker-process',
-  'connect/bundled/index',
+  'connectors/index',
   'scenarios/catalogue/transactions/transfer/copy-main',
   'bench/load/bare-process',
   'bench/load/generator-process',
@@ -44,7 +44,7 @@ const STARTUP_CHUNKS = [
   { chunk: 'workers', entry: 'platform/streams/index' },
   { chunk: 'workers', entry: 'cli/commands/connect' },
   { chunk: 'workers', entry: 'cli/connect/run-check' },
-  { chunk: 'workers', entry: 'connect/bundled/jdbc/database' },
+  { chunk: 'workers', entry: 'connectors/jdbc/database' },
   { chunk: 'cluster', entry: 'fixture/index' },
 ]
 /** Loaded when a test first uses its cluster, and by most commands. */
@@ -58,7 +58,7 @@ const STREAMS_CHUNK = { chunk: 'streams', entry: 'platform/streams/index' }
 const CONNECT_CHUNKS = [
   { chunk: 'connect-api', entry: 'connect/plugin-api' },
   { chunk: 'connect-api', entry: 'connect/main/connector-thread' },
-  { chunk: 'connectors', entry: 'connect/bundled/index' },
+  { chunk: 'connectors', entry: 'connectors/index' },
   { chunk: 'connect-runtime', entry: 'connect/main/task-thread' },
   { chunk: 'connect-worker', entry: 'fixture/connect/inline-worker' },
 ]
@@ -78,8 +78,8 @@ const FEATURE_CHUNKS = [
   },
   {
     chunk: 'connector-records',
-    entries: /^connect\/bundled\/.*-preview\.ts$/,
-    modules: /^connect\//,
+    entries: /^connectors\/.*-preview\.ts$/,
+    modules: /^(connect|connectors)\//,
   },
 ]
 /** Their other imports, so that no other feature loads those chunks. */

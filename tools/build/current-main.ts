@@ -9,6 +9,8 @@ const SOURCES = [
   'broker',
   'platform',
   'connect',
+  'connectors',
+  'failures',
   'fixture',
   'containers',
   'dashboard',

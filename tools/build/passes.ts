@@ -22,12 +22,12 @@ import { mapEdits, toHookResult, type SourceMapWriter } from './source-maps.ts'
 const CACHED_SOURCES = [
   'cli/connect/run-check.ts',
   'connect/check/**/*.ts',
-  'connect/bundled/converters/{schema-resolver,*/*-format}.ts',
-  'connect/bundled/{elasticsearch,opensearch}/*-options.ts',
-  'connect/bundled/storage/formats/*.ts',
+  'connectors/converters/{schema-resolver,*/*-format}.ts',
+  'connectors/{elasticsearch,opensearch}/*-options.ts',
+  'connectors/storage/formats/*.ts',
   'platform/registry/{client/mock-registry,formats/*/*-schema}.ts',
   // With traces on, every cluster loads this at its start.
-  'dashboard/trace/trace-recorder.ts',
+  'fixture/trace/trace-recorder.ts',
 ]
 
 /** Bundles the sources into `dist` with every pass. Returns the bundler's chunks. */

@@ -11,14 +11,18 @@ import {
   startMongo,
   startMysql,
   startPostgres,
-} from '../../test/launch/servers/database-servers.ts'
-import { PASSWORD, USER, type ExternalServer } from '../../test/launch/servers/external-server.ts'
-import { startFakesnow } from '../../test/launch/servers/fakesnow.ts'
+} from '../../fixture/launch/servers/database-servers.ts'
+import {
+  PASSWORD,
+  USER,
+  type ExternalServer,
+} from '../../fixture/launch/servers/external-server.ts'
+import { startFakesnow } from '../../fixture/launch/servers/fakesnow.ts'
 import {
   startHdfs,
   startMinio,
   startOpenSearch,
-} from '../../test/launch/servers/storage-servers.ts'
+} from '../../fixture/launch/servers/storage-servers.ts'
 import { ROOT } from '../build/manifest.ts'
 
 const EXAMPLES = join(ROOT, 'examples/chaos-connectors')

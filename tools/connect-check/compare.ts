@@ -8,7 +8,7 @@ import type { Properties } from '../../connect/api/plugin-types.ts'
 import { checkConnectorFiles, type Finding } from '../../connect/check/index.ts'
 import type { ConfigInfos } from '../../connect/config/config-infos.ts'
 import { connectorSettings } from '../../connect/config/connector-settings.ts'
-import { bundledPlugins } from '../../connect/bundled/index.ts'
+import { bundledPlugins } from '../../connectors/index.ts'
 import { readConnectorFile } from '../../src/real/connector-files/index.ts'
 import { ADDRESS_SETTING, startJavaValidator, type JavaValidator } from './java-validator.ts'
 

@@ -6,7 +6,7 @@ import { isDeepStrictEqual } from 'node:util'
 import type { SettingFacts } from '../../connect/check/debezium/setting-facts.ts'
 import { connectorSettings } from '../../connect/config/connector-settings.ts'
 import { ApacheKafka } from '../../fixture/launch/apache-kafka/apache-kafka.ts'
-import { debeziumJdbcJars } from '../../test/launch/servers/server-software.ts'
+import { debeziumJdbcJars } from '../../fixture/launch/servers/server-software.ts'
 import { debeziumJars, releaseOf, VERSIONS } from './debezium-jars.ts'
 
 type Settings = Readonly<Record<string, SettingFacts>>

@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import type { Properties } from '../../connect/api/plugin-types.ts'
 import type { SettingDefinition } from '../../connect/config/config-infos.ts'
 import { connectorSettings } from '../../connect/config/connector-settings.ts'
-import { bundledPlugins } from '../../connect/bundled/index.ts'
+import { bundledPlugins } from '../../connectors/index.ts'
 import { ApacheKafka } from '../../fixture/launch/apache-kafka/apache-kafka.ts'
 import { ADDRESS_SETTING, startJavaValidator, type JavaValidator } from './java-validator.ts'
 

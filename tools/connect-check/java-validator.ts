@@ -7,9 +7,9 @@ import {
   startMongo,
   startMysql,
   startPostgres,
-} from '../../test/launch/servers/database-servers.ts'
-import { PASSWORD, USER } from '../../test/launch/servers/external-server.ts'
-import { debeziumJdbcJars, serverJars } from '../../test/launch/servers/server-software.ts'
+} from '../../fixture/launch/servers/database-servers.ts'
+import { PASSWORD, USER } from '../../fixture/launch/servers/external-server.ts'
+import { debeziumJdbcJars, serverJars } from '../../fixture/launch/servers/server-software.ts'
 
 /** Another value for one of these could make a plugin connect to another host. */
 export const ADDRESS_SETTING =

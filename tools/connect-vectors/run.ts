@@ -7,7 +7,7 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { ApacheKafka } from '../../fixture/launch/apache-kafka/apache-kafka.ts'
 import { downloadJars } from '../../fixture/launch/apache-kafka/jars.ts'
-import { serverJars } from '../../test/launch/servers/server-software.ts'
+import { serverJars } from '../../fixture/launch/servers/server-software.ts'
 
 const HERE = fileURLToPath(new URL('.', import.meta.url))
 const OUT = fileURLToPath(new URL('../../test/vectors/connect', import.meta.url))

@@ -9,7 +9,7 @@ import { join } from 'node:path'
 import { parseArgs } from 'node:util'
 import type { Report } from '../../bench/report/report.ts'
 import { LaunchedProcess } from '../../fixture/launch/process/launched-process.ts'
-import type { LimitCause } from '../../platform/causes/slow-service.ts'
+import type { LimitCause } from '../../failures/causes/slow-service.ts'
 import { DIST } from '../build/manifest.ts'
 
 interface Service {

@@ -10,7 +10,7 @@ import {
   rmSync,
 } from 'node:fs'
 import { join } from 'node:path'
-import { NODE_MODULES } from '../../test/launch/npm-packages.ts'
+import { NODE_MODULES } from '../../fixture/launch/npm-packages.ts'
 import type { Target } from './targets.ts'
 
 const CACHE = join(NODE_MODULES, '.cache/standalone')

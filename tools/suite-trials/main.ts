@@ -5,7 +5,7 @@ import { dirname, join } from 'node:path'
 import { parseArgs } from 'node:util'
 import { LaunchedProcess } from '../../fixture/launch/process/launched-process.ts'
 import { removeDirectory, temporaryDirectory } from '../../src/real/data-directory.ts'
-import { buildConfluentClient } from '../../test/launch/confluent-client.ts'
+import { buildConfluentClient } from '../../fixture/launch/confluent-client.ts'
 import { ROOT } from '../build/manifest.ts'
 
 interface Outcome {

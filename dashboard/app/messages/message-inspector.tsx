@@ -1,6 +1,6 @@
 import type { JSX } from 'preact'
 import { useMemo } from 'preact/hooks'
-import type { MessageDetail, MessageState } from '../../../platform/history/traffic.ts'
+import type { MessageDetail, MessageState } from '../../../failures/history/traffic.ts'
 import { Badge } from '../components/badge.tsx'
 import { useDashboard } from '../state/context.ts'
 import { nameOf } from '../views/flow/message-text.ts'

@@ -1,6 +1,6 @@
 import { useCallback, useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks'
 import type { Frame } from '../../model/frame.ts'
-import type { MessageDetail, MessageState } from '../../../platform/history/traffic.ts'
+import type { MessageDetail, MessageState } from '../../../failures/history/traffic.ts'
 import { messageOf } from '../format.ts'
 import type { ShellProps } from '../shell.tsx'
 import { MessageInspector } from './message-inspector.tsx'

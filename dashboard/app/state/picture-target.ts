@@ -1,4 +1,4 @@
-import type { Endpoint } from '../../../platform/history/traffic.ts'
+import type { Endpoint } from '../../../failures/history/traffic.ts'
 
 /** A part of the flow view's picture that the viewer can act on. */
 export type PictureTarget =

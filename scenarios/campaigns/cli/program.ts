@@ -94,7 +94,7 @@ async function runOne(options: SimOptions, source: number | string): Promise<num
   const { html, shrink, mutant } = options
   const { planCommand } = await import('./plan-command.ts')
   if (html === undefined) return (await planCommand(options, source)) ? 0 : FAILED
-  const { RunViewer } = await import('../../../dashboard/server/replay/run-viewer.ts')
+  const { RunViewer } = await import('../../../fixture/dashboard/replay/run-viewer.ts')
   const { SimRecording } = await import('../../simulator/replay/sim-recording.ts')
   const viewer = new RunViewer({ file: { path: html, option: '--html' } })
   const hasPassed = await planCommand(options, source, new SimRecording(viewer))

@@ -3,7 +3,7 @@ import {
   type FaultName,
   type FaultParams,
   type KindOfName,
-} from '../../../platform/faults/table.ts'
+} from '../../../failures/faults/table.ts'
 import type { Fault } from '../../simulator/plan/fault.ts'
 import type { ClusterPlan, Plan, TopicPlan } from '../../simulator/plan/plan.ts'
 import type {
@@ -19,7 +19,7 @@ import type {
 } from '../../simulator/plan/workload-plan.ts'
 import { parseDurationMs, type Duration } from '../../../src/base/duration.ts'
 
-export * from '../../../platform/faults/selectors.ts'
+export * from '../../../failures/faults/selectors.ts'
 
 const PARTITIONS = 3
 

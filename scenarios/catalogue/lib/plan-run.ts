@@ -1,9 +1,9 @@
-import type { RunViewer } from '../../../dashboard/server/replay/run-viewer.ts'
+import type { RunViewer } from '../../../fixture/dashboard/replay/run-viewer.ts'
 import { createKafkajs } from '../../campaigns/kafkajs/kafkajs-actor.ts'
 import { runAnyPlan } from '../../campaigns/campaign/run-seed.ts'
 import type { CheckOutcome } from '../../simulator/checks/history-check.ts'
 import type { HistoryEntry } from '../../simulator/history/history.ts'
-import { faultName, type FaultKind } from '../../../platform/faults/table.ts'
+import { faultName, type FaultKind } from '../../../failures/faults/table.ts'
 import type { Plan } from '../../simulator/plan/plan.ts'
 import { PROBES } from '../../simulator/probes/index.ts'
 import {

@@ -1,12 +1,12 @@
 import type { NodeStatus, TopicStatus } from '../../../broker/index.ts'
-import { processStateOf } from '../../../dashboard/server/fault-list.ts'
-import type { LiveMessages } from '../../../dashboard/server/live-messages.ts'
-import type { TimedSource } from '../../../dashboard/server/replay/run-viewer.ts'
+import { processStateOf } from '../../../fixture/dashboard/fault-list.ts'
+import type { LiveMessages } from '../../../fixture/dashboard/live-messages.ts'
+import type { TimedSource } from '../../../fixture/dashboard/replay/run-viewer.ts'
 import { NodeReader } from '../../../fixture/internal.ts'
 import type { NodeSample } from '../../../dashboard/frames/node-sample.ts'
 import type { Frame } from '../../../dashboard/model/frame.ts'
 import { hasExited } from '../../../dashboard/model/process-state.ts'
-import type { ClientState, CutState, MessageDetail } from '../../../platform/history/traffic.ts'
+import type { ClientState, CutState, MessageDetail } from '../../../failures/history/traffic.ts'
 import type { Recorder } from '../../../dashboard/frames/recorder.ts'
 import type { RunFeed } from '../../../dashboard/frames/run-feed.ts'
 import { PlanObserver } from '../../simulator/replay/plan-observer.ts'
@@ -64,7 +64,7 @@ export class BackendSource implements TimedSource {
   async frame(): Promise<Frame> {
     if (this.#backend.mode === 'kafka') return this.#frameFromMetadata()
     const { nodes } = this.#backend
-    const { LiveMessages: Messages } = await import('../../../dashboard/server/live-messages.ts')
+    const { LiveMessages: Messages } = await import('../../../fixture/dashboard/live-messages.ts')
     const messages = (this.#messages ??= new Messages(() => nodes, HARNESS_CLIENTS))
     await messages.collect()
     const statuses = await Promise.all(nodes.map((node) => this.#statuses.read(node)))

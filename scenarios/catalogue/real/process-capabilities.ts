@@ -1,9 +1,9 @@
-import type { Capability } from '../../../platform/faults/cluster.ts'
+import type { Capability } from '../../../failures/faults/cluster.ts'
 import {
   FAULT_KINDS,
   findMissingCapability,
   type FaultKind,
-} from '../../../platform/faults/table.ts'
+} from '../../../failures/faults/table.ts'
 import { KafketteError } from '../../../src/base/errors.ts'
 import type { Plan } from '../../simulator/plan/plan.ts'
 

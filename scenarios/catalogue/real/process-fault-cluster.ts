@@ -6,8 +6,8 @@ import type {
   ClusterNode,
   ClusterWith,
   Effect,
-} from '../../../platform/faults/cluster.ts'
-import { fromPromise, resultOf, type Steps } from '../../../platform/faults/steps.ts'
+} from '../../../failures/faults/cluster.ts'
+import { fromPromise, resultOf, type Steps } from '../../../failures/faults/steps.ts'
 import type { NodeEvent } from '../../../src/ports/events.ts'
 import type { Random } from '../../../src/ports/random.ts'
 import type { ClusterSnapshot } from './cluster-watch.ts'

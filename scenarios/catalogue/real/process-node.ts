@@ -1,5 +1,5 @@
 import type { NodeStatus } from '../../../broker/index.ts'
-import type { SamplingNode } from '../../../dashboard/server/live-messages.ts'
+import type { SamplingNode } from '../../../fixture/dashboard/live-messages.ts'
 import type { NodeEvent } from '../../../src/ports/events.ts'
 import type { NodeDisks } from './node-disks.ts'
 

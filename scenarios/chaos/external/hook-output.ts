@@ -2,7 +2,7 @@
 import { isUtf8 } from 'node:buffer'
 import { KafketteError } from '../../../src/base/errors.ts'
 import { comparableJson, quote } from '../record-id.ts'
-import { textOf } from '../../../platform/history/records/record-text.ts'
+import { textOf } from '../../../failures/history/records/record-text.ts'
 
 export const MIB = 1024 * 1024
 const MAX_ID_BYTES = 1024

@@ -1,19 +1,19 @@
 import { existsSync } from 'node:fs'
 import { resolve } from 'node:path'
-import { hasDriverCode } from '../../../connect/bundled/common/driver-errors.ts'
-import { searchForDrivers } from '../../../connect/bundled/common/drivers.ts'
-import { UTC } from '../../../connect/bundled/common/time-zone.ts'
-import type { Cell, Dialect, ResultColumn, Session } from '../../../connect/bundled/jdbc/dialect.ts'
-import { MysqlDialect } from '../../../connect/bundled/jdbc/dialects/mysql-dialect.ts'
-import { PostgresDialect } from '../../../connect/bundled/jdbc/dialects/postgres-dialect.ts'
-import { isBusy } from '../../../connect/bundled/jdbc/dialects/sqlite-session.ts'
+import { hasDriverCode } from '../../../connectors/common/driver-errors.ts'
+import { searchForDrivers } from '../../../connectors/common/drivers.ts'
+import { UTC } from '../../../connectors/common/time-zone.ts'
+import type { Cell, Dialect, ResultColumn, Session } from '../../../connectors/jdbc/dialect.ts'
+import { MysqlDialect } from '../../../connectors/jdbc/dialects/mysql-dialect.ts'
+import { PostgresDialect } from '../../../connectors/jdbc/dialects/postgres-dialect.ts'
+import { isBusy } from '../../../connectors/jdbc/dialects/sqlite-session.ts'
 import {
   parseJdbcUrl,
   type JdbcTarget,
   type MysqlTarget,
   type PostgresTarget,
-} from '../../../connect/bundled/jdbc/jdbc-url.ts'
-import { SqlCalendar } from '../../../connect/bundled/jdbc/sql-calendar.ts'
+} from '../../../connectors/jdbc/jdbc-url.ts'
+import { SqlCalendar } from '../../../connectors/jdbc/sql-calendar.ts'
 import { ConfigError, isError, messageOf } from '../../../src/base/errors.ts'
 import { rawJson } from '../../../src/base/exact-json.ts'
 import { ChildCalls } from '../../../src/real/child-calls.ts'

@@ -1,8 +1,8 @@
-// Offers every fault of `platform/faults` that the fixture can apply to scenario files.
+// Offers every fault of `failures/faults` that the fixture can apply to scenario files.
 import * as v from 'valibot'
 import { FIXTURE_CAPABILITIES } from '../../../fixture/internal.ts'
-import type { Effect } from '../../../platform/faults/cluster.ts'
-import type { FaultObserver } from '../../../platform/faults/definition.ts'
+import type { Effect } from '../../../failures/faults/cluster.ts'
+import type { FaultObserver } from '../../../failures/faults/definition.ts'
 import {
   applyFault,
   faultTopic,
@@ -10,8 +10,8 @@ import {
   isApplied,
   resolveFault,
   type FaultRequest,
-} from '../../../platform/faults/inject.ts'
-import { resultOf, toPromise } from '../../../platform/faults/steps.ts'
+} from '../../../failures/faults/inject.ts'
+import { resultOf, toPromise } from '../../../failures/faults/steps.ts'
 import {
   describeLack,
   FAULT_KINDS,
@@ -21,8 +21,8 @@ import {
   findMissingCapability,
   kindOfName,
   type FaultKind,
-} from '../../../platform/faults/table.ts'
-import { describeSelector, parseTarget } from '../../../platform/faults/target.ts'
+} from '../../../failures/faults/table.ts'
+import { describeSelector, parseTarget } from '../../../failures/faults/target.ts'
 import { present } from '../../../src/base/assert.ts'
 import {
   boolean,

@@ -1,4 +1,4 @@
-import * as cluster from '../../../platform/faults/table.ts'
+import * as cluster from '../../../failures/faults/table.ts'
 import type { MaintenanceName } from '../cluster-fault-params.ts'
 import type { Codec, FaultClass } from '../scenario.ts'
 

@@ -1,8 +1,8 @@
 // The runner's part in a maintenance fault: it follows the application between the steps, and records
 // the changes that the judge must know about.
-import { listPartitions } from '../../../platform/faults/client-admin.ts'
-import type { Change, FaultObserver } from '../../../platform/faults/definition.ts'
-import { fromPromise, type Steps } from '../../../platform/faults/steps.ts'
+import { listPartitions } from '../../../failures/faults/client-admin.ts'
+import type { Change, FaultObserver } from '../../../failures/faults/definition.ts'
+import { fromPromise, type Steps } from '../../../failures/faults/steps.ts'
 import { BURST_RECORDS, type Firing, type InjectorOptions } from './firing.ts'
 import { rotateLeaders } from './replica-sizes.ts'
 import { restartApp } from './restart-app.ts'

@@ -1,5 +1,5 @@
 // The ID of a sample record is a guess. The outputs show which of its fields the application keeps.
-import { textOf } from '../../../platform/history/records/record-text.ts'
+import { textOf } from '../../../failures/history/records/record-text.ts'
 import { listFields, looksLikeId, type Field } from '../input/sample-record.ts'
 import { isRecordMatch, type Item } from '../record-id.ts'
 import { inputOf } from '../scenario-fields.ts'

@@ -1,12 +1,12 @@
 // The faults of a simulation: what each does, and the effects at which a sweep tries it.
-import type { Capability } from '../../../platform/faults/cluster.ts'
-import type { FaultDefinition } from '../../../platform/faults/definition.ts'
+import type { Capability } from '../../../failures/faults/cluster.ts'
+import type { FaultDefinition } from '../../../failures/faults/definition.ts'
 import {
   describeLack,
   FAULTS,
   findMissingCapability,
   kindOfName,
-} from '../../../platform/faults/table.ts'
+} from '../../../failures/faults/table.ts'
 import { present } from '../../../src/base/assert.ts'
 import { SIMULATED_CAPABILITIES } from '../../simulator/cluster/sim-fault-cluster.ts'
 import { MAINTENANCE_KINDS, type FaultKind, type MaintenanceKind } from '../faults/fault-kinds.ts'

@@ -1,5 +1,5 @@
 // The public types that describe a simulation.
-import type { RunViewer } from '../../../dashboard/server/replay/run-viewer.ts'
+import type { RunViewer } from '../../../fixture/dashboard/replay/run-viewer.ts'
 import type { Duration } from '../../../src/base/duration.ts'
 import type { FaultKind, MaintenanceKind } from '../faults/fault-kinds.ts'
 import type { ScenarioEvent } from '../report.ts'

@@ -5,12 +5,12 @@ import {
   isSamePartition,
   type FetchEntry,
   type LastRequestEntry,
-} from '../../../platform/history/entries.ts'
-import { logOffsetOf } from '../../../platform/history/generations.ts'
+} from '../../../failures/history/entries.ts'
+import { logOffsetOf } from '../../../failures/history/generations.ts'
 import { eventsOf } from '../history/history.ts'
 import { groupsOf, hasCommitted, type GroupReading } from '../history/reading.ts'
 import type { LaggingPartition, RecordPosition } from '../report.ts'
-import { failsInLoop, findLagPattern } from '../../../platform/causes/lagging-consumer.ts'
+import { failsInLoop, findLagPattern } from '../../../failures/causes/lagging-consumer.ts'
 
 const WRITES = new Set(['Produce', 'AddPartitionsToTxn'])
 

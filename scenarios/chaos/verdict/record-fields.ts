@@ -1,6 +1,6 @@
 // Flattens a record into named fields, so that a difference can be reported by its field.
 import { parseJson, quote, type Item } from '../record-id.ts'
-import { textOf } from '../../../platform/history/records/record-text.ts'
+import { textOf } from '../../../failures/history/records/record-text.ts'
 
 /** The fields of a record as text. Names in parentheses are not part of a JSON value. */
 export type Fields = ReadonlyMap<string, string>

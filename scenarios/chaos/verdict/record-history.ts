@@ -7,13 +7,13 @@ import {
   type ProduceEntry,
   type RequestEntry,
   type ResetEntry,
-} from '../../../platform/history/entries.ts'
-import { generationOf, logOffsetOf } from '../../../platform/history/generations.ts'
+} from '../../../failures/history/entries.ts'
+import { generationOf, logOffsetOf } from '../../../failures/history/generations.ts'
 import type { History } from '../history/history.ts'
 import { quote, type Item } from '../record-id.ts'
 import type { RecordPosition } from '../report.ts'
 import type { Delivered, Missing } from './delivery.ts'
-import type { RecordRequests } from '../../../platform/causes/record-rule.ts'
+import type { RecordRequests } from '../../../failures/causes/record-rule.ts'
 import { isGeneratedId, listGeneratedIds, type Target } from './target.ts'
 
 /** How many records are examined to learn what the application usually does. */

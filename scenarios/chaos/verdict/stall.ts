@@ -16,9 +16,9 @@ import { findLaggingPartitions } from './lagging-partitions.ts'
 import { quote } from '../record-id.ts'
 import { REMEDIES } from './remedies.ts'
 import type { Run } from './rules.ts'
-import { fits } from '../../../platform/causes/rule.ts'
-import { STALLED_APPLICATION, type Stall } from '../../../platform/causes/stalled-application.ts'
-import { LAG_PATTERNS } from '../../../platform/causes/lagging-consumer.ts'
+import { fits } from '../../../failures/causes/rule.ts'
+import { STALLED_APPLICATION, type Stall } from '../../../failures/causes/stalled-application.ts'
+import { LAG_PATTERNS } from '../../../failures/causes/lagging-consumer.ts'
 import { foldOutput } from '../app/fold-output.ts'
 
 const MAX_PARTITIONS = 12

@@ -6,17 +6,17 @@ import {
   findRefetches,
   isSamePartition,
   type FetchEntry,
-} from '../../../platform/history/entries.ts'
+} from '../../../failures/history/entries.ts'
 import { eventsOf, type History } from '../history/history.ts'
 import { groupsOf, hasCommitted } from '../history/reading.ts'
 import { idOf, type Item } from '../record-id.ts'
 import type { Cause, RecordPosition, TimelineEntry, WrongStep } from '../report.ts'
-import { fits } from '../../../platform/causes/rule.ts'
+import { fits } from '../../../failures/causes/rule.ts'
 import {
   WRONG_AGGREGATE,
   type AggregateRule,
   type Incident,
-} from '../../../platform/causes/wrong-value.ts'
+} from '../../../failures/causes/wrong-value.ts'
 import { fieldsOf } from './record-fields.ts'
 import { describeReset } from './record-history.ts'
 import type { Target } from './target.ts'

@@ -2,7 +2,7 @@
 // predicts: an output that it has missed prevents a pass when it appears in a later run.
 import { present } from '../../../src/base/assert.ts'
 import { KafketteError } from '../../../src/base/errors.ts'
-import { findRefetches } from '../../../platform/history/entries.ts'
+import { findRefetches } from '../../../failures/history/entries.ts'
 import type { Learned } from '../app-outcome.ts'
 import { withOutput } from '../app/application.ts'
 import { eventsOf, type Contents } from '../history/history.ts'
@@ -10,7 +10,7 @@ import { findTopicRoles } from '../history/topic-use.ts'
 import type { InputFeed } from '../input/input-feed.ts'
 import type { Source } from '../input/source.ts'
 import { quote, type Item } from '../record-id.ts'
-import { textOf } from '../../../platform/history/records/record-text.ts'
+import { textOf } from '../../../failures/history/records/record-text.ts'
 import {
   finalsOf,
   hasMatches,

@@ -1,4 +1,4 @@
-import type { CommitEntry, Outcome } from '../../../platform/history/entries.ts'
+import type { CommitEntry, Outcome } from '../../../failures/history/entries.ts'
 import type { RecordPosition } from '../report.ts'
 
 interface Commit {

@@ -6,12 +6,12 @@ import type {
   EndTxnEntry,
   Outcome,
   ProduceEntry,
-} from '../../../platform/history/entries.ts'
-import { countOffsets, Generations } from '../../../platform/history/generations.ts'
+} from '../../../failures/history/entries.ts'
+import { countOffsets, Generations } from '../../../failures/history/generations.ts'
 import { getOrInsert } from '../../../src/base/get-or-insert.ts'
 import type { Outputs } from './outputs.ts'
 import type { Item } from '../record-id.ts'
-import { textOf } from '../../../platform/history/records/record-text.ts'
+import { textOf } from '../../../failures/history/records/record-text.ts'
 import type { RecordPosition } from '../report.ts'
 import type { Traffic } from './traffic.ts'
 import type { Target } from '../verdict/target.ts'

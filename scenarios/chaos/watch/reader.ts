@@ -1,7 +1,7 @@
 // Takes the readings of a run.
 import { getOrInsert } from '../../../src/base/get-or-insert.ts'
 import { topicPartitionKey } from '../../../src/base/topic-partition.ts'
-import type { RecordContent } from '../../../platform/history/entries.ts'
+import type { RecordContent } from '../../../failures/history/entries.ts'
 import type { RunEnvironment } from '../environment.ts'
 import { eventsOf, type Contents } from '../history/history.ts'
 import { groupsOf, type GroupReading, type Reading } from '../history/reading.ts'
@@ -20,7 +20,7 @@ import { HeldRecords } from './held-records.ts'
 import type { Outputs } from './outputs.ts'
 import type { Progress } from './progress.ts'
 import type { RunClock } from '../run-clock.ts'
-import { schemaIdsOf } from '../../../platform/history/records/record-decoder.ts'
+import { schemaIdsOf } from '../../../failures/history/records/record-decoder.ts'
 
 export interface ReaderOptions {
   readonly environment: Pick<RunEnvironment, 'readGroups' | 'readOutput' | 'loadSchemas'>

@@ -1,5 +1,5 @@
-import { faultTopic } from '../../../platform/faults/inject.ts'
-import type { FaultKind } from '../../../platform/faults/table.ts'
+import { faultTopic } from '../../../failures/faults/inject.ts'
+import type { FaultKind } from '../../../failures/faults/table.ts'
 import { DEAD_LETTERS } from '../plan/poison.ts'
 import type { Plan } from '../plan/plan.ts'
 import { actorOf } from '../history/process-name.ts'

@@ -4,8 +4,8 @@ import type {
   Capabilities,
   PartitionState,
   TopicSpec,
-} from '../../../platform/faults/cluster.ts'
-import { resultOf, wait, type Steps } from '../../../platform/faults/steps.ts'
+} from '../../../failures/faults/cluster.ts'
+import { resultOf, wait, type Steps } from '../../../failures/faults/steps.ts'
 import type { History } from '../history/history.ts'
 import { beginOperation, errorNameOf, outcomeOf } from '../workload/outcome.ts'
 import type { AdminDone, ClusterAdmin } from './cluster-admin.ts'

@@ -1,13 +1,13 @@
-import type { Outcome } from '../../../platform/faults/definition.ts'
-import { BACKUP_AGE_MS } from '../../../platform/faults/disk-faults.ts'
+import type { Outcome } from '../../../failures/faults/definition.ts'
+import { BACKUP_AGE_MS } from '../../../failures/faults/disk-faults.ts'
 import {
   applyFault,
   isApplied,
   resolveFault,
   timedObserver,
-} from '../../../platform/faults/inject.ts'
-import { launch, runSteps, type MaybeSteps, type Steps } from '../../../platform/faults/steps.ts'
-import { faultName, FAULTS, isMaintenance } from '../../../platform/faults/table.ts'
+} from '../../../failures/faults/inject.ts'
+import { launch, runSteps, type MaybeSteps, type Steps } from '../../../failures/faults/steps.ts'
+import { faultName, FAULTS, isMaintenance } from '../../../failures/faults/table.ts'
 import { KafketteError } from '../../../src/base/errors.ts'
 import type { Address } from '../../../src/ports/network.ts'
 import type { EventField, NodeEvent } from '../../../src/ports/events.ts'

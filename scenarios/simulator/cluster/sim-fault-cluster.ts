@@ -1,7 +1,7 @@
 // A simulated cluster, as the definitions of faults see it.
-import type { Capability, ClusterWith, Effect } from '../../../platform/faults/cluster.ts'
-import { resolveTarget } from '../../../platform/faults/resolve-target.ts'
-import { resultOf, wait, type Steps } from '../../../platform/faults/steps.ts'
+import type { Capability, ClusterWith, Effect } from '../../../failures/faults/cluster.ts'
+import { resolveTarget } from '../../../failures/faults/resolve-target.ts'
+import { resultOf, wait, type Steps } from '../../../failures/faults/steps.ts'
 import type { SimNode } from '../../../src/sim/sim-node.ts'
 import { healthProblem } from './cluster-health.ts'
 import { metadataOf } from './cluster-metadata.ts'

@@ -1,6 +1,6 @@
 // The capabilities of the simulated network.
-import type { Capabilities, Peers } from '../../../platform/faults/cluster.ts'
-import { APPLIED, undoAll } from '../../../platform/faults/definition.ts'
+import type { Capabilities, Peers } from '../../../failures/faults/cluster.ts'
+import { APPLIED, undoAll } from '../../../failures/faults/definition.ts'
 import type { Holds } from './holds.ts'
 import type { SimCluster } from './sim-cluster.ts'
 

@@ -5,7 +5,7 @@ import {
   FAULTS,
   type FaultKind,
   type FaultParams,
-} from '../../../platform/faults/table.ts'
+} from '../../../failures/faults/table.ts'
 import {
   byKind,
   integer,

@@ -1,5 +1,5 @@
-import type { Message } from '../../../platform/history/messages/message.ts'
-import type { Endpoint, MessageState } from '../../../platform/history/traffic.ts'
+import type { Message } from '../../../failures/history/messages/message.ts'
+import type { Endpoint, MessageState } from '../../../failures/history/traffic.ts'
 import { WireError } from '../../../src/base/errors.ts'
 import type { Scheduler } from '../../../src/sim/scheduler.ts'
 import type { PipeTap, SimPipe } from '../../../src/sim/sim-pipe.ts'

@@ -1,4 +1,4 @@
-import { FAULTS } from '../../../platform/faults/table.ts'
+import { FAULTS } from '../../../failures/faults/table.ts'
 import { ClusterObserver, type ClusterSample } from '../../../dashboard/frames/cluster-observer.ts'
 import type { FaultState, Frame, LogTail } from '../../../dashboard/model/frame.ts'
 import type { NodeSample } from '../../../dashboard/frames/node-sample.ts'

@@ -6,7 +6,7 @@ import {
 } from '../../../broker/index.ts'
 import type { NodeSample } from '../../../dashboard/frames/node-sample.ts'
 import type { Frame, ProcessState, WorkerState } from '../../../dashboard/model/frame.ts'
-import type { CutState } from '../../../platform/history/traffic.ts'
+import type { CutState } from '../../../failures/history/traffic.ts'
 import { topicPartitionKey } from '../../../src/base/topic-partition.ts'
 import type { KafketteEvent, NodeEvent } from '../../../src/ports/events.ts'
 import { attempt } from '../../../src/base/attempt.ts'

@@ -1,5 +1,5 @@
 import type { Frame, WorkerState } from '../../../dashboard/model/frame.ts'
-import type { MessageDetail, MessageState } from '../../../platform/history/traffic.ts'
+import type { MessageDetail, MessageState } from '../../../failures/history/traffic.ts'
 import type { RunFeed } from '../../../dashboard/frames/run-feed.ts'
 import { withRequestStalls } from '../../../dashboard/frames/frame-stalls.ts'
 import type { SimBackend } from '../cluster/sim-backend.ts'

@@ -1,14 +1,14 @@
-import { ClientRoles } from '../../../platform/history/messages/client-roles.ts'
-import { Conversation } from '../../../platform/history/messages/conversation.ts'
-import { FailedRequests } from '../../../platform/history/messages/failed-requests.ts'
-import type { Message } from '../../../platform/history/messages/message.ts'
-import { newestMessages } from '../../../platform/history/messages/newest-messages.ts'
+import { ClientRoles } from '../../../failures/history/messages/client-roles.ts'
+import { Conversation } from '../../../failures/history/messages/conversation.ts'
+import { FailedRequests } from '../../../failures/history/messages/failed-requests.ts'
+import type { Message } from '../../../failures/history/messages/message.ts'
+import { newestMessages } from '../../../failures/history/messages/newest-messages.ts'
 import type {
   ClientState,
   Endpoint,
   MessageDetail,
   MessageState,
-} from '../../../platform/history/traffic.ts'
+} from '../../../failures/history/traffic.ts'
 import { setBounded } from '../../../src/base/bounded-map.ts'
 import type { SimChannel } from '../../../src/sim/sim-channel.ts'
 import type { SimPipe } from '../../../src/sim/sim-pipe.ts'

@@ -1,5 +1,5 @@
 import type { LogTail } from '../../../dashboard/model/frame.ts'
-import type { RecordCell } from '../../../platform/history/traffic.ts'
+import type { RecordCell } from '../../../failures/history/traffic.ts'
 import { END_OF_VALUE, FILLER } from '../history/payload.ts'
 
 const PADDING = new RegExp(`[${END_OF_VALUE}]${FILLER}*…?$`)

@@ -4,7 +4,7 @@ import { applyPatch, EMPTY_FRAME } from '../../../dashboard/model/frame-patch.ts
 import type { Frame } from '../../../dashboard/model/frame.ts'
 import type { IncidentState } from '../../../dashboard/model/incident.ts'
 import type { Action, ActivityState, PlaygroundApi, Update } from '../../model/playground.ts'
-import type { MessageDetail } from '../../../platform/history/traffic.ts'
+import type { MessageDetail } from '../../../failures/history/traffic.ts'
 import { messageOf } from '../../../dashboard/app/format.ts'
 import { LagHistory } from '../../../dashboard/app/state/lag-history.ts'
 import type { RunRequest } from './run-request.ts'

@@ -1,5 +1,5 @@
 import type { Frame, NodeState, PartitionState } from '../../../dashboard/model/frame.ts'
-import type { Endpoint } from '../../../platform/history/traffic.ts'
+import type { Endpoint } from '../../../failures/history/traffic.ts'
 import type { ClientPorts } from '../../../src/client/index.ts'
 import type { Clock } from '../../../src/ports/clock.ts'
 import type { EventFields, EventKind } from '../../../src/ports/events.ts'

@@ -1,4 +1,4 @@
-import type { ClientState } from '../../../platform/history/traffic.ts'
+import type { ClientState } from '../../../failures/history/traffic.ts'
 import type { UnknownName } from '../../../src/base/config-def.ts'
 import { ConfigError, KafketteError } from '../../../src/base/errors.ts'
 import { requiredAcks } from '../../../src/client/client-config.ts'

@@ -1,6 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises'
-import type { ClusterSource } from '../../../dashboard/server/cluster-source.ts'
-import { listFaults } from '../../../dashboard/server/fault-list.ts'
+import type { ClusterSource } from '../../../fixture/dashboard/cluster-source.ts'
+import { listFaults } from '../../../fixture/dashboard/fault-list.ts'
 import type { Cluster } from '../../../fixture/index.ts'
 import type { Exhibit } from '../../../dashboard/model/exhibit.ts'
 import type { Frame } from '../../../dashboard/model/frame.ts'

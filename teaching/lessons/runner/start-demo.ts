@@ -51,7 +51,8 @@ export async function startDemo(options: DemoOptions): Promise<Demo> {
     await k.stop()
   }
   try {
-    const { serveClusterDashboard } = await import('../../../dashboard/server/cluster-dashboard.ts')
+    const { serveClusterDashboard } =
+      await import('../../../fixture/dashboard/cluster-dashboard.ts')
     const { url } = await serveClusterDashboard(k, {
       http,
       playgroundHtml,

@@ -11,7 +11,7 @@ export async function createPage(
   files: readonly LessonFile[],
   startLesson: string | undefined,
 ): Promise<PlaygroundPage> {
-  const { renderPlayground } = await import('../../../dashboard/server/page.ts')
+  const { renderPlayground } = await import('../../../dashboard/page/render-page.ts')
   const omitted = files.filter(({ pageProblem }) => pageProblem !== null)
   const packed = files.filter((each) => !omitted.includes(each))
   const { script, warnings } = packLessons(packed.map(({ file }) => file))

@@ -5,7 +5,7 @@ import {
   FAULTS,
   findMissingCapability,
   type FaultKind,
-} from '../../../platform/faults/table.ts'
+} from '../../../failures/faults/table.ts'
 import { SIMULATED_CAPABILITIES } from '../../../scenarios/simulator/cluster/sim-fault-cluster.ts'
 import type { OfferedFault } from '../../model/sandbox.ts'
 

@@ -1,5 +1,5 @@
 import type { ClientRole } from '../../model/sandbox.ts'
-import type { ClientState } from '../../../platform/history/traffic.ts'
+import type { ClientState } from '../../../failures/history/traffic.ts'
 import type { SimBackend } from '../../../scenarios/simulator/cluster/sim-backend.ts'
 import { CLIENT_PORT } from '../../../scenarios/simulator/plan/cluster-nodes.ts'
 import type { Actor } from '../../../scenarios/simulator/run/backend.ts'

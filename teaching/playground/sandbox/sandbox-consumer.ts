@@ -6,7 +6,7 @@ import {
   type ConsumerSettings,
   type GroupProtocol,
 } from '../../model/sandbox.ts'
-import type { ClientState } from '../../../platform/history/traffic.ts'
+import type { ClientState } from '../../../failures/history/traffic.ts'
 import { present } from '../../../src/base/assert.ts'
 import { ConfigError } from '../../../src/base/errors.ts'
 import type { TopicPartition } from '../../../src/base/topic-partition.ts'

@@ -1,6 +1,6 @@
 import { textOf, WaitingRecords } from '../../../dashboard/frames/client-records.ts'
 import { PRODUCER_SETTINGS, type ClientRole, type ProducerSettings } from '../../model/sandbox.ts'
-import type { ClientState } from '../../../platform/history/traffic.ts'
+import type { ClientState } from '../../../failures/history/traffic.ts'
 import { ConfigError } from '../../../src/base/errors.ts'
 import { requiredAcks, type Properties } from '../../../src/client/client-config.ts'
 import { Producer } from '../../../src/client/producer/producer.ts'

@@ -4,7 +4,7 @@ import {
   WaitingRecords,
 } from '../../../dashboard/frames/client-records.ts'
 import type { CountedRecord, RecordCounter } from '../../ledger/record-counter.ts'
-import type { ClientState } from '../../../platform/history/traffic.ts'
+import type { ClientState } from '../../../failures/history/traffic.ts'
 import type { SimBackend } from '../../../scenarios/simulator/cluster/sim-backend.ts'
 import type { HistoryEntry } from '../../../scenarios/simulator/history/history.ts'
 import type { SendOperation } from '../../../scenarios/simulator/history/operation.ts'

@@ -1,7 +1,7 @@
 // Two Kafkette clusters, the data on them, and the active/active mm2.properties that links them.
 import type { Distribution } from '../../../fixture/launch/process/distribution.ts'
 import type { LaunchedProcess } from '../../../fixture/launch/process/launched-process.ts'
-import { launchMirrorMaker, SINGLE_REPLICA } from '../../launch/mirror-maker-process.ts'
+import { launchMirrorMaker, SINGLE_REPLICA } from '../../../fixture/launch/mirror-maker-process.ts'
 import type { Properties } from '../../../fixture/launch/process/properties.ts'
 import { startCluster, type Acl, type Cluster } from '../../../fixture/index.ts'
 import { removeDirectory, temporaryDirectory } from '../../../src/real/data-directory.ts'

@@ -6,7 +6,7 @@ import { beforeAll, describe, expect, it, onTestFailed, onTestFinished } from 'v
 import { kafketteDistribution } from '../../../fixture/launch/process/distribution.ts'
 import type { LaunchedProcess } from '../../../fixture/launch/process/launched-process.ts'
 import { LocalCluster } from '../../../fixture/launch/process/local-cluster.ts'
-import { launchMirrorMaker, SINGLE_REPLICA } from '../../launch/mirror-maker-process.ts'
+import { launchMirrorMaker, SINGLE_REPLICA } from '../../../fixture/launch/mirror-maker-process.ts'
 import { HOST, type Properties } from '../../../fixture/launch/process/properties.ts'
 import { startCluster, type Acl } from '../../../fixture/index.ts'
 import { removeDirectory, temporaryDirectory } from '../../../src/real/data-directory.ts'

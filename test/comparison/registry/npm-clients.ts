@@ -1,7 +1,7 @@
 // Installs the JavaScript clients. They are too large to be dependencies of the project.
 import { createRequire } from 'node:module'
 import { join } from 'node:path'
-import { installNpmPackages, npmPrefix } from '../../launch/npm-packages.ts'
+import { installNpmPackages, npmPrefix } from '../../../fixture/launch/npm-packages.ts'
 
 const MANIFESTS = join(import.meta.dirname, 'npm-clients')
 

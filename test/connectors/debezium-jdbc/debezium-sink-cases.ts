@@ -1,7 +1,7 @@
 // These cases run in jdbc.test.ts, which has a server of each kind.
 import { it } from 'vitest'
 import { INT32_SCHEMA } from '../../../connect/plugin-api.ts'
-import { PASSWORD, USER } from '../../launch/servers/external-server.ts'
+import { PASSWORD, USER } from '../../../fixture/launch/servers/external-server.ts'
 import { Recording } from '../../../tools/recording.ts'
 import { writeOnce } from '../../support/connectors/both-modes.ts'
 import { createConnector, failureOf } from '../../support/fixture/connector-runs.ts'

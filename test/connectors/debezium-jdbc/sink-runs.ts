@@ -5,11 +5,15 @@ import { setTimeout } from 'node:timers/promises'
 import type { SinkRecord, SinkTask, SinkTaskContext } from '../../../connect/api/plugin-types.ts'
 import { jsonConverterPlugin } from '../../../connect/converters/json-converter.ts'
 import { simpleHeaderConverterPlugin } from '../../../connect/converters/simple-header-converter.ts'
-import { debeziumJdbcSinkPlugin } from '../../../connect/bundled/debezium/debezium-plugins.ts'
+import { debeziumJdbcSinkPlugin } from '../../../connectors/debezium/debezium-plugins.ts'
 import { ApacheKafka } from '../../../fixture/launch/apache-kafka/apache-kafka.ts'
 import { LaunchedProcess } from '../../../fixture/launch/process/launched-process.ts'
-import { createServerDirectory, PASSWORD, USER } from '../../launch/servers/external-server.ts'
-import { debeziumJdbcJars } from '../../launch/servers/server-software.ts'
+import {
+  createServerDirectory,
+  PASSWORD,
+  USER,
+} from '../../../fixture/launch/servers/external-server.ts'
+import { debeziumJdbcJars } from '../../../fixture/launch/servers/server-software.ts'
 import { KafketteError } from '../../../src/base/errors.ts'
 import { digest } from '../../../tools/recording.ts'
 import { TYPE_SETUP } from '../debezium-postgres/column-samples.ts'

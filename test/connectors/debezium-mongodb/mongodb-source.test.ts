@@ -1,7 +1,7 @@
 import { MongoClient } from 'mongodb'
 import { afterAll, beforeAll, describe } from 'vitest'
 import { startCluster } from '../../../fixture/index.ts'
-import { mongoUri, startMongo } from '../../launch/servers/database-servers.ts'
+import { mongoUri, startMongo } from '../../../fixture/launch/servers/database-servers.ts'
 import type { Setup } from './capture.ts'
 import { testAgainstJava } from './java-comparison.ts'
 import { testSignals } from './signal-cases.ts'

@@ -1,6 +1,6 @@
 import type { Timestamp } from 'mongodb'
 import { expect, test } from 'vitest'
-import { PASSWORD, USER } from '../../launch/servers/external-server.ts'
+import { PASSWORD, USER } from '../../../fixture/launch/servers/external-server.ts'
 import { createConnector, waitWhileRunning } from '../../support/fixture/connector-runs.ts'
 import { localize, samplesOf } from '../support/samples.ts'
 import { Capture, type Setup } from './capture.ts'

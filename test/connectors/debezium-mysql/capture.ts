@@ -1,5 +1,5 @@
 import { expect } from 'vitest'
-import type { ExternalServer } from '../../launch/servers/external-server.ts'
+import type { ExternalServer } from '../../../fixture/launch/servers/external-server.ts'
 import { startCluster, type Cluster, type ConnectorSettings } from '../../../fixture/index.ts'
 import { parseExactJson } from '../../../src/base/exact-json.ts'
 import {

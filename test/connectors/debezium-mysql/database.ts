@@ -1,5 +1,9 @@
 import { createConnection } from 'mysql2/promise'
-import { PASSWORD, USER, type ExternalServer } from '../../launch/servers/external-server.ts'
+import {
+  PASSWORD,
+  USER,
+  type ExternalServer,
+} from '../../../fixture/launch/servers/external-server.ts'
 
 export const CLASS_NAME = 'io.debezium.connector.mysql.MySqlConnector'
 

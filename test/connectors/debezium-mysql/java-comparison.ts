@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import type { ExternalServer } from '../../launch/servers/external-server.ts'
+import type { ExternalServer } from '../../../fixture/launch/servers/external-server.ts'
 import type { ConnectorSettings } from '../../../fixture/index.ts'
 import type { WorkerPair } from '../support/java-debezium.ts'
 import { valueAt } from '../support/record-differences.ts'

@@ -1,6 +1,6 @@
 import { env } from 'node:process'
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { startMariadb } from '../../launch/servers/database-servers.ts'
+import { startMariadb } from '../../../fixture/launch/servers/database-servers.ts'
 import { Capture, startConnectCluster, type Setup } from './capture.ts'
 import { testServerCrash } from './crash-cases.ts'
 import {

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe } from 'vitest'
-import { startMysql } from '../../launch/servers/database-servers.ts'
+import { startMysql } from '../../../fixture/launch/servers/database-servers.ts'
 import { WorkerPair } from '../support/java-debezium.ts'
 import { testPreview } from '../support/preview-comparison.ts'
 import { COMPARES_ALL, compareSignalsWithJava } from '../support/signal-comparison.ts'

@@ -1,5 +1,9 @@
 import pg from 'pg'
-import { PASSWORD, USER, type ExternalServer } from '../../launch/servers/external-server.ts'
+import {
+  PASSWORD,
+  USER,
+  type ExternalServer,
+} from '../../../fixture/launch/servers/external-server.ts'
 
 export const WAIT = { interval: 50, timeout: 60_000 }
 export const CLASS_NAME = 'io.debezium.connector.postgresql.PostgresConnector'

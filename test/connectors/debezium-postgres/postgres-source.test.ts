@@ -1,7 +1,7 @@
 // @module-tag core
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest'
-import { startPostgres } from '../../launch/servers/database-servers.ts'
-import { PASSWORD, type ExternalServer } from '../../launch/servers/external-server.ts'
+import { startPostgres } from '../../../fixture/launch/servers/database-servers.ts'
+import { PASSWORD, type ExternalServer } from '../../../fixture/launch/servers/external-server.ts'
 import { defineConfig, type TransformPlugin } from '../../../connect/plugin-api.ts'
 import { startCluster, type Cluster } from '../../../fixture/index.ts'
 import { createConnector, waitUntil } from '../../support/fixture/connector-runs.ts'

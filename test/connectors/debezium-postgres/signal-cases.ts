@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import type { Cluster } from '../../../fixture/index.ts'
-import type { ExternalServer } from '../../launch/servers/external-server.ts'
+import type { ExternalServer } from '../../../fixture/launch/servers/external-server.ts'
 import { waitWhileRunning } from '../../support/fixture/connector-runs.ts'
 import {
   createSqlTables,

@@ -1,5 +1,5 @@
 import { expect, test, vi } from 'vitest'
-import type { ExternalServer } from '../../launch/servers/external-server.ts'
+import type { ExternalServer } from '../../../fixture/launch/servers/external-server.ts'
 import type { WorkerPair } from '../support/java-debezium.ts'
 import { expectStrictParity, type StrictCase } from '../support/strict-comparison.ts'
 import { Database, WAIT } from './database.ts'

@@ -1,7 +1,7 @@
 import { createPrivateKey, X509Certificate } from 'node:crypto'
 import { chownSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { USER, type ExternalServer } from '../../launch/servers/external-server.ts'
+import { USER, type ExternalServer } from '../../../fixture/launch/servers/external-server.ts'
 import { generateCertificates } from '../../../fixture/security/certificates.ts'
 import { waitUntil } from '../../support/fixture/connector-runs.ts'
 import { Database } from './database.ts'

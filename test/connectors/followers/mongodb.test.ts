@@ -1,7 +1,11 @@
 import { MongoClient } from 'mongodb'
 import { afterAll, beforeAll, expect, it } from 'vitest'
-import { mongoUri, startMongo } from '../../launch/servers/database-servers.ts'
-import { PASSWORD, USER, type ExternalServer } from '../../launch/servers/external-server.ts'
+import { mongoUri, startMongo } from '../../../fixture/launch/servers/database-servers.ts'
+import {
+  PASSWORD,
+  USER,
+  type ExternalServer,
+} from '../../../fixture/launch/servers/external-server.ts'
 import { expectStop, run } from './scratch-runs.ts'
 
 let server: ExternalServer

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { startCluster } from '../../../fixture/index.ts'
-import { startMariadb, startMysql } from '../../launch/servers/database-servers.ts'
-import { PASSWORD, USER } from '../../launch/servers/external-server.ts'
+import { startMariadb, startMysql } from '../../../fixture/launch/servers/database-servers.ts'
+import { PASSWORD, USER } from '../../../fixture/launch/servers/external-server.ts'
 import { TestDatabase } from '../jdbc/test-database.ts'
 import { expectStop, jdbcSinkOf, run } from './scratch-runs.ts'
 

@@ -1,5 +1,5 @@
 import { expect } from 'vitest'
-import { PASSWORD, USER } from '../../launch/servers/external-server.ts'
+import { PASSWORD, USER } from '../../../fixture/launch/servers/external-server.ts'
 import type { ConnectorSettings } from '../../../fixture/index.ts'
 import { assertScenario, connectorScenario } from '../../../scenarios/chaos/index.ts'
 import type { TestDatabase } from '../jdbc/test-database.ts'

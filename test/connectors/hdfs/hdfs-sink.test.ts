@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, it } from 'vitest'
-import { startHdfs } from '../../launch/servers/storage-servers.ts'
+import { startHdfs } from '../../../fixture/launch/servers/storage-servers.ts'
 import { exchange } from '../../../src/real/http-exchange.ts'
 import { failureOf } from '../../support/fixture/connector-runs.ts'
 import { readFiles } from '../support/file-readers.ts'

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { isNotCreatedYet, openSink } from '../../../scenarios/chaos/external/sink.ts'
 import { assertScenario, connectorScenario, runScenario } from '../../../scenarios/chaos/index.ts'
-import { PASSWORD, USER } from '../../launch/servers/external-server.ts'
+import { PASSWORD, USER } from '../../../fixture/launch/servers/external-server.ts'
 import { hookContext } from '../../system/scenarios/chaos/external/hook-context.ts'
 import type { TestDatabase } from './test-database.ts'
 

@@ -2,8 +2,12 @@
 import { chmodSync } from 'node:fs'
 import { rm } from 'node:fs/promises'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { startMariadb, startMysql, startPostgres } from '../../launch/servers/database-servers.ts'
-import { createServerDirectory } from '../../launch/servers/external-server.ts'
+import {
+  startMariadb,
+  startMysql,
+  startPostgres,
+} from '../../../fixture/launch/servers/database-servers.ts'
+import { createServerDirectory } from '../../../fixture/launch/servers/external-server.ts'
 import { startCluster, type Cluster } from '../../../fixture/index.ts'
 import { waitWhileRunning } from '../../support/fixture/connector-runs.ts'
 import { debeziumSinkCases, startDebeziumCopy } from '../debezium-jdbc/debezium-sink-cases.ts'

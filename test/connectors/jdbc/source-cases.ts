@@ -1,5 +1,5 @@
 import { expect, it, vi } from 'vitest'
-import { PASSWORD } from '../../launch/servers/external-server.ts'
+import { PASSWORD } from '../../../fixture/launch/servers/external-server.ts'
 import { jsonConverterPlugin } from '../../../connect/converters/json-converter.ts'
 import { Decimal, Instant, type Struct } from '../../../connect/plugin-api.ts'
 import { failureOf, waitUntil } from '../../support/fixture/connector-runs.ts'

@@ -8,7 +8,7 @@ import {
   STRING_SCHEMA,
 } from '../../../connect/plugin-api.ts'
 import type { Value } from '../../../connect/plugin-api.ts'
-import { PASSWORD, USER } from '../../launch/servers/external-server.ts'
+import { PASSWORD, USER } from '../../../fixture/launch/servers/external-server.ts'
 import { failsOrWarns, inBothModes, writeOnce } from '../../support/connectors/both-modes.ts'
 import { structOf, type TestDatabase } from './test-database.ts'
 

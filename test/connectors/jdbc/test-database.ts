@@ -1,7 +1,11 @@
-import { PASSWORD, USER, type ExternalServer } from '../../launch/servers/external-server.ts'
+import {
+  PASSWORD,
+  USER,
+  type ExternalServer,
+} from '../../../fixture/launch/servers/external-server.ts'
 import { Schema, Struct, type Value } from '../../../connect/plugin-api.ts'
-import { connectMysql } from '../../../connect/bundled/databases/mysql.ts'
-import { connectPostgres } from '../../../connect/bundled/databases/postgres.ts'
+import { connectMysql } from '../../../connectors/databases/mysql.ts'
+import { connectPostgres } from '../../../connectors/databases/postgres.ts'
 import type { Cluster, ConnectorSettings } from '../../../fixture/index.ts'
 import {
   createConnector,

@@ -1,7 +1,7 @@
 import * as driver from 'mongodb'
-import { documentJson } from '../../../connect/bundled/databases/bson/extended-json.ts'
-import { parseBsonDocument } from '../../../connect/bundled/databases/bson/json-parser.ts'
-import { toDriverValue } from '../../../connect/bundled/databases/mongodb.ts'
+import { documentJson } from '../../../connectors/databases/bson/extended-json.ts'
+import { parseBsonDocument } from '../../../connectors/databases/bson/json-parser.ts'
+import { toDriverValue } from '../../../connectors/databases/mongodb.ts'
 import {
   startCluster,
   type Cluster,
@@ -9,8 +9,8 @@ import {
   type ConnectorSettings,
   type ReadRecord,
 } from '../../../fixture/index.ts'
-import { mongoUri } from '../../launch/servers/database-servers.ts'
-import type { ExternalServer } from '../../launch/servers/external-server.ts'
+import { mongoUri } from '../../../fixture/launch/servers/database-servers.ts'
+import type { ExternalServer } from '../../../fixture/launch/servers/external-server.ts'
 import {
   createConnector,
   waitUntil,

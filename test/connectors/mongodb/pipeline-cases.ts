@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { PASSWORD, USER } from '../../launch/servers/external-server.ts'
+import { PASSWORD, USER } from '../../../fixture/launch/servers/external-server.ts'
 import { failureOf } from '../../support/fixture/connector-runs.ts'
 import {
   ALL_TYPES,

@@ -1,15 +1,15 @@
 // A preview stands in for the server. These cases ask both, and expect the same answer.
 import type { Document } from 'mongodb'
 import { expect, it } from 'vitest'
-import { encodeDocument } from '../../../connect/bundled/databases/bson/bson-values.ts'
-import { documentJson } from '../../../connect/bundled/databases/bson/extended-json.ts'
-import { parseBsonDocument } from '../../../connect/bundled/databases/bson/json-parser.ts'
-import { sampleEvent } from '../../../connect/bundled/databases/mongodb-preview/sample-events.ts'
-import { applyToEvent } from '../../../connect/bundled/databases/mongodb-preview/stream-pipeline.ts'
-import { createMongoSinkPreview } from '../../../connect/bundled/mongodb/sink/sink-preview.ts'
-import { MongoSinkTask } from '../../../connect/bundled/mongodb/sink/sink-task.ts'
+import { encodeDocument } from '../../../connectors/databases/bson/bson-values.ts'
+import { documentJson } from '../../../connectors/databases/bson/extended-json.ts'
+import { parseBsonDocument } from '../../../connectors/databases/bson/json-parser.ts'
+import { sampleEvent } from '../../../connectors/databases/mongodb-preview/sample-events.ts'
+import { applyToEvent } from '../../../connectors/databases/mongodb-preview/stream-pipeline.ts'
+import { createMongoSinkPreview } from '../../../connectors/mongodb/sink/sink-preview.ts'
+import { MongoSinkTask } from '../../../connectors/mongodb/sink/sink-task.ts'
 import type { Properties, SinkRecord, SinkTaskContext } from '../../../connect/plugin-api.ts'
-import { mongoUri } from '../../launch/servers/database-servers.ts'
+import { mongoUri } from '../../../fixture/launch/servers/database-servers.ts'
 import { bson, PACKAGE, type Setup } from './mongo-setup.ts'
 
 const model = (name: string) => ({

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { PASSWORD, USER } from '../../launch/servers/external-server.ts'
+import { PASSWORD, USER } from '../../../fixture/launch/servers/external-server.ts'
 import { localize, samplesOf, type Sample } from '../support/samples.ts'
 import { Connector, PACKAGE, type Setup } from './mongo-setup.ts'
 

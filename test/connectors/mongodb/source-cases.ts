@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import type { Cluster, ConnectorSettings, ReadRecord } from '../../../fixture/index.ts'
-import { mongoUri } from '../../launch/servers/database-servers.ts'
+import { mongoUri } from '../../../fixture/launch/servers/database-servers.ts'
 import { failureOf } from '../../support/fixture/connector-runs.ts'
 import { Connector, mongoSettings, startConnectCluster, type Setup } from './mongo-setup.ts'
 

@@ -3,7 +3,7 @@ import { on } from 'node:events'
 import { Redis } from 'ioredis'
 import { beforeAll, beforeEach, describe, expect, it } from 'vitest'
 import { encodeCommand } from '../../../scenarios/chaos/simulation/outside/redis.ts'
-import { PASSWORD } from '../../launch/servers/external-server.ts'
+import { PASSWORD } from '../../../fixture/launch/servers/external-server.ts'
 import { OutsideWorld } from '../../support/sim/outside-world.ts'
 import { startRedis } from './redis-server.ts'
 

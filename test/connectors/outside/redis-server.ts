@@ -2,7 +2,7 @@ import {
   createServerDirectory,
   ExternalServer,
   PASSWORD,
-} from '../../launch/servers/external-server.ts'
+} from '../../../fixture/launch/servers/external-server.ts'
 import { findFreePort } from '../../../src/real/free-port.ts'
 
 /** Needs the "redis-server" package. */

@@ -1,6 +1,6 @@
 import { on } from 'node:events'
 import { beforeAll, describe, expect, it } from 'vitest'
-import { PASSWORD } from '../../launch/servers/external-server.ts'
+import { PASSWORD } from '../../../fixture/launch/servers/external-server.ts'
 import { encodeCommand } from '../../../scenarios/chaos/simulation/outside/redis.ts'
 import { OutsideWorld } from '../../support/sim/outside-world.ts'
 import { startRedis } from './redis-server.ts'

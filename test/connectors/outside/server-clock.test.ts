@@ -1,8 +1,8 @@
 import { expect, it, onTestFinished } from 'vitest'
 import { assertSimulation, type SimulatedScenario } from '../../../scenarios/chaos/index.ts'
 import type { HookCommand, SqlSink } from '../../../scenarios/chaos/scenario.ts'
-import { startPostgres } from '../../launch/servers/database-servers.ts'
-import { PASSWORD, USER } from '../../launch/servers/external-server.ts'
+import { startPostgres } from '../../../fixture/launch/servers/database-servers.ts'
+import { PASSWORD, USER } from '../../../fixture/launch/servers/external-server.ts'
 import { startRedis } from './redis-server.ts'
 
 const SERVICES = new URL('services/', import.meta.url)

@@ -1,8 +1,8 @@
 import { Redis } from 'ioredis'
 import pg from 'pg'
 import { beforeAll, describe, expect, it, onTestFinished } from 'vitest'
-import { startMysql, startPostgres } from '../../launch/servers/database-servers.ts'
-import { PASSWORD, USER } from '../../launch/servers/external-server.ts'
+import { startMysql, startPostgres } from '../../../fixture/launch/servers/database-servers.ts'
+import { PASSWORD, USER } from '../../../fixture/launch/servers/external-server.ts'
 import {
   assertSimulation,
   type ScenarioReport,

@@ -2,8 +2,16 @@ import { once } from 'node:events'
 import mysql from 'mysql2/promise'
 import pg from 'pg'
 import { beforeAll, describe, expect, it } from 'vitest'
-import { startMariadb, startMysql, startPostgres } from '../../launch/servers/database-servers.ts'
-import { PASSWORD, USER, type ExternalServer } from '../../launch/servers/external-server.ts'
+import {
+  startMariadb,
+  startMysql,
+  startPostgres,
+} from '../../../fixture/launch/servers/database-servers.ts'
+import {
+  PASSWORD,
+  USER,
+  type ExternalServer,
+} from '../../../fixture/launch/servers/external-server.ts'
 import { OutsideWorld } from '../../support/sim/outside-world.ts'
 
 async function connectPostgres(world: OutsideWorld, password = PASSWORD) {

@@ -4,8 +4,8 @@ import { S3 } from '@aws-sdk/client-s3'
 import { beforeAll, expect, it } from 'vitest'
 import { Decimal, exactMsOf, Instant } from '../../../connect/api/data/logical.ts'
 import type { Cluster } from '../../../fixture/index.ts'
-import { PASSWORD } from '../../launch/servers/external-server.ts'
-import { startMinio } from '../../launch/servers/storage-servers.ts'
+import { PASSWORD } from '../../../fixture/launch/servers/external-server.ts'
+import { startMinio } from '../../../fixture/launch/servers/storage-servers.ts'
 import { readFiles, type FileContent, type StoredFile } from '../support/file-readers.ts'
 import {
   hasCommitted,

@@ -1,5 +1,5 @@
-import { startOpenSearch } from '../../launch/servers/storage-servers.ts'
-import type { ExternalServer } from '../../launch/servers/external-server.ts'
+import { startOpenSearch } from '../../../fixture/launch/servers/storage-servers.ts'
+import type { ExternalServer } from '../../../fixture/launch/servers/external-server.ts'
 import { defineConfig, type TransformPlugin } from '../../../connect/plugin-api.ts'
 import { startCluster, type Cluster, type ConnectorSettings } from '../../../fixture/index.ts'
 import { createConnector, waitWhileRunning } from '../../support/fixture/connector-runs.ts'

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { PASSWORD, USER } from '../../launch/servers/external-server.ts'
+import { PASSWORD, USER } from '../../../fixture/launch/servers/external-server.ts'
 import { findFreePort } from '../../../src/real/free-port.ts'
 import { failureOf, waitUntil } from '../../support/fixture/connector-runs.ts'
 import { TEST_CERTIFICATE, TEST_KEY } from '../../support/ports/test-certificate.ts'

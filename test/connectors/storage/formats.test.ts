@@ -19,7 +19,7 @@ import {
 import { Struct } from '../../../connect/api/data/struct.ts'
 import { isList, isMap, type Value } from '../../../connect/api/data/value.ts'
 import { DataError } from '../../../connect/api/errors.ts'
-import type { FileFormat } from '../../../connect/bundled/storage/formats/file-format.ts'
+import type { FileFormat } from '../../../connectors/storage/formats/file-format.ts'
 import { present } from '../../../src/base/assert.ts'
 import { hdfsFormat, s3Format, writeFile } from '../../support/connect/storage-files.ts'
 import { readFiles, type FileContent, type StoredFile } from '../support/file-readers.ts'

@@ -1,7 +1,7 @@
 import { execFile } from 'node:child_process'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
-import { pythonProgram } from '../../launch/servers/server-software.ts'
+import { pythonProgram } from '../../../fixture/launch/servers/server-software.ts'
 import { Decimal, Instant } from '../../../connect/api/data/logical.ts'
 
 export interface StoredFile {

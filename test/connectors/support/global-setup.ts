@@ -1,6 +1,6 @@
 import type { TestProject } from 'vitest/node'
 import { ApacheKafka } from '../../../fixture/launch/apache-kafka/apache-kafka.ts'
-import { installServers, postgresProgram } from '../../launch/servers/server-software.ts'
+import { installServers, postgresProgram } from '../../../fixture/launch/servers/server-software.ts'
 import { CORE_TAG } from '../../../tools/tests/tiers.ts'
 
 /** Fails with the name of a missing program, instead of skipping its tests. */

@@ -4,8 +4,8 @@ import { rmSync } from 'node:fs'
 import { expect } from 'vitest'
 import { ApacheKafka } from '../../../fixture/launch/apache-kafka/apache-kafka.ts'
 import { ConnectWorker } from '../../../fixture/launch/process/connect-worker.ts'
-import { createServerDirectory } from '../../launch/servers/external-server.ts'
-import { debeziumPluginSettings } from '../../launch/servers/server-software.ts'
+import { createServerDirectory } from '../../../fixture/launch/servers/external-server.ts'
+import { debeziumPluginSettings } from '../../../fixture/launch/servers/server-software.ts'
 import {
   startCluster,
   type Cluster,

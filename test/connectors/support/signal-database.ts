@@ -1,6 +1,6 @@
 // What the tests of Debezium's signals need from a database.
 import type { Cluster, ConnectorSettings } from '../../../fixture/index.ts'
-import type { ExternalServer } from '../../launch/servers/external-server.ts'
+import type { ExternalServer } from '../../../fixture/launch/servers/external-server.ts'
 import { runSql, settingsFor } from '../debezium-mysql/database.ts'
 import { Database } from '../debezium-postgres/database.ts'
 

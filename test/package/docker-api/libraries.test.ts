@@ -3,7 +3,7 @@
 import { symlinkSync } from 'node:fs'
 import { join } from 'node:path'
 import { beforeAll, describe, expect, it } from 'vitest'
-import { installNpmPackages } from '../../launch/npm-packages.ts'
+import { installNpmPackages } from '../../../fixture/launch/npm-packages.ts'
 import { CORE } from '../../support/tiers/core-tests.ts'
 import { UserProject } from '../support/user-project.ts'
 

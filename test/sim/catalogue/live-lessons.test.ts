@@ -1,6 +1,6 @@
 // The lessons on the demo's cluster, which a student also changes, breaks and abandons.
 import { describe, it, vi } from 'vitest'
-import type { ClusterSource } from '../../../dashboard/server/cluster-source.ts'
+import type { ClusterSource } from '../../../fixture/dashboard/cluster-source.ts'
 import { LESSONS } from '../../../teaching/lessons/catalogue.ts'
 import { defineLesson } from '../../../teaching/lessons/index.ts'
 import { NODE_LESSONS } from '../../../teaching/lessons/node/node-lessons.ts'

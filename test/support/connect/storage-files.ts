@@ -2,14 +2,14 @@ import { defineConfig } from '../../../connect/api/defined-config.ts'
 import type { Schema } from '../../../connect/api/data/schema.ts'
 import type { Value } from '../../../connect/api/data/value.ts'
 import type { Properties } from '../../../connect/api/plugin-types.ts'
-import type { FileFormat } from '../../../connect/bundled/storage/formats/file-format.ts'
+import type { FileFormat } from '../../../connectors/storage/formats/file-format.ts'
 import {
   HDFS_FORMAT_SETTINGS,
   hdfsFormatOptions,
   S3_FORMAT_SETTINGS,
   s3FormatOptions,
-} from '../../../connect/bundled/storage/formats/format-settings.ts'
-import { loadFormat } from '../../../connect/bundled/storage/formats/load-format.ts'
+} from '../../../connectors/storage/formats/format-settings.ts'
+import { loadFormat } from '../../../connectors/storage/formats/load-format.ts'
 
 /** `name` is the class name without `Format`, such as `ByteArray`. */
 export function s3Format(name: string, settings: Properties = {}): Promise<FileFormat> {

@@ -1,5 +1,5 @@
 import type { SinkRecord, SinkTask, SinkTaskContext } from '../../../connect/api/plugin-types.ts'
-import { bundledPlugins } from '../../../connect/bundled/index.ts'
+import { bundledPlugins } from '../../../connectors/index.ts'
 import { sinkRecords } from './storage-run.ts'
 
 const PARTITION = { topic: 't', partition: 0 }

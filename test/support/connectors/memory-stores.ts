@@ -1,10 +1,10 @@
 // In-memory versions of S3 and HDFS. Every operation passes a gate before and after its effect, so
 // that a test can interrupt a task at each step.
-import type { FileSystem } from '../../../connect/bundled/hdfs/file-system.ts'
-import { createHdfsTask } from '../../../connect/bundled/hdfs/hdfs-task.ts'
-import type { Bucket, Metadata } from '../../../connect/bundled/s3/bucket.ts'
-import { createS3Task } from '../../../connect/bundled/s3/s3-task.ts'
-import type { SpooledFile } from '../../../connect/bundled/storage/spool.ts'
+import type { FileSystem } from '../../../connectors/hdfs/file-system.ts'
+import { createHdfsTask } from '../../../connectors/hdfs/hdfs-task.ts'
+import type { Bucket, Metadata } from '../../../connectors/s3/bucket.ts'
+import { createS3Task } from '../../../connectors/s3/s3-task.ts'
+import type { SpooledFile } from '../../../connectors/storage/spool.ts'
 import type { SinkTask } from '../../../connect/api/plugin-types.ts'
 
 export type Gate = () => Promise<void>

@@ -1,5 +1,5 @@
 import type { TestContext } from 'vitest'
-import { ClusterSource } from '../../../dashboard/server/cluster-source.ts'
+import { ClusterSource } from '../../../fixture/dashboard/cluster-source.ts'
 import type { Configs, Lesson } from '../../../teaching/lessons/index.ts'
 import { NODE_LESSONS } from '../../../teaching/lessons/node/node-lessons.ts'
 import { listLessons } from '../../../teaching/lessons/runner/lesson-list.ts'

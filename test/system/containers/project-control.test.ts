@@ -6,7 +6,7 @@ import {
   ProjectControl,
   type ProjectControlOptions,
 } from '../../../containers/compose/project-control.ts'
-import { CONNECT_ROUTES } from '../../../dashboard/server/api/connect-routes.ts'
+import { CONNECT_ROUTES } from '../../../fixture/dashboard/api/connect-routes.ts'
 import { checkToken } from '../../../src/base/http-options.ts'
 import { kraftService, projectFolder } from '../../support/compose/project-folder.ts'
 

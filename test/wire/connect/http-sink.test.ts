@@ -5,7 +5,7 @@ import type { AddressInfo } from 'node:net'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { HttpSinkClient } from '../../../connect/built-in/http-sink-client.ts'
 import { HTTP_SINK_CONFIG } from '../../../connect/built-in/http-sink-config.ts'
-import { startConnector, type TestSettings } from '../../../connect/bundled/testing.ts'
+import { startConnector, type TestSettings } from '../../../connectors/testing.ts'
 
 interface Request {
   readonly method: string | undefined

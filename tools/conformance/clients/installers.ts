@@ -4,7 +4,7 @@ import { delimiter, join } from 'node:path'
 import { downloadJars, kafkaVersion } from '../../../fixture/launch/apache-kafka/jars.ts'
 import { findJava } from '../../../fixture/launch/apache-kafka/requirements.ts'
 import type { Command } from '../../../fixture/launch/process/launched-process.ts'
-import { installOnce, requireProgram } from '../../../test/launch/servers/server-software.ts'
+import { installOnce, requireProgram } from '../../../fixture/launch/servers/server-software.ts'
 
 export interface Launch {
   readonly command: Command

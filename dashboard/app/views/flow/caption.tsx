@@ -1,6 +1,6 @@
 import type { JSX } from 'preact'
 import { isTaught } from '../../../model/concepts.ts'
-import type { MessageState } from '../../../../platform/history/traffic.ts'
+import type { MessageState } from '../../../../failures/history/traffic.ts'
 import { useDashboard, useTimeFormat } from '../../state/context.ts'
 import { describeMessage } from './message-text.ts'
 

@@ -1,6 +1,6 @@
 import type { LogCell } from '../../../model/frame.ts'
 import type { IncidentKind } from '../../../model/incident.ts'
-import type { RecordCell } from '../../../../platform/history/traffic.ts'
+import type { RecordCell } from '../../../../failures/history/traffic.ts'
 
 const MAX_TEXT = 14
 const HEX_ID = /^(?=.*[a-f-])[\da-f]{8}[\da-f-]{16}/i

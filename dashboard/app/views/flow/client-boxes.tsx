@@ -1,7 +1,7 @@
 import type { JSX } from 'preact'
 import { useMemo } from 'preact/hooks'
 import type { GroupState } from '../../../model/frame.ts'
-import type { ClientRecords } from '../../../../platform/history/traffic.ts'
+import type { ClientRecords } from '../../../../failures/history/traffic.ts'
 import { formatNumber } from '../../format.ts'
 import { TargetControls } from './actions/target-controls.tsx'
 import { differByValue } from './cell-text.ts'

@@ -1,5 +1,5 @@
 import type { GroupState } from '../../../model/frame.ts'
-import type { Endpoint } from '../../../../platform/history/traffic.ts'
+import type { Endpoint } from '../../../../failures/history/traffic.ts'
 import { longestText } from './cell-text.ts'
 import { bottomOf, CHARACTER, clamp, countLines, sum, type Rect } from './geometry.ts'
 import type { Participant, Team } from './participants.ts'

@@ -1,5 +1,5 @@
 import type { Frame } from '../../../model/frame.ts'
-import type { MessageState } from '../../../../platform/history/traffic.ts'
+import type { MessageState } from '../../../../failures/history/traffic.ts'
 import { clamp } from './geometry.ts'
 
 /** In real milliseconds, how long a single step takes. */

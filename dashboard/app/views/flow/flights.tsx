@@ -1,7 +1,7 @@
 import type { JSX } from 'preact'
 import { useEffect, useMemo, useState } from 'preact/hooks'
 import { isTaught, type Concept } from '../../../model/concepts.ts'
-import type { MessageState } from '../../../../platform/history/traffic.ts'
+import type { MessageState } from '../../../../failures/history/traffic.ts'
 import { useDashboard } from '../../state/context.ts'
 import { FlightSchedule, MAX_FLIGHTS, type Flight } from './flight-schedule.ts'
 import { formatPath, pointAt, type Size } from './geometry.ts'

@@ -1,6 +1,6 @@
 import type { ReplicaState } from '../../../model/frame.ts'
 import type { IncidentKind, IncidentState } from '../../../model/incident.ts'
-import type { RecordCell } from '../../../../platform/history/traffic.ts'
+import type { RecordCell } from '../../../../failures/history/traffic.ts'
 
 /** The word on a marked cell. */
 export const MARKS: Readonly<Record<IncidentKind, string>> = {

@@ -1,4 +1,4 @@
-import type { CutState, Endpoint } from '../../../../platform/history/traffic.ts'
+import type { CutState, Endpoint } from '../../../../failures/history/traffic.ts'
 import { isVoter } from './arrangements.ts'
 import type { NodeBox } from './broker-layout.ts'
 import { distance, nearestIn, pointAt, type Path, type Point } from './geometry.ts'

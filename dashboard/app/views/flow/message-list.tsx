@@ -1,7 +1,7 @@
 import type { JSX } from 'preact'
 import { useMemo, useState } from 'preact/hooks'
 import type { Frame } from '../../../model/frame.ts'
-import type { MessageState } from '../../../../platform/history/traffic.ts'
+import type { MessageState } from '../../../../failures/history/traffic.ts'
 import { formatElapsed } from '../../format.ts'
 import { describeMessage } from './message-text.ts'
 

@@ -3,7 +3,7 @@ import type {
   Endpoint,
   MessagePartition,
   MessageState,
-} from '../../../../platform/history/traffic.ts'
+} from '../../../../failures/history/traffic.ts'
 import { formatList } from '../../format.ts'
 import { describeCell } from './cell-text.ts'
 

@@ -6,7 +6,7 @@ import type {
   ProcessState,
   WorkerState,
 } from '../../../model/frame.ts'
-import type { ClientRecords, ClientState } from '../../../../platform/history/traffic.ts'
+import type { ClientRecords, ClientState } from '../../../../failures/history/traffic.ts'
 import { topicOf, topicsOf, type Subject } from './subject.ts'
 
 /** A worker names the producer of a source task with this and the task's ID. */

@@ -2,7 +2,7 @@ import type {
   Endpoint,
   MessagePartition,
   MessageState,
-} from '../../../../platform/history/traffic.ts'
+} from '../../../../failures/history/traffic.ts'
 import type { ClientBox } from './client-layout.ts'
 import { distance, nearestIn, type Path, type Point, type Rect } from './geometry.ts'
 import type { Layout } from './layout.ts'

@@ -1,7 +1,7 @@
 import { isTaught, type Taught } from '../../../model/concepts.ts'
 import type { GroupState, PartitionState, ReplicaState } from '../../../model/frame.ts'
 import type { IncidentState } from '../../../model/incident.ts'
-import type { RecordCell } from '../../../../platform/history/traffic.ts'
+import type { RecordCell } from '../../../../failures/history/traffic.ts'
 import { healthOf } from '../partition-totals.ts'
 import { differByValue } from './cell-text.ts'
 import { CHARACTER, countLines, sum } from './geometry.ts'

@@ -1,7 +1,7 @@
 import type { ComponentChildren, JSX } from 'preact'
 import { useMemo } from 'preact/hooks'
 import { isTaught, type Taught } from '../../../model/concepts.ts'
-import type { MessagePartition, MessageState } from '../../../../platform/history/traffic.ts'
+import type { MessagePartition, MessageState } from '../../../../failures/history/traffic.ts'
 import { cellText } from './cell-text.ts'
 import { rem } from './geometry.ts'
 import { keyColour } from './key-colour.ts'

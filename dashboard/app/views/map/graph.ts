@@ -1,4 +1,4 @@
-import type { ClientError } from '../../../../platform/history/traffic-counts.ts'
+import type { ClientError } from '../../../../failures/history/traffic-counts.ts'
 import type { Application, Flow } from '../../../model/application.ts'
 import {
   hasRecords,

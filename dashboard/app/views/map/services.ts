@@ -1,5 +1,5 @@
 // Decides which clients and groups form one service. See design decision 0043.
-import type { GroupLink } from '../../../../platform/history/traffic-counts.ts'
+import type { GroupLink } from '../../../../failures/history/traffic-counts.ts'
 import type { Application, Flow, MappedConnector } from '../../../model/application.ts'
 import type { GroupState } from '../../../model/frame.ts'
 

@@ -1,8 +1,8 @@
 // The Elasticsearch and OpenSearch sinks, which get an index of their own.
-import * as elasticsearch from '../../../../connect/bundled/elasticsearch/elasticsearch-settings.ts'
-import * as openSearch from '../../../../connect/bundled/opensearch/opensearch-settings.ts'
-import type { CommonValues } from '../../../../connect/bundled/search/common-settings.ts'
-import { readTls } from '../../../../connect/bundled/search/search-client.ts'
+import * as elasticsearch from '../../../../connectors/elasticsearch/elasticsearch-settings.ts'
+import * as openSearch from '../../../../connectors/opensearch/opensearch-settings.ts'
+import type { CommonValues } from '../../../../connectors/search/common-settings.ts'
+import { readTls } from '../../../../connectors/search/search-client.ts'
 import { exchange } from '../../../../src/real/http-exchange.ts'
 import { hookError } from '../../external/hook-output.ts'
 import type { SinkEntry } from '../../scenario.ts'

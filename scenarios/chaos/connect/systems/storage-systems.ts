@@ -1,8 +1,8 @@
 // The S3 and HDFS sinks, which get a directory of their own.
 import type * as Sdk from '@aws-sdk/client-s3'
-import { loadDriver } from '../../../../connect/bundled/common/drivers.ts'
-import { parseHdfsUrl, type HdfsAddress } from '../../../../connect/bundled/hdfs/hdfs-address.ts'
-import { findUserName, WebHdfs } from '../../../../connect/bundled/hdfs/webhdfs.ts'
+import { loadDriver } from '../../../../connectors/common/drivers.ts'
+import { parseHdfsUrl, type HdfsAddress } from '../../../../connectors/hdfs/hdfs-address.ts'
+import { findUserName, WebHdfs } from '../../../../connectors/hdfs/webhdfs.ts'
 import { ConfigError } from '../../../../src/base/errors.ts'
 import { hookError } from '../../external/hook-output.ts'
 import type { ExternalSystem, Scratch, SystemPlan } from './external-system.ts'

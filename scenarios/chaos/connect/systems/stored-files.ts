@@ -8,7 +8,7 @@ import {
 } from '../../../../platform/registry/formats/avro/avro-schema.ts'
 import { BinaryReader } from '../../../../platform/registry/formats/avro/binary-reader.ts'
 import { readJson } from '../../../../platform/registry/formats/avro/value-decoder.ts'
-import { resolveDriver } from '../../../../connect/bundled/common/drivers.ts'
+import { resolveDriver } from '../../../../connectors/common/drivers.ts'
 import { decompressSnappyBlock } from '../../../../src/wire/compression/snappy-block.ts'
 import { hookError } from '../../external/hook-output.ts'
 import { comparableJson } from '../../record-id.ts'

@@ -1,7 +1,7 @@
 // The actions that affect brokers. They apply the definitions that every runner shares.
-import type { Effect } from '../../../../platform/faults/cluster.ts'
-import { applyFault, isApplied, type FaultRequest } from '../../../../platform/faults/inject.ts'
-import { launch, type Steps } from '../../../../platform/faults/steps.ts'
+import type { Effect } from '../../../../failures/faults/cluster.ts'
+import { applyFault, isApplied, type FaultRequest } from '../../../../failures/faults/inject.ts'
+import { launch, type Steps } from '../../../../failures/faults/steps.ts'
 import { present } from '../../../../src/base/assert.ts'
 import { DOWN_MS, UNREPLICATED_MS, WORK_MS, type Firing, type Injection } from './fault-actions.ts'
 

@@ -1,12 +1,12 @@
 // Reads logs and groups from the memory of simulated brokers, which costs no events.
 import type { GroupView, NodeView } from '../../../../broker/index.ts'
 import { partitionOfKey, topicPartitionKey } from '../../../../src/base/topic-partition.ts'
-import { readBatches, recordsOf } from '../../../../platform/history/records/batches.ts'
+import { readBatches, recordsOf } from '../../../../failures/history/records/batches.ts'
 import { activeController } from '../../../simulator/cluster/cluster-metadata.ts'
 import type { SimCluster } from '../../../simulator/cluster/sim-cluster.ts'
 import type { GroupReading } from '../../history/reading.ts'
 import type { Item } from '../../record-id.ts'
-import { headerTexts } from '../../../../platform/history/records/record-text.ts'
+import { headerTexts } from '../../../../failures/history/records/record-text.ts'
 
 const READ_BYTES = 1024 * 1024
 

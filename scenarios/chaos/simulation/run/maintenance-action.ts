@@ -1,13 +1,13 @@
 // Runs a maintenance fault from its definition.
-import type { FaultObserver } from '../../../../platform/faults/definition.ts'
+import type { FaultObserver } from '../../../../failures/faults/definition.ts'
 import {
   applyFault,
   instructFault,
   isApplied,
   type FaultRequest,
-} from '../../../../platform/faults/inject.ts'
-import { fromPromise, toPromise } from '../../../../platform/faults/steps.ts'
-import { FAULTS } from '../../../../platform/faults/table.ts'
+} from '../../../../failures/faults/inject.ts'
+import { fromPromise, toPromise } from '../../../../failures/faults/steps.ts'
+import { FAULTS } from '../../../../failures/faults/table.ts'
 import { present } from '../../../../src/base/assert.ts'
 import { NO_FOLLOWER_FETCH } from '../../faults/maintenance.ts'
 import {

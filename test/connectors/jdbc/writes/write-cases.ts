@@ -2,9 +2,9 @@
 // To record Confluent's again, set KAFKETTE_JDBC_PLUGIN_PATH to a directory with its jars in jdbc/.
 import { join } from 'node:path'
 import { it } from 'vitest'
-import { debeziumJdbcSinkPlugin } from '../../../../connect/bundled/debezium/debezium-plugins.ts'
-import { jdbcSinkPlugin } from '../../../../connect/bundled/jdbc/jdbc-plugins.ts'
-import { PASSWORD, USER } from '../../../launch/servers/external-server.ts'
+import { debeziumJdbcSinkPlugin } from '../../../../connectors/debezium/debezium-plugins.ts'
+import { jdbcSinkPlugin } from '../../../../connectors/jdbc/jdbc-plugins.ts'
+import { PASSWORD, USER } from '../../../../fixture/launch/servers/external-server.ts'
 import { Recording, type Responses } from '../../../../tools/recording.ts'
 import {
   ID,

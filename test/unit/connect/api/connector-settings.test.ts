@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest'
 import { choiceSetting, ConnectorSettings } from '../../../../connect/api/connector-settings.ts'
-import { DRIVER_VERSIONS } from '../../../../connect/bundled/common/drivers.ts'
-import snowflake from '../../../launch/servers/snowflake-driver/package.json' with { type: 'json' }
-import { bundledPlugins } from '../../../../connect/bundled/index.ts'
+import { DRIVER_VERSIONS } from '../../../../connectors/common/drivers.ts'
+import snowflake from '../../../../fixture/launch/servers/snowflake-driver/package.json' with { type: 'json' }
+import { bundledPlugins } from '../../../../connectors/index.ts'
 import { manifest } from '../../../../tools/build/manifest.ts'
 
 const settings = new ConnectorSettings({

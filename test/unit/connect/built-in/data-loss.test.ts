@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
-import { startConnector } from '../../../../connect/bundled/testing.ts'
+import { startConnector } from '../../../../connectors/testing.ts'
 
 type Settings = Record<string, string>
 

@@ -4,7 +4,7 @@ import {
   verifiableSink,
   verifiableSource,
 } from '../../../../connect/built-in/verifiable-connectors.ts'
-import { startConnector } from '../../../../connect/bundled/testing.ts'
+import { startConnector } from '../../../../connectors/testing.ts'
 
 const WITH_SCHEMAS = { 'value.converter.schemas.enable': true }
 

@@ -6,7 +6,7 @@ import {
   type CheckOptions,
   type CheckReport,
 } from '../../../../connect/check/index.ts'
-import { bundledPlugins } from '../../../../connect/bundled/index.ts'
+import { bundledPlugins } from '../../../../connectors/index.ts'
 
 export type Settings = Readonly<Record<string, string>>
 

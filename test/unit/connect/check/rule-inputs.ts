@@ -1,7 +1,7 @@
 // The inputs of a single rule of the check, built without files and without running records.
 import type { Value } from '../../../../connect/api/data/value.ts'
 import { sourceRecord, type NewSourceRecord } from '../../../../connect/api/source-record.ts'
-import { bundledPlugins } from '../../../../connect/bundled/index.ts'
+import { bundledPlugins } from '../../../../connectors/index.ts'
 import {
   prepareConnector,
   type CheckedConnector,

@@ -2,9 +2,9 @@
 import { describe, expect, it } from 'vitest'
 import { ConnectorSettings } from '../../../../connect/api/connector-settings.ts'
 import type { AnyPlugin } from '../../../../connect/api/plugin-types.ts'
-import { bundledPlugins } from '../../../../connect/bundled/index.ts'
-import { openSearchSettings } from '../../../../connect/bundled/opensearch/opensearch-settings.ts'
-import { debeziumTransformPlugin } from '../../../../connect/bundled/debezium/transforms/transform-plugin.ts'
+import { bundledPlugins } from '../../../../connectors/index.ts'
+import { openSearchSettings } from '../../../../connectors/opensearch/opensearch-settings.ts'
+import { debeziumTransformPlugin } from '../../../../connectors/debezium/transforms/transform-plugin.ts'
 import { check, FILE_SINK, summaryOf, transforms, type Settings } from './check-files.ts'
 
 const OPENSEARCH = {

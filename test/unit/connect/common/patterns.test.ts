@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { matchesAny } from '../../../../connect/bundled/debezium/common/name-filters.ts'
+import { matchesAny } from '../../../../connectors/debezium/common/name-filters.ts'
 import { anyNamePasses, nameCondition } from '../../../../connect/common/name-search.ts'
 import { exampleMatches } from '../../../../connect/common/pattern-examples.ts'
 

@@ -14,7 +14,7 @@ import {
   startConnector,
   type TestConnector,
   type TestSettings,
-} from '../../../../connect/bundled/testing.ts'
+} from '../../../../connectors/testing.ts'
 
 const BASE = { version: '1', config: defineConfig({}), create: () => ({ taskConfigs: () => [{}] }) }
 const TOLERANT = { 'errors.tolerance': 'all', 'errors.retry.timeout': 600_000 }

@@ -10,7 +10,7 @@ import type {
   SourceConnectorPlugin,
   SourceRecord,
 } from '../../../../connect/api/plugin-types.ts'
-import { startConnector, type TestConnector } from '../../../../connect/bundled/testing.ts'
+import { startConnector, type TestConnector } from '../../../../connectors/testing.ts'
 
 /** Emits the next number every second. */
 const counter: SourceConnectorPlugin = {

@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { expect, it } from 'vitest'
-import { compileWordFilter } from '../../../../dashboard/server/records/batch-filter.ts'
+import { compileWordFilter } from '../../../../fixture/dashboard/records/batch-filter.ts'
 import { membersOf } from '../../../../dashboard/model/json-outline.ts'
 import { compileSearch } from '../../../../dashboard/model/record-search.ts'
 import { restoreLineBreaks } from '../../../../dashboard/app/views/records/draft.ts'

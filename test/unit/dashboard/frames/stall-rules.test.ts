@@ -2,8 +2,8 @@
 import { describe, expect, it } from 'vitest'
 import type { Frame } from '../../../../dashboard/model/frame.ts'
 import { withRequestStalls, withStalls } from '../../../../dashboard/frames/frame-stalls.ts'
-import { findStall } from '../../../../platform/causes/stalled-partition.ts'
-import { CAUSES } from '../../../../platform/causes/table.ts'
+import { findStall } from '../../../../failures/causes/stalled-partition.ts'
+import { CAUSES } from '../../../../failures/causes/table.ts'
 
 const BROKERS = [1, 2, 3]
 const CONTROLLER = 7

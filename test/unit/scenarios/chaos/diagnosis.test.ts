@@ -10,7 +10,7 @@ import { explainDelivery } from '../../../../scenarios/chaos/verdict/explain.ts'
 import { diagnoseStall, explainStall } from '../../../../scenarios/chaos/verdict/stall.ts'
 import { Target } from '../../../../scenarios/chaos/verdict/target.ts'
 import { Redactor } from '../../../../src/base/redaction.ts'
-import { libraryOf } from '../../../../platform/history/client-libraries.ts'
+import { libraryOf } from '../../../../failures/history/client-libraries.ts'
 import {
   commit,
   exit,

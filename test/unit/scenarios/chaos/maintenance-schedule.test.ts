@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { FAULT_KINDS, FAULTS, isMaintenance } from '../../../../platform/faults/table.ts'
+import { FAULT_KINDS, FAULTS, isMaintenance } from '../../../../failures/faults/table.ts'
 import { withMaintenance } from '../../../../scenarios/chaos/faults/maintenance-cluster.ts'
 import { listOmittedMaintenance } from '../../../../scenarios/chaos/faults/production-faults.ts'
 import { connectorFaults, productionFaults } from '../../../../scenarios/chaos/index.ts'

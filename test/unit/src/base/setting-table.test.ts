@@ -20,7 +20,7 @@ function sourceOf(...patterns: string[]): string {
 
 const SHARED = sourceOf('src/{base,real}/**/*.ts', 'src/client/security/*.ts')
 const BROKER = SHARED + sourceOf('broker/**/*.ts', 'fixture/{server,logging}/*.ts')
-const WORKER = SHARED + sourceOf('connect/!(bundled|mirror)/**/*.ts', 'src/client/**/*.ts')
+const WORKER = SHARED + sourceOf('connect/!(mirror)/**/*.ts', 'src/client/**/*.ts')
 
 /** Names that the code builds: the pattern of the name, the code, and a name that must be read. */
 const BUILT_NAMES: readonly (readonly [RegExp, string, string?])[] = [

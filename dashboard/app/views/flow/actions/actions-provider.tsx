@@ -1,7 +1,7 @@
 import { createContext, type ComponentChildren, type JSX } from 'preact'
 import { useLayoutEffect, useMemo, useState } from 'preact/hooks'
 import { isTaught } from '../../../../model/concepts.ts'
-import type { Endpoint } from '../../../../../platform/history/traffic.ts'
+import type { Endpoint } from '../../../../../failures/history/traffic.ts'
 import { useDashboard } from '../../../state/context.ts'
 import { useAction } from '../../../state/requests.ts'
 import { MachineMenu } from './machine-menu.tsx'

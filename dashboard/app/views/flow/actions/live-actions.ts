@@ -1,5 +1,5 @@
 import type { Frame } from '../../../../model/frame.ts'
-import type { ClientState, Endpoint } from '../../../../../platform/history/traffic.ts'
+import type { ClientState, Endpoint } from '../../../../../failures/history/traffic.ts'
 import { request } from '../../../state/requests.ts'
 import {
   clientMachine,

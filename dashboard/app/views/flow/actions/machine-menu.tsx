@@ -1,6 +1,6 @@
 import type { JSX } from 'preact'
 import { useRef, useState } from 'preact/hooks'
-import type { Endpoint } from '../../../../../platform/history/traffic.ts'
+import type { Endpoint } from '../../../../../failures/history/traffic.ts'
 import { Dialog } from '../../../components/dialog.tsx'
 import { Form, SelectField, TextField, type FormValues } from '../../../components/fields.tsx'
 import { Icon } from '../../../components/icon.tsx'

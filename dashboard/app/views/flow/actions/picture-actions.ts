@@ -1,5 +1,5 @@
 import type { NodeState, ProcessState } from '../../../../model/frame.ts'
-import type { CutState, Endpoint } from '../../../../../platform/history/traffic.ts'
+import type { CutState, Endpoint } from '../../../../../failures/history/traffic.ts'
 import type { CUT_PEERS, MachineAction } from '../../../../model/machine-actions.ts'
 
 /** What the viewer can do in the picture. A method rejects with a message for the viewer. */

@@ -1,6 +1,6 @@
 import type { ComponentChildren, JSX, RefObject } from 'preact'
 import { useContext, useLayoutEffect, useRef, useState } from 'preact/hooks'
-import type { Endpoint } from '../../../../../platform/history/traffic.ts'
+import type { Endpoint } from '../../../../../failures/history/traffic.ts'
 import { Icon } from '../../../components/icon.tsx'
 import type { PictureTarget } from '../../../state/picture-target.ts'
 import { ControlsContext, type PictureControls } from './actions-provider.tsx'

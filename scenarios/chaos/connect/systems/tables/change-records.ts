@@ -11,7 +11,7 @@ import { INT64_SCHEMA, Schema, STRING_SCHEMA } from '../../../../../connect/api/
 import { structOf } from '../../../../../connect/api/data/struct.ts'
 import type { Value } from '../../../../../connect/api/data/value.ts'
 import type { AsyncConverter } from '../../../../../connect/api/plugin-types.ts'
-import { bundledPlugins } from '../../../../../connect/bundled/index.ts'
+import { bundledPlugins } from '../../../../../connectors/index.ts'
 import { builtinPlugins } from '../../../../../connect/main/builtin-plugins.ts'
 import { Plugins } from '../../../../../connect/plugins/plugins.ts'
 import type { RecordToProduce } from '../../../../../fixture/index.ts'

@@ -1,7 +1,7 @@
 // Reads the user's tables, and finds the way from each of them to the tables of the sinks.
-import { compileRegex } from '../../../../../connect/bundled/datagen/regex-strings.ts'
-import type { TableId } from '../../../../../connect/bundled/jdbc/dialect.ts'
-import { findColumn, plainNameOf } from '../../../../../connect/bundled/jdbc/table-names.ts'
+import { compileRegex } from '../../../../../connectors/datagen/regex-strings.ts'
+import type { TableId } from '../../../../../connectors/jdbc/dialect.ts'
+import { findColumn, plainNameOf } from '../../../../../connectors/jdbc/table-names.ts'
 import { ConfigError } from '../../../../../src/base/errors.ts'
 import { JavaPattern } from '../../../../../src/base/patterns/java-pattern.ts'
 import { splitList } from '../../../../../src/base/split-list.ts'

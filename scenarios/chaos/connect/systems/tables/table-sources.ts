@@ -3,15 +3,12 @@ import {
   keyColumnPatterns,
   matchesAny,
   nameFilter,
-} from '../../../../../connect/bundled/debezium/common/name-filters.ts'
-import type { TableId } from '../../../../../connect/bundled/jdbc/dialect.ts'
-import { offsetNamesOf } from '../../../../../connect/bundled/jdbc/source/offset-columns.ts'
-import {
-  queryOf,
-  sourceSettings,
-} from '../../../../../connect/bundled/jdbc/source/source-settings.ts'
-import { selectTables } from '../../../../../connect/bundled/jdbc/source/table-filters.ts'
-import { plainNameOf } from '../../../../../connect/bundled/jdbc/table-names.ts'
+} from '../../../../../connectors/debezium/common/name-filters.ts'
+import type { TableId } from '../../../../../connectors/jdbc/dialect.ts'
+import { offsetNamesOf } from '../../../../../connectors/jdbc/source/offset-columns.ts'
+import { queryOf, sourceSettings } from '../../../../../connectors/jdbc/source/source-settings.ts'
+import { selectTables } from '../../../../../connectors/jdbc/source/table-filters.ts'
+import { plainNameOf } from '../../../../../connectors/jdbc/table-names.ts'
 import { splitList } from '../../../../../src/base/split-list.ts'
 import { type Changes, type Settings } from '../settings.ts'
 import type { ScratchDatabase } from './scratch-database.ts'

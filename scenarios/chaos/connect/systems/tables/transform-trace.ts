@@ -2,7 +2,7 @@
 import {
   deleteHandlingOf,
   extractStateSettings,
-} from '../../../../../connect/bundled/debezium/transforms/extract-state-settings.ts'
+} from '../../../../../connectors/debezium/transforms/extract-state-settings.ts'
 import { JavaPattern } from '../../../../../src/base/patterns/java-pattern.ts'
 import { splitList } from '../../../../../src/base/split-list.ts'
 import { isTrue, transformsOf, type Settings, type Transform } from '../settings.ts'

@@ -1,5 +1,5 @@
 // Proposes ways to fill a column. The database decides which of them satisfy its constraints.
-import { compileRegex } from '../../../../../connect/bundled/datagen/regex-strings.ts'
+import { compileRegex } from '../../../../../connectors/datagen/regex-strings.ts'
 import { ConfigError } from '../../../../../src/base/errors.ts'
 import { SimRandom } from '../../../../../src/sim/sim-random.ts'
 import { noteOf } from '../external-system.ts'

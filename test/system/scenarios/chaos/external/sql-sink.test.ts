@@ -1,7 +1,7 @@
 import { copyFileSync, existsSync } from 'node:fs'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { isNotCreatedYet } from '../../../../../scenarios/chaos/external/sink.ts'
-import { loadSqlite } from '../../../../../connect/bundled/jdbc/dialects/sqlite-dialect.ts'
+import { loadSqlite } from '../../../../../connectors/jdbc/dialects/sqlite-dialect.ts'
 import { findFreePort } from '../../../../../src/real/free-port.ts'
 import { nextTurn } from '../../../../../src/real/system-timers.ts'
 import { openTestSink, temporaryFile } from './hook-context.ts'

@@ -7,7 +7,7 @@ import { runAnyPlan } from '../../../../../scenarios/campaigns/campaign/run-seed
 import { SimRecording } from '../../../../../scenarios/simulator/replay/sim-recording.ts'
 import { planOfSeed } from '../../../../../scenarios/simulator/swarm/plan-of-seed.ts'
 import type { Plan } from '../../../../../scenarios/simulator/plan/plan.ts'
-import { RunViewer } from '../../../../../dashboard/server/replay/run-viewer.ts'
+import { RunViewer } from '../../../../../fixture/dashboard/replay/run-viewer.ts'
 import { zombieLeader } from '../../../../../scenarios/catalogue/replication/zombie-leader.ts'
 import { readReplay } from '../../../../support/replay-file.ts'
 

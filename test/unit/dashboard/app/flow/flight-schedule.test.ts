@@ -5,7 +5,7 @@ import {
   MAX_FLIGHTS,
   type Moment,
 } from '../../../../../dashboard/app/views/flow/flight-schedule.ts'
-import type { MessageState } from '../../../../../platform/history/traffic.ts'
+import type { MessageState } from '../../../../../failures/history/traffic.ts'
 import { message, range } from './frames.ts'
 
 const PLAYING = { speed: 0.1, isPaused: false }

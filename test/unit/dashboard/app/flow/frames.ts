@@ -12,7 +12,7 @@ import type {
   ClientState,
   Endpoint,
   MessageState,
-} from '../../../../../platform/history/traffic.ts'
+} from '../../../../../failures/history/traffic.ts'
 
 const KEYS = ['alice', 'bob', 'carol']
 

@@ -13,7 +13,7 @@ import { parseSubject } from '../../../../../dashboard/app/views/flow/subject.ts
 import { EMPTY_FRAME } from '../../../../../dashboard/model/frame-patch.ts'
 import type { Frame, PartitionState } from '../../../../../dashboard/model/frame.ts'
 import type { IncidentState } from '../../../../../dashboard/model/incident.ts'
-import type { MessageState } from '../../../../../platform/history/traffic.ts'
+import type { MessageState } from '../../../../../failures/history/traffic.ts'
 import {
   cell,
   classroom,

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import type { ClientError, GroupLink } from '../../../../../platform/history/traffic-counts.ts'
+import type { ClientError, GroupLink } from '../../../../../failures/history/traffic-counts.ts'
 import type {
   Application,
   Flow,

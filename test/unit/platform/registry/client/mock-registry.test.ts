@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto'
 import { expect, it } from 'vitest'
-import { registryConverterPlugins } from '../../../../../connect/bundled/converters/converter-plugins.ts'
+import { registryConverterPlugins } from '../../../../../connectors/converters/converter-plugins.ts'
 import { RegistryClient } from '../../../../../platform/registry/client/registry-client.ts'
 import type { SchemaType } from '../../../../../platform/registry/formats/schema-format.ts'
 import { Stores, Topology, TopologyTestDriver } from '../../../../../platform/streams/index.ts'

@@ -6,9 +6,9 @@ import {
   Struct,
   structSchema,
 } from '../../../../../connect/plugin-api.ts'
-import { s3Settings } from '../../../../../connect/bundled/s3/s3-settings.ts'
-import { s3FormatOptions } from '../../../../../connect/bundled/storage/formats/format-settings.ts'
-import { loadFormat } from '../../../../../connect/bundled/storage/formats/load-format.ts'
+import { s3Settings } from '../../../../../connectors/s3/s3-settings.ts'
+import { s3FormatOptions } from '../../../../../connectors/storage/formats/format-settings.ts'
+import { loadFormat } from '../../../../../connectors/storage/formats/load-format.ts'
 
 const IDS = ['10000001', '10000002', '10000001']
 const SCHEMA = structSchema({ id: INT64_SCHEMA, note: STRING_SCHEMA })

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import * as conditions from '../../../../../platform/causes/lost-record.ts'
+import * as conditions from '../../../../../failures/causes/lost-record.ts'
 import type { Contents } from '../../../../../scenarios/chaos/history/history.ts'
 import { compareContents } from '../../../../../scenarios/chaos/verdict/compare-contents.ts'
 import {

@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { ConfigError } from '../../../../../src/base/errors.ts'
-import { FAULT_KINDS, faultName, FAULTS } from '../../../../../platform/faults/table.ts'
+import { FAULT_KINDS, faultName, FAULTS } from '../../../../../failures/faults/table.ts'
 import type { Fault } from '../../../../../scenarios/simulator/plan/fault.ts'
 import { parseSchedule, printSchedule } from '../../../../../scenarios/simulator/plan/plan-file.ts'
 import type { Plan } from '../../../../../scenarios/simulator/plan/plan.ts'

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { parseTarget, SELECTORS } from '../../../../../platform/faults/target.ts'
+import { parseTarget, SELECTORS } from '../../../../../failures/faults/target.ts'
 
 describe('a target', () => {
   it.each([

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import type { MessageState } from '../../../../../platform/history/traffic.ts'
+import type { MessageState } from '../../../../../failures/history/traffic.ts'
 import { RunFeed } from '../../../../../dashboard/frames/run-feed.ts'
 import { startStage } from '../../../../../teaching/playground/stage.ts'
 import { zombieLeader } from '../../../../../scenarios/catalogue/replication/zombie-leader.ts'

@@ -5,7 +5,7 @@ import {
   type SandboxState,
 } from '../../../../../teaching/model/sandbox.ts'
 import { decodeLink, encodeLink } from '../../../../../teaching/playground/link.ts'
-import { faultName } from '../../../../../platform/faults/table.ts'
+import { faultName } from '../../../../../failures/faults/table.ts'
 import { OFFERED_FAULTS } from '../../../../../teaching/playground/sandbox/offered-faults.ts'
 import { SandboxActivity } from '../../../../../teaching/playground/sandbox/sandbox-activity.ts'
 import { Sandbox } from '../../../../../teaching/playground/sandbox/sandbox.ts'

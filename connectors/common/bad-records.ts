@@ -1,0 +1,94 @@
+import { followsOriginal, strictModeProblem } from '../../connect/api/differences.ts'
+import { ConnectError } from '../../connect/api/errors.ts'
+import type {
+  PluginContext,
+  Properties,
+  SinkRecord,
+  SinkTaskContext,
+} from '../../connect/api/plugin-types.ts'
+import { reportsErrantRecords, ToleratedError } from '../../connect/api/preview.ts'
+
+type ReportingContext = PluginContext & Pick<SinkTaskContext, 'errantRecords'>
+
+/**
+ * What the Java original does with a bad record under `errors.tolerance=all`. One that `reports`
+ * fails unless the connector has a dead letter queue or an error log.
+ */
+export type OriginalTolerance = 'skips' | 'reports' | 'fails'
+
+const DIFFERENCES = {
+  reports:
+    'errors.tolerance=all skips a bad record here, but the original fails the task unless the connector also has errors.deadletterqueue.topic.name or errors.log.enable=true',
+  fails:
+    'errors.tolerance=all covers a bad record here, but the original fails the task on this kind of record',
+}
+
+/** Applies `errors.tolerance` to the records that a sink cannot write. */
+export class BadRecords {
+  readonly areTolerated: boolean
+  readonly #context: ReportingContext
+  readonly #original: OriginalTolerance
+
+  constructor(
+    properties: Properties,
+    context: ReportingContext,
+    original: OriginalTolerance = 'skips',
+  ) {
+    this.areTolerated = properties['errors.tolerance']?.trim().toLowerCase() === 'all'
+    this.#context = context
+    this.#original = original
+  }
+
+  /** Whether the connector has a dead letter queue or an error log. */
+  get areReported(): boolean {
+    return this.#context.errantRecords !== null
+  }
+
+  /** Throws in strict mode if only Kafkette would tolerate this error. Otherwise it warns once. */
+  compareWithOriginal(error: Error, original = this.#original): void {
+    if (!this.areTolerated || original === 'skips') return
+    if (original === 'reports' && this.areReported) return
+    if (!followsOriginal(this.#context, DIFFERENCES[original])) return
+    const message = `${strictModeProblem(DIFFERENCES[original])}. ${error.message}`
+    throw new ConnectError(message, { cause: error })
+  }
+
+  /**
+   * Sends the record to the dead letter queue and the error log, or skips it with a warning if the
+   * connector has neither. Throws unless `errors.tolerance=all`. The next offset commit waits for
+   * the dead letter queue, so the caller need not.
+   */
+  report(record: SinkRecord, error: Error): void {
+    this.compareWithOriginal(error)
+    const reporter = this.#context.errantRecords
+    if (reporter !== null) {
+      // The worker fails the task if the write fails.
+      reporter.report(record, error).catch(() => undefined)
+      return
+    }
+    if (!this.areTolerated) throw error
+    const { originalTopic, originalPartition, offset } = record
+    this.#context.warn(
+      `Skipped offset ${offset} of ${originalTopic}-${originalPartition}: ${error.message}`,
+    )
+  }
+}
+
+/** For a preview: `report` always throws, with a `ToleratedError` if the task would continue. */
+export class PreviewBadRecords extends BadRecords {
+  readonly #properties: Properties
+
+  constructor(properties: Properties, context: PluginContext, original?: OriginalTolerance) {
+    super(properties, { ...context, errantRecords: null }, original)
+    this.#properties = properties
+  }
+
+  override get areReported(): boolean {
+    return reportsErrantRecords(this.#properties)
+  }
+
+  override report(_record: SinkRecord, error: Error): never {
+    this.compareWithOriginal(error)
+    throw this.areTolerated ? new ToleratedError(error.message, { cause: error }) : error
+  }
+}

@@ -1,0 +1,75 @@
+// Divides the writes of one transaction into batches, and orders them.
+import { hashMapOrder } from '../../../src/base/java-hash-map.ts'
+import { javaHash } from '../../../src/base/java-hash.ts'
+import { sameSchema } from '../../../connect/api/data/struct.ts'
+import type { SinkRecord } from '../../../connect/api/plugin-types.ts'
+import type { Parameter, TableId, WriteStatement } from '../dialect.ts'
+import type { JdbcTarget } from '../jdbc-url.ts'
+import type { WritePlan } from './write-planner.ts'
+
+export interface Write {
+  readonly record: SinkRecord
+  readonly plan: WritePlan
+  readonly row: readonly Parameter[]
+}
+
+export interface Batch {
+  readonly statement: WriteStatement
+  readonly rows: Write['row'][]
+}
+
+/** Consecutive rows with the same statement are a batch. */
+export function batchesOf(writes: readonly Write[], batchSize: number): readonly Batch[] {
+  const batches: Batch[] = []
+  let last: Batch | undefined
+  for (const { plan, row } of writes) {
+    if (last?.statement !== plan.statement || last.rows.length >= batchSize) {
+      last = { statement: plan.statement, rows: [] }
+      batches.push(last)
+    }
+    last.rows.push(row)
+  }
+  return batches
+}
+
+/**
+ * The original has a buffer for each table. It flushes one that is full or cannot take the next
+ * record, and finally all of them in the order of a HashMap.
+ */
+export function inOriginalOrder(
+  writes: readonly Write[],
+  batchSize: number,
+  target: JdbcTarget,
+): readonly Write[] {
+  const buffers = new Map<string, { readonly table: TableId; readonly pending: Write[] }>()
+  const flushed: Write[][] = []
+
+  for (const write of writes) {
+    const { statement, table } = write.plan
+    const buffer = buffers.get(statement.table) ?? { table, pending: [] }
+    buffers.set(statement.table, buffer)
+
+    const { pending } = buffer
+    const previous = pending.at(-1)
+    if (previous !== undefined && !mayFollow(previous.record, write.record)) {
+      flushed.push(pending.splice(0))
+    }
+    if (pending.push(write) >= batchSize) flushed.push(pending.splice(0))
+  }
+
+  const remaining = hashMapOrder([...buffers.values()], ({ table }) => hashOf(table, target))
+  return [...flushed, ...remaining.map(({ pending }) => pending)].flat()
+}
+
+function mayFollow(previous: SinkRecord, next: SinkRecord): boolean {
+  if (!sameSchema(previous.keySchema, next.keySchema)) return false
+  if (next.valueSchema === null) return true
+  return previous.value !== null && sameSchema(previous.valueSchema, next.valueSchema)
+}
+
+/** Java's `Objects.hash` of the catalog, the schema and the name. */
+function hashOf({ schema, name }: TableId, target: JdbcTarget): number {
+  const catalog = 'login' in target ? target.login.database : null
+  const parts = [catalog, target.kind === 'mysql' && catalog !== null ? null : schema, name]
+  return parts.reduce((hash, part) => (Math.imul(31, hash) + javaHash(part ?? '')) | 0, 1)
+}

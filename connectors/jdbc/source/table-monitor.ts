@@ -1,0 +1,105 @@
+import { warnOnce } from '../../../connect/api/differences.ts'
+import { ConnectError } from '../../../connect/api/errors.ts'
+import type { ConnectorContext, Properties } from '../../../connect/api/plugin-types.ts'
+import { isError, messageOf } from '../../../src/base/errors.ts'
+import { clearTimeout, setTimeout } from '../../../src/real/system-timers.ts'
+import type { TaskPlanner } from '../../../connect/api/lazy-plugins.ts'
+import { Database } from '../database.ts'
+import type { ListedTable, TableId } from '../dialect.ts'
+import { queryOf, sourceSettings, type SourceValues } from './source-settings.ts'
+import { ignoredFilters, namesOf, selectTables } from './table-filters.ts'
+
+const MAX_TIMER_MS = 2 ** 31 - 1
+const MIN_RETRY_MS = 100
+/** A connector cannot be stopped while it is starting, so a slower listing finishes afterwards. */
+const MAX_START_MS = 2000
+
+interface Run {
+  readonly properties: Properties
+  readonly values: SourceValues
+  readonly database: Database
+  readonly context: ConnectorContext
+}
+
+/** Divides the tables among the tasks, and again whenever tables are created or dropped. */
+export class TableMonitor implements TaskPlanner {
+  #run: Run | null = null
+  /** Null until the tables have been listed. */
+  #tables: readonly TableId[] | null = null
+  #timer: NodeJS.Timeout | undefined
+
+  async start(properties: Properties, context: ConnectorContext): Promise<void> {
+    const values = sourceSettings.read(properties)
+    const run = { properties, values, context, database: new Database(values, properties) }
+    this.#run = run
+    for (const warning of run.database.target.warnings) warnOnce(context, warning)
+    if (queryOf(values) !== '') return
+    const refreshing = this.#refresh(run)
+    const timeout = new Promise<'late'>((resolve) => {
+      setTimeout(() => resolve('late'), MAX_START_MS).unref()
+    })
+    if ((await Promise.race([refreshing, timeout])) === 'late') void this.#report(run, refreshing)
+  }
+
+  /** If there are no tables, one task starts, so that its status shows the reason. */
+  taskConfigs(maxTasks: number): readonly Properties[] {
+    const tables = [...(this.#tables ?? [])]
+    const count = Math.max(1, Math.min(maxTasks, tables.length))
+    return Array.from({ length: count }, (_, task) => ({
+      ...this.#run?.properties,
+      tables: JSON.stringify(tables.splice(0, Math.ceil(tables.length / (count - task)))),
+      'tables.fetched': String(this.#tables !== null),
+    }))
+  }
+
+  stop(): void {
+    clearTimeout(this.#timer)
+    this.#run?.database.close()
+    this.#run = null
+  }
+
+  onWorkerKill(): void {
+    this.stop()
+  }
+
+  /** Returns whether the tables have changed, and schedules the next check. */
+  async #refresh(run: Run): Promise<boolean> {
+    const { database, values, context } = run
+    const before = JSON.stringify(this.#tables)
+    let listed: readonly ListedTable[] | null = null
+    try {
+      listed = await (await database.session()).listTables()
+    } catch (error) {
+      if (this.#run === run) context.warn(`Cannot list the tables: ${messageOf(error)}`)
+    }
+    database.disconnect()
+    if (this.#run !== run) return false
+    if (listed !== null) {
+      const isFirst = this.#tables === null
+      this.#tables = selectTables(listed, values, database.dialect)
+      if (isFirst) for (const warning of this.#filterWarnings(run)) warnOnce(context, warning)
+    }
+    const retryMs = Math.max(values['connection.backoff.ms'], MIN_RETRY_MS)
+    const limitMs = listed === null ? retryMs : MAX_TIMER_MS
+    const delayMs = Math.min(values['table.poll.interval.ms'], limitMs, MAX_TIMER_MS)
+    this.#timer = setTimeout(() => void this.#report(run, this.#refresh(run)), delayMs).unref()
+    return JSON.stringify(this.#tables) !== before
+  }
+
+  /** Passes the outcome of a background refresh to the worker. */
+  async #report(run: Run, refreshing: Promise<boolean>): Promise<void> {
+    try {
+      if (await refreshing) run.context.requestTaskReconfiguration()
+    } catch (error) {
+      run.context.raiseError(isError(error) ? error : new ConnectError(messageOf(error)))
+    }
+  }
+
+  *#filterWarnings({ values, database: { dialect } }: Run): Iterable<string> {
+    yield* ignoredFilters(values, dialect)
+    for (const name of values['table.whitelist']) {
+      const isFound = this.#tables?.some((table) => namesOf(table, dialect).includes(name))
+      if (isFound === false) yield `The table ${name} in table.whitelist was not found`
+    }
+  }
+}

@@ -1,0 +1,6 @@
+import { DataError } from '../../connect/api/errors.ts'
+
+/** A bad record that fails the original's task even if the connector has a dead letter queue. */
+export class UnreportedError extends DataError {
+  override readonly name: string = 'DataError'
+}
