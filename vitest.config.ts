@@ -7,7 +7,7 @@ speedUpProcesses()
 
 /** These files count the handles of their process, or replace its timers or built-in modules. */
 const OWN_PROCESS = ['fake-timers', 'leaks', 'platforms', 'start-failure'].map(
-  (name) => `test/fixture/${name}.test.ts`,
+  (name) => `test/system/fixture/${name}.test.ts`,
 )
 const SETUP = ['test/support/tiers/cpu-time.ts', 'test/support/property-seed.ts']
 /** kafkajs 2.2.4 passes a negative delay to setTimeout. */
@@ -52,13 +52,13 @@ const project = (name: string, include: readonly string[], more = {}) => ({
 
 /** tools/tests/tiers.ts assigns these to `npm test`, `test:sim` and `test:system`. */
 const DEFAULT_PROJECTS = [
-  project('deterministic', ['test/unit/**/*.test.ts', 'test/sim/*.test.ts'], {
+  project('deterministic', ['test/{unit,sim}/**/*.test.ts'], {
     ...SIMULATION,
     setupFiles: [...SETUP, 'test/support/tiers/unit-guard.ts'],
   }),
   // The checks of the repository are here because one of them runs npm.
-  project('smoke', ['test/*.test.ts', 'test/smoke/*.test.ts'], COMPUTING),
-  project('system', ['test/{cli,compatibility,fixture,scenarios,system,wire}/**/*.test.ts'], {
+  project('smoke', ['test/*.test.ts', 'test/smoke/**/*.test.ts'], COMPUTING),
+  project('system', ['test/{compatibility,system}/**/*.test.ts'], {
     ...SYSTEM,
     exclude: OWN_PROCESS,
   }),
@@ -66,9 +66,9 @@ const DEFAULT_PROJECTS = [
 ]
 
 // Running every scenario takes minutes, so `npm run test:catalogue` does it instead of `npm test`.
-const PROGRAMS = ['programs', 'live-lessons'].map((name) => `test/sim/catalogue/${name}.test.ts`)
+const PROGRAMS = ['programs', 'live-lessons'].map((name) => `test/catalogue/${name}.test.ts`)
 const CATALOGUE = [
-  project('simulated', ['test/sim/catalogue/*.test.ts'], {
+  project('simulated', ['test/catalogue/*.test.ts'], {
     ...COMPUTING,
     exclude: PROGRAMS,
     maxConcurrency: 2,

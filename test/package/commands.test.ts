@@ -1,5 +1,5 @@
 // Runs every command of the installed CLI against an installed `kafkette server`. The steps run in
-// order and build on each other. Options and output formats are tested in test/cli.
+// order and build on each other. Options and output formats are tested in test/system/cli.
 // @module-tag core
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'

@@ -33,7 +33,7 @@ const LIMITS = [
     // Opening a store usually hangs, but can also crash.
     result: { code: expect.toSatisfy((code) => code !== 0), output: 'started\n' },
     tests: [
-      { file: 'test/smoke/streams.test.ts', name: /state store/ },
+      { file: 'test/smoke/platform/streams.test.ts', name: /state store/ },
       { file: 'test/unit/platform/streams/dsl/golden.test.ts', name: /on LMDB/ },
       { file: 'test/unit/platform/streams/state/lmdb-storage.test.ts', name: /./ },
       { file: 'test/unit/platform/streams/state/store-model.test.ts', name: /^lmdb / },

@@ -1,5 +1,5 @@
 // Runs Apache Kafka's worker through `connect.java`. The same JVMs check the expected output of the
-// file connectors, which test/fixture/connect-records.test.ts expects of ours.
+// file connectors, which test/system/fixture/connect-records.test.ts expects of ours.
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'

@@ -1,4 +1,4 @@
-// test/wire/sasl.test.ts replays these too.
+// test/system/broker/sasl.test.ts replays these too.
 import { Recording } from '../../../tools/recording.ts'
 import type { holdAll } from './conversations.ts'
 import type { Outcomes } from './logins.ts'

@@ -1,5 +1,5 @@
 // Tests forwarding, timeouts, authentication, CORS and headers with a scripted herder.
-// test/wire/connect-rest.test.ts compares the routes' responses with Kafka Connect's.
+// test/system/connect/connect-rest.test.ts compares the routes' responses with Kafka Connect's.
 import type { AddressInfo } from 'node:net'
 import type { TlsOptions } from 'node:tls'
 import { afterEach, describe, expect, it } from 'vitest'

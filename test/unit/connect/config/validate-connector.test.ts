@@ -1,4 +1,4 @@
-// Tests the connector validation that depends on the worker. test/wire/connect-rest.test.ts
+// Tests the connector validation that depends on the worker. test/system/connect/connect-rest.test.ts
 // compares the rest with Kafka Connect's responses.
 import { describe, expect, it } from 'vitest'
 import type {

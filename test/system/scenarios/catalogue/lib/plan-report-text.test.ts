@@ -6,7 +6,7 @@ import { at, topic } from '../../../../../scenarios/catalogue/lib/plan-builders.
 import { planResult } from '../../../../../scenarios/catalogue/lib/plan-report-text.ts'
 import { runPlanScenario } from '../../../../../scenarios/catalogue/lib/plan-run.ts'
 import { failover } from '../../../../../scenarios/catalogue/replication/failover.ts'
-import { CHOICE } from '../../../../sim/catalogue/simulated.ts'
+import { CHOICE } from '../../../../catalogue/simulated.ts'
 
 it('names the skipped faults and unchecked expectations in every format', async () => {
   const k = await startCluster({ brokers: 1 })

@@ -4,7 +4,7 @@ import { runNegativeControl } from '../../../../../scenarios/catalogue/lib/negat
 import { producers } from '../../../../../scenarios/catalogue/lib/plan-builders.ts'
 import { scenario } from '../../../../../scenarios/catalogue/lib/scenario.ts'
 import type { RunResult } from '../../../../../scenarios/simulator/run/run-result.ts'
-import { CHOICE } from '../../../../sim/catalogue/simulated.ts'
+import { CHOICE } from '../../../../catalogue/simulated.ts'
 
 it('does not count an invariant that was never exercised as a detection', async () => {
   const example = scenario('example', {

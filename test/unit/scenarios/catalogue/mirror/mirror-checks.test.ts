@@ -1,4 +1,4 @@
-// Every check can fail. test/sim/catalogue/programs.test.ts runs the scenarios and their controls.
+// Every check can fail. test/catalogue/programs.test.ts runs the scenarios and their controls.
 import { describe, expect, it } from 'vitest'
 import type { EvidenceChecks } from '../../../../../scenarios/catalogue/lib/program-checks.ts'
 import {
