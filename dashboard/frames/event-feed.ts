@@ -1,5 +1,5 @@
 import type { EventLine } from './describe-event.ts'
-import { shorten } from '../../failures/history/shorten.ts'
+import { shorten } from '../../src/base/shorten.ts'
 import { FEED_LENGTH, type FeedItem } from '../model/feed-item.ts'
 
 /** Within one window, this many events of a kind get their own item. The rest are only counted. */

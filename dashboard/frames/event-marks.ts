@@ -1,7 +1,7 @@
 import { topicPartitionKey } from '../../src/base/topic-partition.ts'
 import type { KafketteEvent } from '../../src/ports/events.ts'
 import { nodeIdOf } from './describe-event.ts'
-import { shorten } from '../../failures/history/shorten.ts'
+import { shorten } from '../../src/base/shorten.ts'
 import type { GroupState, LogCell, LogTail, PartitionState, ReplicaState } from '../model/frame.ts'
 
 const ELECTION_SHOWN_MS = 15_000

@@ -1,4 +1,4 @@
-import { replayedMessages } from '../../failures/history/messages/replayed-messages.ts'
+import { replayedMessages } from './replayed-messages.ts'
 import type { FeedItem } from '../model/feed-item.ts'
 import { applyPatch, diffFrames, EMPTY_FRAME } from '../model/frame-patch.ts'
 import type { Frame } from '../model/frame.ts'

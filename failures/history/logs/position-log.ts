@@ -3,7 +3,7 @@ import { setBounded } from '../../../src/base/bounded-map.ts'
 import { keyOf } from '../../../src/base/topic-partition.ts'
 import type { Fact, FactOf } from '../facts.ts'
 import type { Connection } from './consumer-log.ts'
-import { LimitedMap } from './limited-map.ts'
+import { LimitedMap } from '../../../src/base/limited-map.ts'
 
 /** The number of connections, and of groups, that are kept for each partition and client ID. */
 const KEPT_CONSUMERS = 200

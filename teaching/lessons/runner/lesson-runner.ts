@@ -1,4 +1,4 @@
-import { shorten } from '../../../failures/history/shorten.ts'
+import { shorten } from '../../../src/base/shorten.ts'
 import type { FaultState } from '../../../dashboard/model/frame.ts'
 import type { LessonProgress, LessonState } from '../../model/lesson-state.ts'
 import { ConfigError, hasErrorCode, messageOf } from '../../../src/base/errors.ts'

@@ -1,4 +1,4 @@
-import type { MessageState } from '../traffic.ts'
+import type { MessageState } from '../../failures/history/traffic.ts'
 
 /** Of each step, a replay keeps this many messages that move records, and this many others. */
 const [MAX_ORDINARY, MAX_NOTABLE] = [6, 6]
