@@ -7,11 +7,15 @@
 // their trace hashes are compared.
 import { fileURLToPath } from 'node:url'
 import { Command } from 'commander'
-import { SearchTally } from '../scenarios/chaos/simulation/search/search-tally.ts'
-import { selectKinds } from '../scenarios/chaos/simulation/search/sweep.ts'
-import { WorkerPool, type SearchWorker } from '../scenarios/chaos/simulation/search/worker-pool.ts'
-import type { Replay } from '../scenarios/chaos/simulation/run-plan.ts'
-import { subjectOf, type Subject } from '../scenarios/chaos/simulation/subject.ts'
+import {
+  SearchTally,
+  selectKinds,
+  subjectOf,
+  WorkerPool,
+  type Replay,
+  type SearchWorker,
+  type Subject,
+} from '../scenarios/chaos/simulation/index.ts'
 import { assert } from '../src/base/assert.ts'
 import { BUILT_PROGRAMS_VARIABLE } from '../src/real/program-url.ts'
 import { buildPackage } from './support/contenders.ts'

@@ -15,7 +15,7 @@
 // --memory reports the peak resident size of a new worker, in one run for each size. A short run
 // ends before V8's heap has reached its steady size.
 import { Command } from 'commander'
-import { installServers } from '../fixture/launch/servers/server-software.ts'
+import { installServers } from '../fixture/launch/servers/index.ts'
 import { startCluster } from '../fixture/index.ts'
 import { temporaryDirectory } from '../src/real/data-directory.ts'
 import { CAPTURED_DATABASES } from './connectors/captured-databases.ts'

@@ -9,7 +9,7 @@ import type { Admin } from '../src/client/index.ts'
 import { fetchApi } from '../src/wire/messages/01-fetch.ts'
 import { metadataApi } from '../src/wire/messages/03-metadata.ts'
 import { writeBatch } from '../src/wire/record-batch.ts'
-import type { Distribution } from '../fixture/launch/process/distribution.ts'
+import type { Distribution } from '../fixture/launch/index.ts'
 import { contenders } from './support/contenders.ts'
 import { rounded, type Figures } from './support/figures.ts'
 import {

@@ -5,8 +5,7 @@
 // because V8 needs about 60 schedules to compile the code.
 //
 //   npm run bench sim [SECONDS]
-import { runPlan } from '../scenarios/simulator/run/run-plan.ts'
-import { standardPlan, type StandardClients } from '../scenarios/simulator/swarm/standard-plan.ts'
+import { runPlan, standardPlan, type StandardClients } from '../scenarios/simulator/index.ts'
 import { positiveInteger } from './support/options.ts'
 
 const WARM_UP_RUNS = 80

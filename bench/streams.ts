@@ -42,7 +42,7 @@
 // garbage and reports its V8 heap, the buffers outside the heap, and its resident size. That size
 // includes the mapped pages of the LMDB files, which grow with the store and which the kernel can
 // evict, so it is also reported without mapped files.
-import { ApacheKafka } from '../fixture/launch/apache-kafka/apache-kafka.ts'
+import { ApacheKafka } from '../fixture/launch/index.ts'
 import { removeDirectory, temporaryDirectory } from '../src/real/data-directory.ts'
 import { compileJava, compileKafkette } from './streams/applications.ts'
 import { measureEnrichment } from './streams/enrichment.ts'

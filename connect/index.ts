@@ -38,6 +38,7 @@ import type { Redactor } from '../src/base/redaction.ts'
 import { redactEvents, startRedacted } from './config/connector-secrets.ts'
 export type { TargetState } from './common/run-state.ts'
 export type { WorkerEvent } from './common/worker-event.ts'
+export type { SettingDefinition } from './config/config-infos.ts'
 
 /** The startup phase. Kafka's command exits with a different code for a failure in each. */
 export type StartPhase = 'worker' | 'connectors'

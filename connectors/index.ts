@@ -1,4 +1,4 @@
-import type { AnyPlugin } from '../connect/api/plugin-types.ts'
+import type { AnyPlugin } from '../connect/api/index.ts'
 import { mirrorPlugins } from '../connect/mirror/plugins.ts'
 import { registryConverterPlugins } from './converters/converter-plugins.ts'
 import { datagenSourcePlugin } from './datagen/datagen-source.ts'

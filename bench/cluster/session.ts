@@ -1,14 +1,12 @@
 import { spawnSync } from 'node:child_process'
 import { availableParallelism, cpus, release, totalmem, type } from 'node:os'
-import { ApacheKafka } from '../../fixture/launch/apache-kafka/apache-kafka.ts'
 import {
-  MissingRequirementError,
-  MissingMavenError,
-} from '../../fixture/launch/apache-kafka/requirements.ts'
-import {
+  ApacheKafka,
   kafketteDistribution,
+  MissingMavenError,
+  MissingRequirementError,
   type Distribution,
-} from '../../fixture/launch/process/distribution.ts'
+} from '../../fixture/launch/index.ts'
 import type { Properties } from '../../fixture/launch/process/properties.ts'
 import { settings as checkSettingNames } from '../../fixture/internal.ts'
 import type { Baseline, Plan } from '../baseline/baseline.ts'

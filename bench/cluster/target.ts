@@ -1,12 +1,12 @@
 import { randomBytes } from 'node:crypto'
 import { opendirSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
-import type { Distribution } from '../../fixture/launch/process/distribution.ts'
-import type { LaunchedProcess } from '../../fixture/launch/process/launched-process.ts'
 import {
   LocalCluster,
+  type Distribution,
   type LocalClusterOptions,
-} from '../../fixture/launch/process/local-cluster.ts'
+} from '../../fixture/launch/index.ts'
+import type { LaunchedProcess } from '../../fixture/launch/process/launched-process.ts'
 import { KafketteError, messageOf, TimeoutError } from '../../src/base/errors.ts'
 import {
   Admin,

@@ -1,19 +1,19 @@
 import type { Properties } from '../../fixture/launch/process/properties.ts'
 import {
   mongoUri,
+  PASSWORD,
   startMongo,
   startMysql,
   startPostgres,
-} from '../../fixture/launch/servers/database-servers.ts'
-import {
-  PASSWORD,
   USER,
   type ExternalServer,
-} from '../../fixture/launch/servers/external-server.ts'
-import type { DatabaseAddress } from '../../connectors/databases/database-address.ts'
-import { createMongoClient } from '../../connectors/databases/mongodb.ts'
-import { connectMysql } from '../../connectors/databases/mysql.ts'
-import { connectPostgres } from '../../connectors/databases/postgres.ts'
+} from '../../fixture/launch/servers/index.ts'
+import {
+  connectMysql,
+  connectPostgres,
+  createMongoClient,
+  type DatabaseAddress,
+} from '../../connectors/databases/index.ts'
 import { STRING_CONVERTER } from '../support/measured-worker.ts'
 import { NOTE } from './orders.ts'
 

@@ -1,5 +1,5 @@
 import { setTimeout as pause } from 'node:timers/promises'
-import type { ConnectWorker } from '../../fixture/launch/process/connect-worker.ts'
+import type { ConnectWorker } from '../../fixture/launch/index.ts'
 import { median, rounded, type Figures } from '../support/figures.ts'
 import { adminOf } from '../support/measured-server.ts'
 import { callWorker, putConnector } from '../support/measured-worker.ts'

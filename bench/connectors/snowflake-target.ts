@@ -3,11 +3,13 @@
 import { generateKeyPairSync } from 'node:crypto'
 import { env } from 'node:process'
 import { setTimeout as pause } from 'node:timers/promises'
-import { USER } from '../../fixture/launch/servers/external-server.ts'
-import { startFakesnow } from '../../fixture/launch/servers/fakesnow.ts'
+import { startFakesnow, USER } from '../../fixture/launch/servers/index.ts'
 import { loadDriver } from '../../connectors/common/drivers.ts'
-import type { Connection, Driver } from '../../connectors/snowflake/driver-types.ts'
-import { driverEnvironment } from '../../connectors/snowflake/session.ts'
+import {
+  driverEnvironment,
+  type Connection,
+  type Driver,
+} from '../../connectors/snowflake/index.ts'
 import type { SinkTarget } from './orders.ts'
 
 /** The default of `buffer.count.records`. */

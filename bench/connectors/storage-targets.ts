@@ -1,11 +1,12 @@
 // Each bare loop turns a batch into JSON lines, and sends it as one bulk request or one file.
 import * as s3 from '@aws-sdk/client-s3'
-import { PASSWORD, USER } from '../../fixture/launch/servers/external-server.ts'
 import {
+  PASSWORD,
   startHdfs,
   startMinio,
   startOpenSearch,
-} from '../../fixture/launch/servers/storage-servers.ts'
+  USER,
+} from '../../fixture/launch/servers/index.ts'
 import { KafketteError } from '../../src/base/errors.ts'
 import { exchange } from '../../src/real/http-exchange.ts'
 import type { Order, SinkTarget } from './orders.ts'

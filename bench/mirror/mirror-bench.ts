@@ -1,5 +1,5 @@
 import { join } from 'node:path'
-import type { Distribution } from '../../fixture/launch/process/distribution.ts'
+import type { Distribution, LocalCluster } from '../../fixture/launch/index.ts'
 import type { LaunchedProcess } from '../../fixture/launch/process/launched-process.ts'
 import { launchMirrorMaker, SINGLE_REPLICA } from '../../fixture/launch/mirror-maker-process.ts'
 import { HOST, type Properties } from '../../fixture/launch/process/properties.ts'
@@ -7,7 +7,6 @@ import { removeDirectory, temporaryDirectory } from '../../src/real/data-directo
 import { endOffsets, leadersOf, primeTopic } from '../cluster/bench-topic.ts'
 import { batchValues, encodeBatch, numberedValue } from '../load/payload.ts'
 import { adminOf, createServer } from '../support/measured-server.ts'
-import type { LocalCluster } from '../../fixture/launch/process/local-cluster.ts'
 import type { Admin } from '../../src/client/index.ts'
 
 export const PARTITIONS = 8

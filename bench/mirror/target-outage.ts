@@ -1,5 +1,5 @@
 import { setTimeout as pause } from 'node:timers/promises'
-import type { Distribution } from '../../fixture/launch/process/distribution.ts'
+import type { Distribution } from '../../fixture/launch/index.ts'
 import { realPorts } from '../../fixture/launch/real-ports.ts'
 import { KafketteError } from '../../src/base/errors.ts'
 import { Consumer } from '../../src/client/index.ts'

@@ -1,4 +1,4 @@
-import type { Distribution } from '../../fixture/launch/process/distribution.ts'
+import type { Distribution } from '../../fixture/launch/index.ts'
 import { KafketteError } from '../../src/base/errors.ts'
 import { endOffsets } from '../cluster/bench-topic.ts'
 import { median, rounded, type Figures } from '../support/figures.ts'

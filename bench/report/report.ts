@@ -1,5 +1,5 @@
 // The result of a benchmark. This is the format of `--json`; the tables and charts derive from it.
-import type { Limit, Wait } from '../../failures/causes/slow-service.ts'
+import type { Limit, Wait } from '../../failures/causes/index.ts'
 import { METRIC_NAMES, METRICS, type Figures, type MetricName } from './metrics.ts'
 
 export interface Report {

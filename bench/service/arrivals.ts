@@ -3,9 +3,8 @@
 import { OWN_CLIENT_ID, withOwnApis } from '../../fixture/internal.ts'
 import { realPorts } from '../../fixture/launch/real-ports.ts'
 import { headerTexts } from '../../failures/history/records/record-text.ts'
-import type { DrivenRun } from '../../scenarios/chaos/app-run.ts'
+import type { DrivenRun, Target } from '../../scenarios/chaos/internal.ts'
 import type { Item } from '../../scenarios/chaos/record-id.ts'
-import type { Target } from '../../scenarios/chaos/verdict/target.ts'
 import { getOrInsert } from '../../src/base/get-or-insert.ts'
 import { Consumer } from '../../src/client/index.ts'
 

@@ -1,5 +1,5 @@
 // Finds out what a service waits for: it delays one kind of request, and sees whether the rate follows.
-import type { KafkaWait, Wait } from '../../failures/causes/slow-service.ts'
+import type { KafkaWait, Wait } from '../../failures/causes/index.ts'
 import type { Delay } from '../network/request-delays.ts'
 import type { Experiment } from '../report/report.ts'
 import { REQUESTS, type Count } from './request-tally.ts'

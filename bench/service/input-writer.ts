@@ -1,6 +1,4 @@
-import type { DrivenRun } from '../../scenarios/chaos/app-run.ts'
-import { inPartition } from '../../scenarios/chaos/input/input-records.ts'
-import type { WorkloadFeed } from '../../scenarios/chaos/input/workload-feed.ts'
+import { inPartition, type DrivenRun, type WorkloadFeed } from '../../scenarios/chaos/internal.ts'
 import type { Item } from '../../scenarios/chaos/record-id.ts'
 
 /**

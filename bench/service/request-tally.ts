@@ -1,12 +1,9 @@
 // Counts what a service may be waiting for, and how long each wait takes. Only an experiment shows
 // whether it does wait.
 import type { ObservedRequest, ObservedResponse } from '../../fixture/index.ts'
-import type { KafkaWait } from '../../failures/causes/slow-service.ts'
-import type { InterpretedRequest } from '../../failures/history/facts.ts'
-import { interpretResponse } from '../../failures/history/interpreter/responses.ts'
-import type { RunEnvironment } from '../../scenarios/chaos/environment.ts'
-import { interpretOnce } from '../../scenarios/chaos/watch/observed-facts.ts'
-import { WATCHED_APIS } from '../../scenarios/chaos/watch/watched-apis.ts'
+import type { KafkaWait } from '../../failures/causes/index.ts'
+import { interpretResponse, type InterpretedRequest } from '../../failures/history/index.ts'
+import { interpretOnce, WATCHED_APIS, type RunEnvironment } from '../../scenarios/chaos/internal.ts'
 import type { ApiName } from '../../src/wire/request.ts'
 
 /** The requests of each kind. A consumer asks for its offsets once after every rebalance. */

@@ -1,9 +1,12 @@
 // The benchmark of a user's own service or connectors.
 import { OWN_CLIENT_ID } from '../../fixture/internal.ts'
-import { mainOptions, RunEnvironment } from '../../scenarios/chaos/environment.ts'
-import { ExternalEnvironment } from '../../scenarios/chaos/external-environment.ts'
+import {
+  ExternalEnvironment,
+  mainOptions,
+  RunEnvironment,
+  type Scenario,
+} from '../../scenarios/chaos/internal.ts'
 import { commandOf, connectorAppOf, needsBaseline } from '../../scenarios/chaos/scenario-fields.ts'
-import type { Scenario } from '../../scenarios/chaos/scenario.ts'
 import { present } from '../../src/base/assert.ts'
 import { redactSettings } from '../../src/base/redaction.ts'
 import type { Session } from '../cluster/session.ts'

@@ -1,6 +1,6 @@
 // Applies the two kinds of load to a running service: a backlog, and a fixed rate.
 import { performance } from 'node:perf_hooks'
-import type { DrivenRun } from '../../scenarios/chaos/app-run.ts'
+import type { DrivenRun } from '../../scenarios/chaos/internal.ts'
 import type { Item } from '../../scenarios/chaos/record-id.ts'
 import { KafketteError } from '../../src/base/errors.ts'
 import { LatencyHistogram, type Percentiles } from '../load/latency-histogram.ts'

@@ -1,12 +1,6 @@
 // The steps of one run of a service: size the backlog, drain it, measure latency, and find the limit.
-import {
-  findLimit,
-  unseenShare,
-  type SlowService,
-  type Wait,
-} from '../../failures/causes/slow-service.ts'
-import type { DrivenRun } from '../../scenarios/chaos/app-run.ts'
-import { groupsOf, type MemberReading } from '../../scenarios/chaos/history/reading.ts'
+import { findLimit, unseenShare, type SlowService, type Wait } from '../../failures/causes/index.ts'
+import { groupsOf, type DrivenRun, type MemberReading } from '../../scenarios/chaos/internal.ts'
 import { MAX_RECORDS } from '../../scenarios/chaos/limits.ts'
 import type { Network } from '../network/network.ts'
 import type { Delay } from '../network/request-delays.ts'

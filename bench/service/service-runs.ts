@@ -1,17 +1,19 @@
 // Runs a service with the chaos runner, which supervises it and verifies every record.
 import {
+  describeViolation,
+  EarlierState,
+  isGenerated,
+  learnBaseline,
   reportResults,
+  runApp,
+  SetupError,
+  type AppRunOptions,
+  type Baseline,
   type RunOutcome,
   type RunResult,
-} from '../../scenarios/chaos/app-outcome.ts'
-import { runApp, type AppRunOptions } from '../../scenarios/chaos/app-run.ts'
-import { learnBaseline, type Baseline } from '../../scenarios/chaos/baseline.ts'
-import { EarlierState } from '../../scenarios/chaos/earlier-state.ts'
-import { isGenerated } from '../../scenarios/chaos/input/input-records.ts'
-import { describeViolation } from '../../scenarios/chaos/report-text.ts'
+  type Scenario,
+} from '../../scenarios/chaos/internal.ts'
 import { comparisonsOf, inputOf, needsBaseline } from '../../scenarios/chaos/scenario-fields.ts'
-import type { Scenario } from '../../scenarios/chaos/scenario.ts'
-import { SetupError } from '../../scenarios/chaos/setup/command-change.ts'
 import { ConfigError, KafketteError } from '../../src/base/errors.ts'
 import { NodeClock } from '../../src/real/node-clock.ts'
 

@@ -2,7 +2,7 @@
 import { readdirSync } from 'node:fs'
 import { delimiter, join } from 'node:path'
 import { build } from 'rolldown'
-import type { ApacheKafka } from '../../fixture/launch/apache-kafka/apache-kafka.ts'
+import type { ApacheKafka } from '../../fixture/launch/index.ts'
 import { LaunchedProcess, type Command } from '../../fixture/launch/process/launched-process.ts'
 import { BUILT_MAIN } from '../support/contenders.ts'
 

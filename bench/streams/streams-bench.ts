@@ -1,5 +1,5 @@
 import { join } from 'node:path'
-import type { Distribution } from '../../fixture/launch/process/distribution.ts'
+import type { Distribution } from '../../fixture/launch/index.ts'
 import { LaunchedProcess } from '../../fixture/launch/process/launched-process.ts'
 import type { Properties } from '../../fixture/launch/process/properties.ts'
 import { realPorts } from '../../fixture/launch/real-ports.ts'

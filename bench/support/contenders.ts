@@ -1,12 +1,12 @@
 import { execFileSync } from 'node:child_process'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { ApacheKafka } from '../../fixture/launch/apache-kafka/apache-kafka.ts'
-import { MissingRequirementError } from '../../fixture/launch/apache-kafka/requirements.ts'
 import {
+  ApacheKafka,
   kafketteDistribution,
+  MissingRequirementError,
   type Distribution,
-} from '../../fixture/launch/process/distribution.ts'
+} from '../../fixture/launch/index.ts'
 import { removeTree } from '../../src/real/remove-files.ts'
 
 const ROOT = fileURLToPath(new URL('../..', import.meta.url))

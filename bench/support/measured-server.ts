@@ -1,6 +1,5 @@
 import { poll } from '../../src/real/until.ts'
-import type { Distribution } from '../../fixture/launch/process/distribution.ts'
-import { LocalCluster } from '../../fixture/launch/process/local-cluster.ts'
+import { LocalCluster, type Distribution } from '../../fixture/launch/index.ts'
 import { Admin, OffsetSpec } from '../../src/client/index.ts'
 import { realPorts } from '../../fixture/launch/real-ports.ts'
 

@@ -1,4 +1,4 @@
-import type { LocalCluster } from '../../fixture/launch/process/local-cluster.ts'
+import type { LocalCluster } from '../../fixture/launch/index.ts'
 import { rounded } from './figures.ts'
 import { untilServed, type MeasuredTopic } from './measured-server.ts'
 import { cpuMs } from './process-figures.ts'

@@ -1,5 +1,4 @@
-import { ConnectWorker } from '../../fixture/launch/process/connect-worker.ts'
-import type { Distribution } from '../../fixture/launch/process/distribution.ts'
+import { ConnectWorker, type Distribution } from '../../fixture/launch/index.ts'
 import { HOST, type Properties } from '../../fixture/launch/process/properties.ts'
 import { KafketteError } from '../../src/base/errors.ts'
 import { findFreePort } from '../../src/real/free-port.ts'

@@ -1,5 +1,5 @@
 // The flags and the output of a project's control API and dashboard.
-import { bootstrapServersOf, type Plan } from '../../containers/servers/plan.ts'
+import { bootstrapServersOf, type Plan } from '../../containers/servers/index.ts'
 import {
   ProjectControl,
   type ClusterControl,

@@ -1,14 +1,8 @@
 // Reads the topics and configs of a running project from its brokers.
-import type { KafkaCluster } from '../../containers/servers/kafka-clusters.ts'
-import type { Plan } from '../../containers/servers/plan.ts'
-import type { RunningProject } from '../../containers/servers/running-project.ts'
+import type { KafkaCluster, Plan, RunningProject } from '../../containers/servers/index.ts'
 import type { Cluster } from '../../fixture/index.ts'
 import { compareReleases, selectedRelease, ZOOKEEPER_MODE_SETTING } from '../../fixture/internal.ts'
-import type {
-  Configs,
-  ProjectState,
-  ProjectTopic,
-} from '../../scenarios/chaos/compose/project-state.ts'
+import type { Configs, ProjectState, ProjectTopic } from '../../scenarios/chaos/internal.ts'
 import { present } from '../../src/base/assert.ts'
 
 /** The sources in a DescribeConfigs response. A broker's are dynamic, cluster-wide and static. */

@@ -1,11 +1,11 @@
 // Starts a Compose project privately, describes it for a scenario, and stops it.
-import { planProject, type Plan, type ServerOptions } from '../../containers/servers/plan.ts'
-import { RunningProject } from '../../containers/servers/running-project.ts'
-import type {
-  DescribeCalls,
-  ProjectQuery,
-  ProjectState,
-} from '../../scenarios/chaos/compose/project-state.ts'
+import {
+  planProject,
+  RunningProject,
+  type Plan,
+  type ServerOptions,
+} from '../../containers/servers/index.ts'
+import type { DescribeCalls, ProjectQuery, ProjectState } from '../../scenarios/chaos/internal.ts'
 import { ConfigError } from '../../src/base/errors.ts'
 import { notifyParent, serveCalls } from '../../src/real/child-calls.ts'
 import { loadPrograms } from '../container-tools/load-programs.ts'

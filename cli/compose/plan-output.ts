@@ -1,10 +1,15 @@
 import { relative } from 'node:path'
 import type { Note } from '../../containers/images/index.ts'
 import { namesBroker } from '../../containers/init/find-scripts.ts'
-import { idOf } from '../../containers/servers/kafka-clusters.ts'
-import { addressesOf, bootstrapServersOf, type Plan } from '../../containers/servers/plan.ts'
-import type { RunningProject } from '../../containers/servers/running-project.ts'
-import type { Server, Skipped } from '../../containers/servers/servers.ts'
+import {
+  addressesOf,
+  bootstrapServersOf,
+  idOf,
+  type Plan,
+  type RunningProject,
+  type Server,
+  type Skipped,
+} from '../../containers/servers/index.ts'
 import { colors } from '../../src/real/colors.ts'
 import { widthOf } from '../columns.ts'
 

@@ -3,7 +3,7 @@ import { announceSocket, SOCKET_VARIABLE } from '../../containers/compose/projec
 import { EngineSocket } from '../../containers/docker/engine-socket.ts'
 import { ContainerLog } from '../../containers/engine/container-log.ts'
 import type { Engine } from '../../containers/engine/engine.ts'
-import type { RunningProject } from '../../containers/servers/running-project.ts'
+import type { RunningProject } from '../../containers/servers/index.ts'
 import type { CommandResult } from '../start/serve.ts'
 import type { ContainersFlags } from './run-containers.ts'
 

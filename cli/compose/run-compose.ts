@@ -1,9 +1,14 @@
 import { resolve } from 'node:path'
 import { callerLanguage, setCallerLanguage } from '../../fixture/base/caller-language.ts'
 import { SOCKET_VARIABLE } from '../../containers/compose/project-socket.ts'
-import { diagnoseClusters } from '../../containers/servers/diagnose-clusters.ts'
-import { addressesOf, planProject, type Plan } from '../../containers/servers/plan.ts'
-import { RunningProject, type RunOptions } from '../../containers/servers/running-project.ts'
+import {
+  addressesOf,
+  diagnoseClusters,
+  planProject,
+  RunningProject,
+  type Plan,
+  type RunOptions,
+} from '../../containers/servers/index.ts'
 import { bootstrapVariables } from '../../fixture/internal.ts'
 import { colors } from '../../src/real/colors.ts'
 import { removeDirectory, temporaryDirectory } from '../../src/real/data-directory.ts'

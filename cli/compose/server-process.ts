@@ -1,11 +1,7 @@
 // A Connect worker or a registry of `kafkette compose`. Each kind loads only its own modules.
 import type { WorkerEvent } from '../../connect/index.ts'
-import type {
-  ServerCalls,
-  ServerNotice,
-  ServerSpec,
-} from '../../containers/servers/rest-process.ts'
-import type { Intercept } from '../../platform/registry/rest/rest-app.ts'
+import type { ServerCalls, ServerNotice, ServerSpec } from '../../containers/servers/index.ts'
+import type { Intercept } from '../../platform/registry/index.ts'
 import { present } from '../../src/base/assert.ts'
 import { Redactor } from '../../src/base/redaction.ts'
 import { notifyParent, serveCalls } from '../../src/real/child-calls.ts'

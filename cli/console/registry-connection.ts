@@ -3,7 +3,7 @@ import {
   isClientSetting,
   registryClientOptions,
 } from '../../platform/registry/client/client-settings.ts'
-import { RegistryClient } from '../../platform/registry/client/registry-client.ts'
+import { RegistryClient } from '../../platform/registry/client/index.ts'
 import { didYouMean } from '../../src/base/nearest-name.ts'
 import type { Properties } from '../../src/client/index.ts'
 import { toolHost } from '../tool-host.ts'

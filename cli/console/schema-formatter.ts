@@ -1,8 +1,7 @@
 // Confluent's SchemaMessageFormatter: decodes the key and value for the default formatter.
 import { oncePerLoss, tolerateLoss, type LossListener } from '../../src/base/data-loss.ts'
 import { setBounded } from '../../src/base/bounded-map.ts'
-import type { RegistryClient } from '../../platform/registry/client/registry-client.ts'
-import { RegistryError } from '../../platform/registry/client/registry-types.ts'
+import { RegistryError, type RegistryClient } from '../../platform/registry/client/index.ts'
 import {
   hasSchemaPrefix,
   PREFIX_BYTES,

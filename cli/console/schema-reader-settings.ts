@@ -1,6 +1,6 @@
 // The properties of Confluent's SchemaMessageReader that select a schema.
 import { strategyOf, type SubjectOf } from '../../connectors/converters/subject-names.ts'
-import type { SchemaDefinition } from '../../platform/registry/client/registry-types.ts'
+import type { SchemaDefinition } from '../../platform/registry/client/index.ts'
 import type { SchemaReference, SchemaType } from '../../platform/registry/formats/schema-format.ts'
 import { ConfigError, messageOf } from '../../src/base/errors.ts'
 import { tryParseJson } from '../../src/base/lenient-json.ts'

@@ -1,13 +1,11 @@
 // Confluent's SchemaMessageReader. The default reader splits a line, and this file encodes its parts.
-import type { RegistryClient } from '../../platform/registry/client/registry-client.ts'
 import {
   RegistryError,
-  type SchemaDefinition,
-} from '../../platform/registry/client/registry-types.ts'
-import {
   selectSchema,
+  type RegistryClient,
+  type SchemaDefinition,
   type SelectedSchema,
-} from '../../platform/registry/client/schema-selection.ts'
+} from '../../platform/registry/client/index.ts'
 import { schemaPrefix } from '../../platform/registry/client/wire-format.ts'
 import {
   InvalidSchemaError,

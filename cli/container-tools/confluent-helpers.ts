@@ -1,21 +1,25 @@
 // The subcommands of cub and dub in Confluent's images. Newer images have both in ub.
-import type { Program, ProgramCall } from '../../containers/model/program.ts'
+import {
+  asSuperUser,
+  awaitReady,
+  basicAuthorization,
+  defineProgram,
+  findZooKeeper,
+  Flags,
+  parseDurationMs,
+  parseUrl,
+  ProgramExit,
+  readMapping,
+  unsupported,
+  waitForAll,
+  type Program,
+  type ProgramCall,
+} from '../../containers/programs/index.ts'
 import { isObject } from '../../src/base/is-object.ts'
 import type { Admin } from '../../src/client/index.ts'
 import { readProperties } from '../command-config.ts'
 import { withAdmin } from '../tool-admin.ts'
-import { Flags } from '../../containers/programs/flags.ts'
-import { basicAuthorization, parseUrl } from '../../containers/programs/http/transfer.ts'
-import { asSuperUser } from '../../containers/programs/kafka/clients.ts'
 import { inContainer } from './container-host.ts'
-import { findZooKeeper } from '../../containers/programs/network.ts'
-import { readMapping } from '../../containers/programs/files.ts'
-import { defineProgram, ProgramExit, unsupported } from '../../containers/programs/outcome.ts'
-import {
-  parseDurationMs,
-  awaitReady,
-  waitForAll,
-} from '../../containers/programs/wait/wait-helpers.ts'
 
 interface Subcommand {
   readonly options?: string

@@ -1,17 +1,20 @@
 import { Readable, Writable } from 'node:stream'
 import type { ConnectionOptions } from 'node:tls'
-import { clientLogin, loginFileOf } from '../../containers/images/jaas.ts'
 import {
+  clientLogin,
+  findFile,
+  loginFileOf,
+  openSocket,
+  requireBroker,
+  superUserProperties,
   UnsupportedCall,
+  withClientPorts,
   type ProgramCall,
   type SuperUser,
-} from '../../containers/model/program.ts'
+} from '../../containers/programs/index.ts'
 import { decodeConfigText, parsePropertiesText } from '../../src/base/properties-text.ts'
 import type { Properties } from '../../src/client/index.ts'
 import { withToolHost, type ToolHost } from '../tool-host.ts'
-import { openSocket, requireBroker, withClientPorts } from '../../containers/programs/network.ts'
-import { findFile } from '../../containers/programs/files.ts'
-import { superUserProperties } from '../../containers/programs/kafka/clients.ts'
 
 const JVM_VARIABLES = ['KAFKA_OPTS', 'SCHEMA_REGISTRY_OPTS', 'JAVA_TOOL_OPTIONS']
 const TRUST_STORE_OPTION = /-Djavax\.net\.ssl\.trustStore(Password|Type)?=(\S+)/g

@@ -1,18 +1,18 @@
-import type { Program } from '../../containers/model/program.ts'
-import { curl } from '../../containers/programs/http/curl.ts'
-import { wget } from '../../containers/programs/http/wget.ts'
-import { KAFKA_TOOLS } from './kafka-tools.ts'
-import { kcat } from '../../containers/programs/kafka/kcat.ts'
-import { rpk } from '../../containers/programs/rpk/rpk.ts'
-import { confluentHelper } from './confluent-helpers.ts'
-import { metadataShell, zookeeperShell } from './metadata-shells.ts'
 import {
+  curl,
   dockerize,
+  kcat,
   netcat,
+  rpk,
   waitFor,
   waitForIt,
   waitForPort,
-} from '../../containers/programs/wait/wait-helpers.ts'
+  wget,
+  type Program,
+} from '../../containers/programs/index.ts'
+import { KAFKA_TOOLS } from './kafka-tools.ts'
+import { confluentHelper } from './confluent-helpers.ts'
+import { metadataShell, zookeeperShell } from './metadata-shells.ts'
 
 /** The programs that an init script can call, by base name without `.sh`. */
 export const PROGRAMS: Readonly<Record<string, Program>> = {

@@ -1,19 +1,19 @@
-import type { Change, Program, ProgramCall } from '../../containers/model/program.ts'
+import {
+  asSuperUser,
+  BrokerUnreachable,
+  consumeForever,
+  defineProgram,
+  hasAuthorizer,
+  NO_AUTHORIZER,
+  unsupported,
+  type Change,
+  type Outcome,
+  type Program,
+  type ProgramCall,
+} from '../../containers/programs/index.ts'
 import { present } from '../../src/base/assert.ts'
 import { messageOf } from '../../src/base/errors.ts'
 import { toolCommand, type ToolCommand, type ToolIo } from '../kafka-tool.ts'
-import { BrokerUnreachable } from '../../containers/programs/network.ts'
-import {
-  consumeForever,
-  defineProgram,
-  unsupported,
-  type Outcome,
-} from '../../containers/programs/outcome.ts'
-import {
-  asSuperUser,
-  hasAuthorizer,
-  NO_AUTHORIZER,
-} from '../../containers/programs/kafka/clients.ts'
 import { inContainer } from './container-host.ts'
 import { hasOption, translateOldOptions, type ToolRun } from './old-options.ts'
 

@@ -1,4 +1,4 @@
-import type { Program } from '../../containers/model/program.ts'
+import type { Program } from '../../containers/programs/index.ts'
 
 /** Only a container that runs a script pays for loading them. */
 export async function loadPrograms(): Promise<Readonly<Record<string, Program>>> {

@@ -1,8 +1,10 @@
 // Kafka's two shells for cluster metadata, as far as tests use them to wait for their brokers.
-import type { Program } from '../../containers/model/program.ts'
-import { asSuperUser } from '../../containers/programs/kafka/clients.ts'
-import { findZooKeeper } from '../../containers/programs/network.ts'
-import { defineProgram } from '../../containers/programs/outcome.ts'
+import {
+  asSuperUser,
+  defineProgram,
+  findZooKeeper,
+  type Program,
+} from '../../containers/programs/index.ts'
 import { compareReleases, DEFAULT_RELEASE } from '../../fixture/internal.ts'
 import { pinnedRelease } from './old-options.ts'
 

@@ -1,11 +1,14 @@
 // Translates the command lines of older releases into those of our tools, which follow the latest.
 import { releaseOfImage } from '../../containers/images/image-release.ts'
-import type { ProgramCall, SuperUser } from '../../containers/model/program.ts'
+import {
+  findZooKeeper,
+  splitPair,
+  unsupported,
+  type ProgramCall,
+  type SuperUser,
+} from '../../containers/programs/index.ts'
 import { compareReleases, DEFAULT_RELEASE, type ReleaseName } from '../../fixture/internal.ts'
 import { parseConfigs } from '../configs/config-changes.ts'
-import { splitPair } from '../../containers/programs/flags.ts'
-import { findZooKeeper } from '../../containers/programs/network.ts'
-import { unsupported } from '../../containers/programs/outcome.ts'
 
 export interface ToolRun {
   readonly tool: string

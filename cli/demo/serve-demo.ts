@@ -1,6 +1,6 @@
 import { networkInterfaces } from 'node:os'
 import { startDemo, type Demo } from '../../teaching/lessons/runner/start-demo.ts'
-import { PLAYGROUND_PATH } from '../../dashboard/model/page-data.ts'
+import { PLAYGROUND_PATH } from '../../dashboard/model/index.ts'
 import type { LessonFile } from '../../teaching/playground/page/lesson-files.ts'
 import { createPage } from '../../teaching/playground/page/playground-page.ts'
 import { formatHttpUrl, reachableHost } from '../../src/base/http-url.ts'

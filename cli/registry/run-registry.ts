@@ -1,9 +1,8 @@
 import { REGISTRY_READY_LINE } from '../../containers/images/ready-lines.ts'
 import { translateRegistry } from '../../containers/images/registry.ts'
-import type { Properties } from '../../containers/images/service.ts'
+import type { Properties } from '../../containers/images/index.ts'
 import { ConfigError } from '../../src/base/errors.ts'
-import { registryLog, type RegistryLog } from '../../platform/registry/registry-node.ts'
-import type { Intercept } from '../../platform/registry/rest/rest-app.ts'
+import { registryLog, type Intercept, type RegistryLog } from '../../platform/registry/index.ts'
 import { RegistryServer } from '../../platform/registry/rest/registry-server.ts'
 import {
   REGISTRY_RESTRICTIONS,

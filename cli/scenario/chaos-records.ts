@@ -1,7 +1,5 @@
 import type { RecordToProduce } from '../../fixture/index.ts'
-import { isGenerated } from '../../scenarios/chaos/input/input-records.ts'
-import { toTemplate } from '../../scenarios/chaos/input/sample-record.ts'
-import { SetupError } from '../../scenarios/chaos/setup/command-change.ts'
+import { isGenerated, SetupError, toTemplate } from '../../scenarios/chaos/internal.ts'
 import type { ChaosFlags } from './chaos-flags.ts'
 
 /** In real time, a list is divided among the faults and the markers. */

@@ -5,7 +5,7 @@ import type {
   Sink,
   Workload,
 } from '../../scenarios/chaos/index.ts'
-import { checkReleaseSupports } from '../../scenarios/chaos/scenario-release.ts'
+import { checkReleaseSupports } from '../../scenarios/chaos/internal.ts'
 import { ConfigError } from '../../src/base/errors.ts'
 import { redactCommand } from '../../src/base/redaction.ts'
 import type { ChaosSettings } from './chaos-compose.ts'

@@ -1,7 +1,6 @@
 // Applies the changes that a setup error asks for to the user's own command line.
 import { isDeepStrictEqual } from 'node:util'
-import type { NextCommand } from '../../scenarios/chaos/report.ts'
-import type { CommandChange, Flag } from '../../scenarios/chaos/setup/command-change.ts'
+import type { CommandChange, Flag, NextCommand } from '../../scenarios/chaos/internal.ts'
 import { HIDDEN, redactCommand } from '../../src/base/redaction.ts'
 import { flagsRequiring, scenarioWords, type ChaosFlags } from './chaos-flags.ts'
 import { quoteWord } from './quote-word.ts'

@@ -1,6 +1,6 @@
 import type { RunViewer } from '../../fixture/dashboard/replay/run-viewer.ts'
 import { checkHttpOption } from '../../src/base/http-options.ts'
-import { formatEntry } from '../../scenarios/chaos/report-text.ts'
+import { formatEntry, SetupError } from '../../scenarios/chaos/internal.ts'
 import { formatJUnit, formatReport, runScenario } from '../../scenarios/chaos/index.ts'
 import type { RunOptions, Scenario, ScenarioReport } from '../../scenarios/chaos/index.ts'
 import { colors } from '../../src/real/colors.ts'
@@ -11,7 +11,6 @@ import { quoteWord } from './quote-word.ts'
 import type { RunFlags } from './run-flags.ts'
 import { viewRuns, type ViewContext } from './view-runs.ts'
 import { redactCommand } from '../../src/base/redaction.ts'
-import { SetupError } from '../../scenarios/chaos/setup/command-change.ts'
 import { correctLine, nextCommand, type CommandLine } from './next-command.ts'
 
 const EXIT_CODES = { pass: 0, fail: 1, error: 2, inconclusive: 2 } as const

@@ -6,34 +6,31 @@ import {
   toControlCase,
   type TestCase,
 } from '../../scenarios/chaos/report-junit.ts'
-import { formatControl } from '../../scenarios/chaos/report-text.ts'
-import { SCENARIOS } from '../../scenarios/catalogue/catalogue.ts'
-import { jittered } from '../../scenarios/catalogue/lib/jitter.ts'
-import { listJson, listText } from '../../scenarios/catalogue/lib/list.ts'
+import { formatControl } from '../../scenarios/chaos/internal.ts'
 import {
   IS_CLONE,
-  runNegativeControl,
-  type ControlResult,
-} from '../../scenarios/catalogue/lib/negative-controls.ts'
-import {
+  jittered,
+  listJson,
+  listText,
   planResult,
-  verdictLine,
-  type SeedResult,
-} from '../../scenarios/catalogue/lib/plan-report-text.ts'
-import { runPlanScenario, type RunChoice } from '../../scenarios/catalogue/lib/plan-run.ts'
-import { runProgram, runProgramControls } from '../../scenarios/catalogue/lib/program-run.ts'
-import { releasedName } from '../../scenarios/catalogue/lib/released-names.ts'
-import {
+  releasedName,
+  runNegativeControl,
   runOptions,
+  runPlanScenario,
+  runProgram,
+  runProgramControls,
+  SCENARIOS,
+  verdictLine,
+  withInvariantCodes,
+  type CatalogueEntry,
+  type ControlResult,
+  type PlanScenario,
+  type Program,
+  type RunChoice,
   type RunFlags,
   type RunOptions as ParsedOptions,
-} from '../../scenarios/catalogue/lib/run-options.ts'
-import type {
-  CatalogueEntry,
-  Program,
-  PlanScenario,
-} from '../../scenarios/catalogue/lib/scenario.ts'
-import { withInvariantCodes } from '../../scenarios/simulator/invariants.ts'
+  type SeedResult,
+} from '../../scenarios/catalogue/index.ts'
 import { ConfigError, hasErrorCode, messageOf } from '../../src/base/errors.ts'
 import { didYouMean } from '../../src/base/nearest-name.ts'
 import { colors } from '../../src/real/colors.ts'

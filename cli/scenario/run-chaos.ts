@@ -6,13 +6,13 @@ import { chaosScenario } from './chaos-scenario.ts'
 import { chooseSchedule } from './chaos-schedule.ts'
 import { runAndReport } from './run-and-report.ts'
 import type { Scenario } from '../../scenarios/chaos/index.ts'
-import { formatNext } from '../../scenarios/chaos/report-text.ts'
 import {
   changesOf,
+  formatNext,
   MAY_NEED_RECORDS,
+  readVariables,
   REAL_TIME,
-} from '../../scenarios/chaos/setup/command-change.ts'
-import { readVariables } from '../../scenarios/chaos/setup/variables.ts'
+} from '../../scenarios/chaos/internal.ts'
 import { hasErrorCode, isError } from '../../src/base/errors.ts'
 import { varySamples } from './chaos-records.ts'
 import { correctLine, describeCorrection, nextCommand, type CommandLine } from './next-command.ts'

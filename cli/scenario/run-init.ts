@@ -1,8 +1,11 @@
 import { existsSync } from 'node:fs'
 import { isAbsolute } from 'node:path'
-import { observeApplication } from '../../scenarios/chaos/init/observe-application.ts'
-import { describeObservation, type InitOptions } from '../../scenarios/chaos/init/observation.ts'
-import { generateScenario } from '../../scenarios/chaos/init/scenario-source.ts'
+import {
+  describeObservation,
+  generateScenario,
+  observeApplication,
+  type InitOptions,
+} from '../../scenarios/chaos/init/index.ts'
 import { ConfigError } from '../../src/base/errors.ts'
 import { colors } from '../../src/real/colors.ts'
 import { INTERRUPTED, listenForShutdown, REPEAT_GRACE_MS } from '../shutdown.ts'

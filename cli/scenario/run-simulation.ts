@@ -1,6 +1,5 @@
 import type { Scenario } from '../../scenarios/chaos/index.ts'
-import { simulate } from '../../scenarios/chaos/simulation/simulate.ts'
-import type { SimulatedScenario } from '../../scenarios/chaos/simulation/simulation-options.ts'
+import { simulate, type SimulatedScenario } from '../../scenarios/chaos/simulation/index.ts'
 import { scenarioWords, SEARCH_FLAGS, type ChaosFlags } from './chaos-flags.ts'
 import { rerunCommand, reportRun } from './run-and-report.ts'
 import type { CommandLine } from './next-command.ts'

@@ -1,4 +1,4 @@
-import type { Environment } from '../../containers/images/service.ts'
+import type { Environment } from '../../containers/images/index.ts'
 import { messageOf } from '../../src/base/errors.ts'
 import { isBrokerLogger } from '../../fixture/internal.ts'
 import { LOG_LEVELS_SETTING, toLoggerLevel, type LogLevel } from '../../src/base/log-options.ts'

@@ -1,7 +1,12 @@
-import { checkBrokerProperties, translateBroker } from '../../containers/images/broker.ts'
-import { formClusters } from '../../containers/images/clusters.ts'
-import { parseListeners } from '../../containers/images/listeners.ts'
-import type { BrokerService, ServiceDefinition } from '../../containers/images/service.ts'
+import {
+  checkBrokerProperties,
+  createsOnlyUsers,
+  formClusters,
+  parseListeners,
+  translateBroker,
+  type BrokerService,
+  type ServiceDefinition,
+} from '../../containers/images/index.ts'
 import { parsePropertyEntries, type PropertyEntry } from '../../src/base/properties-text.ts'
 import { rejectZooKeeperMode } from '../../fixture/internal.ts'
 import { findFreePort } from '../../src/real/free-port.ts'
@@ -9,7 +14,6 @@ import { readConfigText } from '../../src/real/properties-file.ts'
 import { ownService, printNotes } from '../own-service.ts'
 import { warnOfUnreadVariables } from '../unread-variables.ts'
 import type { Warn } from './kafka-variables.ts'
-import { createsOnlyUsers } from '../../containers/images/command.ts'
 
 export interface PropertySources {
   readonly file: string | null

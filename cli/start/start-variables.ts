@@ -1,4 +1,4 @@
-import type { Environment, VariableSetting } from '../../containers/images/service.ts'
+import type { Environment, VariableSetting } from '../../containers/images/index.ts'
 import { isTopicsVariable, topicsFromVariable } from '../../containers/images/topics.ts'
 import { bitnamiSettings, settingsFromVariables } from '../../containers/images/variables.ts'
 import type { StartClusterOptions, TopicsOption } from '../../fixture/index.ts'

@@ -21,6 +21,13 @@ export type { Finding } from './findings.ts'
 export type { TraceStep } from './trace-types.ts'
 export type { DataView, RecordView } from './record-views.ts'
 export { parseSamples } from './sample-records.ts'
+export type {
+  JarClass,
+  JarDescription,
+  JarOutcome,
+  JarProblem,
+  PluginJars,
+} from './jars/plugin-jars.ts'
 
 const NO_RECORDS: RecordResult = { records: [], recordKinds: [], assumptions: [], needsServer: [] }
 

@@ -1,12 +1,14 @@
-import { followsOriginal, strictModeProblem } from '../../connect/api/differences.ts'
-import { ConnectError } from '../../connect/api/errors.ts'
-import type {
-  PluginContext,
-  Properties,
-  SinkRecord,
-  SinkTaskContext,
-} from '../../connect/api/plugin-types.ts'
-import { reportsErrantRecords, ToleratedError } from '../../connect/api/preview.ts'
+import {
+  ConnectError,
+  followsOriginal,
+  reportsErrantRecords,
+  strictModeProblem,
+  ToleratedError,
+  type PluginContext,
+  type Properties,
+  type SinkRecord,
+  type SinkTaskContext,
+} from '../../connect/api/index.ts'
 
 type ReportingContext = PluginContext & Pick<SinkTaskContext, 'errantRecords'>
 

@@ -1,7 +1,7 @@
 import { createRequire } from 'node:module'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
-import { ConnectError } from '../../connect/api/errors.ts'
+import { ConnectError } from '../../connect/api/index.ts'
 import { hasDriverCode } from './driver-errors.ts'
 
 /**

@@ -1,6 +1,4 @@
-import type { Schema } from '../../connect/api/data/schema.ts'
-import type { SchemaAndValue, Value } from '../../connect/api/data/value.ts'
-import { DataError } from '../../connect/api/errors.ts'
+import { DataError, type Schema, type SchemaAndValue, type Value } from '../../connect/api/index.ts'
 import {
   InvalidDataError,
   InvalidSchemaError,

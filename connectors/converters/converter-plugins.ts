@@ -1,14 +1,12 @@
 import {
+  CONNECT_VERSION,
   defineConfig,
+  type AsyncConverterPlugin,
+  type Properties,
   type SettingOptions,
+  type SettingReport,
   type ValuesOf,
-} from '../../connect/api/defined-config.ts'
-import { CONNECT_VERSION } from '../../connect/api/connect-version.ts'
-import type {
-  AsyncConverterPlugin,
-  Properties,
-  SettingReport,
-} from '../../connect/api/plugin-types.ts'
+} from '../../connect/api/index.ts'
 import { registryClientOptions } from '../../platform/registry/client/client-settings.ts'
 import type { SchemaType } from '../../platform/registry/formats/schema-format.ts'
 import { ConfigError } from '../../src/base/errors.ts'

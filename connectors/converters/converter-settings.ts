@@ -1,5 +1,4 @@
-import type { ValuesOf } from '../../connect/api/defined-config.ts'
-import type { Properties } from '../../connect/api/plugin-types.ts'
+import type { Properties, ValuesOf } from '../../connect/api/index.ts'
 import { isClientSetting } from '../../platform/registry/client/client-settings.ts'
 import type { ConfigDef } from '../../src/base/config-def.ts'
 import type { ConfigValue } from '../../src/base/config-value.ts'

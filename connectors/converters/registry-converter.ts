@@ -1,9 +1,13 @@
 import { captureLossScope } from '../../src/base/data-loss.ts'
-import type { Schema } from '../../connect/api/data/schema.ts'
-import { sameSchema } from '../../connect/api/data/struct.ts'
-import { NULL_VALUE, type SchemaAndValue, type Value } from '../../connect/api/data/value.ts'
-import { DataError } from '../../connect/api/errors.ts'
-import type { AsyncConverter } from '../../connect/api/plugin-types.ts'
+import {
+  DataError,
+  NULL_VALUE,
+  sameSchema,
+  type AsyncConverter,
+  type Schema,
+  type SchemaAndValue,
+  type Value,
+} from '../../connect/api/index.ts'
 import { PREFIX_BYTES, readSchemaId } from '../../platform/registry/client/wire-format.ts'
 import { messageOf } from '../../src/base/errors.ts'
 import { monotonicMs } from '../../src/real/system-timers.ts'

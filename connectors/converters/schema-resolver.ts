@@ -1,17 +1,17 @@
-import type { Schema } from '../../connect/api/data/schema.ts'
-import { rejectDifference } from '../../connect/api/differences.ts'
-import { DataError } from '../../connect/api/errors.ts'
-import type { ConverterContext } from '../../connect/api/plugin-types.ts'
+import {
+  DataError,
+  rejectDifference,
+  type ConverterContext,
+  type Schema,
+} from '../../connect/api/index.ts'
 import {
   RegistryClient,
-  subjectPath,
-  type RegistryClientOptions,
-} from '../../platform/registry/client/registry-client.ts'
-import {
   RegistryError,
+  subjectPath,
   type RegisteredSchema,
+  type RegistryClientOptions,
   type SchemaDefinition,
-} from '../../platform/registry/client/registry-types.ts'
+} from '../../platform/registry/client/index.ts'
 import { schemaPrefix } from '../../platform/registry/client/wire-format.ts'
 import type {
   ParsedSchema,

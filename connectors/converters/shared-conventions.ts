@@ -1,5 +1,5 @@
 // The schema parameters and name rules that Confluent's converters have in common.
-import type { Schema } from '../../connect/api/data/schema.ts'
+import type { Schema } from '../../connect/api/index.ts'
 
 export const GENERALIZED_ENUM = 'org.apache.kafka.connect.data.Enum'
 export const GENERALIZED_UNION = 'org.apache.kafka.connect.data.Union'

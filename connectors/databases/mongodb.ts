@@ -1,7 +1,7 @@
 // Connects to MongoDB with the official driver. `bson/` has the data formats, which need no driver:
 // `extended-json.ts` writes the Java driver's JSON, and `json-parser.ts` reads it.
 import type * as Driver from 'mongodb'
-import { DataError } from '../../connect/api/errors.ts'
+import { DataError } from '../../connect/api/index.ts'
 import { loadDriver } from '../common/drivers.ts'
 import { encodeDocument, isDocument, type BsonValue } from './bson/bson-values.ts'
 import { BSON_TYPE, RawValue, typeNameOf } from './bson/raw-bson.ts'

@@ -1,7 +1,7 @@
 import type { Socket } from 'node:net'
 import type * as Core from 'mysql2'
 import type * as Driver from 'mysql2/promise'
-import { ConnectError } from '../../connect/api/errors.ts'
+import { ConnectError } from '../../connect/api/index.ts'
 import { isError, messageOf } from '../../src/base/errors.ts'
 import { loadDriver } from '../common/drivers.ts'
 import { hasDriverCode, isSocketFailure } from '../common/driver-errors.ts'

@@ -1,5 +1,5 @@
 import type * as Driver from 'pg'
-import { ConnectError } from '../../connect/api/errors.ts'
+import { ConnectError } from '../../connect/api/index.ts'
 import { isError, messageOf } from '../../src/base/errors.ts'
 import { loadDriver } from '../common/drivers.ts'
 import { hasDriverCode, isSocketFailure } from '../common/driver-errors.ts'

@@ -1,4 +1,4 @@
-import { floatingValue, printJson } from '../../platform/registry/formats/avro/java-json.ts'
+import { floatingValue, printJson } from '../../platform/registry/formats/avro/index.ts'
 import { ConfigError } from '../../src/base/errors.ts'
 import { isJsonObject, type Json } from '../../src/base/exact-json.ts'
 

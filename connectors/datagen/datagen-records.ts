@@ -3,10 +3,10 @@ import {
   INT32_SCHEMA,
   INT64_SCHEMA,
   STRING_SCHEMA,
+  Struct,
   structSchema,
   type Schema,
-} from '../../connect/api/data/schema.ts'
-import { Struct } from '../../connect/api/data/struct.ts'
+} from '../../connect/api/index.ts'
 
 /** Returns a random integer in [0, limit). */
 export type RandomInt = (limit: number) => number

@@ -1,20 +1,21 @@
-import { problemKindOf } from '../../connect/api/problem-kind.ts'
-import { warnOnce } from '../../connect/api/differences.ts'
+import {
+  CONNECT_VERSION,
+  optionalSchema,
+  problemKindOf,
+  sourceRecord,
+  warnOnce,
+  type Properties,
+  type SettingReport,
+  type SourceConnectorPlugin,
+  type SourcePreview,
+  type SourceRecord,
+  type SourceTask,
+  type SourceTaskContext,
+  type Struct,
+} from '../../connect/api/index.ts'
 import { ConfigDef, setting, type Config, type CheckResult } from '../../src/base/config-def.ts'
 import { invalidValue, type ConfigValue } from '../../src/base/config-value.ts'
 import { ConfigError, KafketteError } from '../../src/base/errors.ts'
-import { optionalSchema } from '../../connect/api/data/schema.ts'
-import type { Struct } from '../../connect/api/data/struct.ts'
-import type {
-  Properties,
-  SettingReport,
-  SourceConnectorPlugin,
-  SourceRecord,
-  SourceTask,
-  SourceTaskContext,
-} from '../../connect/api/plugin-types.ts'
-import { CONNECT_VERSION } from '../../connect/api/connect-version.ts'
-import { sourceRecord } from '../../connect/api/source-record.ts'
 import {
   QUICKSTARTS,
   type GeneratorInput,
@@ -22,7 +23,6 @@ import {
   type RecordGenerator,
 } from './datagen-records.ts'
 import { NumberedTasksConnector } from '../../connect/built-in/numbered-tasks.ts'
-import type { SourcePreview } from '../../connect/api/preview.ts'
 
 const PACKAGE = 'io.confluent.kafka.connect.datagen'
 const IDLE_MS = 1000

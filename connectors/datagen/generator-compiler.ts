@@ -1,16 +1,16 @@
 import {
   decimalOf,
+  printJson,
+  signExtend,
   type ArrayType,
   type AvroType,
+  type BinaryWriter,
   type FixedType,
   type MapType,
   type PrimitiveType,
   type RecordType,
   type UnionType,
-} from '../../platform/registry/formats/avro/avro-type.ts'
-import type { BinaryWriter } from '../../platform/registry/formats/avro/binary-writer.ts'
-import { signExtend } from '../../platform/registry/formats/avro/decimals.ts'
-import { printJson } from '../../platform/registry/formats/avro/java-json.ts'
+} from '../../platform/registry/formats/avro/index.ts'
 import { MAX_VALUE_DEPTH } from '../../platform/registry/formats/schema-format.ts'
 import { ConfigError } from '../../src/base/errors.ts'
 import { logicalNameOf } from '../converters/avro/conventions.ts'

@@ -1,9 +1,12 @@
 // The `options` property: a list of values, or a file of them in one of Avro's encodings.
-import type { AvroType } from '../../platform/registry/formats/avro/avro-type.ts'
-import { BinaryReader } from '../../platform/registry/formats/avro/binary-reader.ts'
+import {
+  BinaryReader,
+  encodeDefault,
+  encodeValue,
+  readJson,
+  type AvroType,
+} from '../../platform/registry/formats/avro/index.ts'
 import { parseJsonValue } from '../../platform/registry/formats/avro/avro-schema.ts'
-import { readJson } from '../../platform/registry/formats/avro/value-decoder.ts'
-import { encodeDefault, encodeValue } from '../../platform/registry/formats/avro/value-encoder.ts'
 import { InvalidDataError } from '../../platform/registry/formats/schema-format.ts'
 import { ConfigError } from '../../src/base/errors.ts'
 import { isJsonArray, isJsonObject, type Json } from '../../src/base/exact-json.ts'

@@ -1,6 +1,9 @@
 // The `range` and `iteration` properties. A `range` includes its `min` and excludes its `max`.
-import type { AvroType, DecimalType } from '../../platform/registry/formats/avro/avro-type.ts'
-import { encodeDecimal } from '../../platform/registry/formats/avro/decimals.ts'
+import {
+  encodeDecimal,
+  type AvroType,
+  type DecimalType,
+} from '../../platform/registry/formats/avro/index.ts'
 import { ConfigError } from '../../src/base/errors.ts'
 import { logicalNameOf } from '../converters/avro/conventions.ts'
 import type { ArgProperties } from './arg-properties.ts'

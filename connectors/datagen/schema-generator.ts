@@ -1,9 +1,8 @@
 // The records of `schema.string` and `schema.filename`. They are generated in Avro's binary encoding
 // and read like AvroConverter's input, so that they have the same Connect schema.
-import type { Struct } from '../../connect/api/data/struct.ts'
-import { defineConfig } from '../../connect/api/defined-config.ts'
+import { defineConfig, type Struct } from '../../connect/api/index.ts'
 import { parseAvroSchema, rootTypeOf } from '../../platform/registry/formats/avro/avro-schema.ts'
-import { BinaryWriter } from '../../platform/registry/formats/avro/binary-writer.ts'
+import { BinaryWriter } from '../../platform/registry/formats/avro/index.ts'
 import {
   InvalidSchemaError,
   MAX_SCHEMA_BYTES,

@@ -1,5 +1,9 @@
-import type { SourceConnectorPlugin, TransformPlugin } from '../../connect/api/plugin-types.ts'
-import { lazySinkPlugin, lazySourcePlugin } from '../../connect/api/lazy-plugins.ts'
+import {
+  lazySinkPlugin,
+  lazySourcePlugin,
+  type SourceConnectorPlugin,
+  type TransformPlugin,
+} from '../../connect/api/index.ts'
 import { debeziumJdbcSettings } from './jdbc/sink-settings.ts'
 import { MONGODB_SETTINGS } from './mongodb/mongodb-settings.ts'
 import { extractNewDocumentStatePlugin } from './mongodb/transforms/extract-new-document-state.ts'

@@ -1,4 +1,4 @@
-import type { Properties } from '../../connect/api/plugin-types.ts'
+import type { Properties } from '../../connect/api/index.ts'
 import { parseResourceMapping } from '../search/common-settings.ts'
 import { parseDocument, scalarText, TIMESTAMP_FIELD, withTimestamp } from '../search/documents.ts'
 import { topicToIndex } from '../search/index-names.ts'

@@ -1,5 +1,4 @@
-import type { SinkConnectorPlugin } from '../../connect/api/plugin-types.ts'
-import { lazySinkPlugin } from '../../connect/api/lazy-plugins.ts'
+import { lazySinkPlugin, type SinkConnectorPlugin } from '../../connect/api/index.ts'
 import { elasticsearchSettings } from './elasticsearch-settings.ts'
 
 export const elasticsearchSinkPlugin: SinkConnectorPlugin = lazySinkPlugin({

@@ -1,5 +1,4 @@
-import { warnOnce } from '../../connect/api/differences.ts'
-import type { PluginContext } from '../../connect/api/plugin-types.ts'
+import { warnOnce, type PluginContext } from '../../connect/api/index.ts'
 import type { FileLayout } from '../storage/file-layout.ts'
 import { hdfsFormatOptions } from '../storage/formats/format-settings.ts'
 import { withJavaMapOrder } from '../storage/formats/java-map-order.ts'

@@ -1,5 +1,5 @@
 import { createHash, randomUUID } from 'node:crypto'
-import { RetriableConnectError } from '../../connect/api/errors.ts'
+import { RetriableConnectError } from '../../connect/api/index.ts'
 import type { TopicPartition } from '../../src/base/topic-partition.ts'
 import type { FileNames, FinishedBatch, Overlap, PartitionStore } from '../storage/store.ts'
 import type { UploadLimit } from '../storage/upload-limit.ts'

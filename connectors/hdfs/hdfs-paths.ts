@@ -1,4 +1,4 @@
-import { ConnectError, DataError } from '../../connect/api/errors.ts'
+import { ConnectError, DataError } from '../../connect/api/index.ts'
 import { JavaPattern } from '../../src/base/patterns/java-pattern.ts'
 import type { TopicPartition } from '../../src/base/topic-partition.ts'
 import { checkDirectorySetting, padOffset } from '../storage/storage-settings.ts'

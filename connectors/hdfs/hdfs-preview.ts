@@ -1,5 +1,4 @@
-import type { Properties } from '../../connect/api/plugin-types.ts'
-import type { Claim, PreviewContext, SinkPreview } from '../../connect/api/preview.ts'
+import type { Claim, PreviewContext, Properties, SinkPreview } from '../../connect/api/index.ts'
 import { createFilePreview, pickRecordSettings } from '../storage/file-preview.ts'
 import { HDFS_FORMAT_SETTINGS } from '../storage/formats/format-settings.ts'
 import { parseHdfsUrl } from './hdfs-address.ts'

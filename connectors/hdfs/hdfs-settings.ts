@@ -1,8 +1,11 @@
-import type { ValuesOf } from '../../connect/api/defined-config.ts'
-import { regexProblem } from '../../connect/api/regex-problem.ts'
+import {
+  ConnectorSettings,
+  regexProblem,
+  type SettingProblem,
+  type SettingTable,
+  type ValuesOf,
+} from '../../connect/api/index.ts'
 import { JavaPattern } from '../../src/base/patterns/java-pattern.ts'
-import { ConnectorSettings } from '../../connect/api/connector-settings.ts'
-import type { SettingProblem, SettingTable } from '../../connect/api/connector-settings.ts'
 import { HDFS_FORMAT_SETTINGS } from '../storage/formats/format-settings.ts'
 import { checkDirectorySetting, checkStorage } from '../storage/storage-settings.ts'
 import { findStorageRejections, STORAGE_SETTINGS } from '../storage/storage-settings.ts'

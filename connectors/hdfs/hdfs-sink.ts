@@ -1,4 +1,4 @@
-import { lazySinkPlugin } from '../../connect/api/lazy-plugins.ts'
+import { lazySinkPlugin } from '../../connect/api/index.ts'
 import { hdfsSettings } from './hdfs-settings.ts'
 
 /** Confluent's connector for HDFS 3 accepts the settings of the one for HDFS 2. */

@@ -1,4 +1,4 @@
-import type { SinkTask } from '../../connect/api/plugin-types.ts'
+import type { SinkTask } from '../../connect/api/index.ts'
 import { assert } from '../../src/base/assert.ts'
 import { loadFormat } from '../storage/formats/load-format.ts'
 import { StorageTask } from '../storage/storage-task.ts'

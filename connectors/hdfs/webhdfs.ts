@@ -1,6 +1,6 @@
 import { userInfo } from 'node:os'
 import { tryParseJson } from '../../src/base/lenient-json.ts'
-import { ConnectError, RetriableConnectError } from '../../connect/api/errors.ts'
+import { ConnectError, RetriableConnectError } from '../../connect/api/index.ts'
 import { messageOf, TimeoutError } from '../../src/base/errors.ts'
 import { exchange } from '../../src/real/http-exchange.ts'
 import { isSocketFailure, isUnknownHost } from '../common/driver-errors.ts'

@@ -1,9 +1,16 @@
 // The logical types that `sql.complex.types.enable` adds.
-import { Decimal, decimalSchema, logicalTypeOf } from '../../connect/api/data/logical.ts'
-import { BYTES_SCHEMA, INT32_SCHEMA, Schema, structSchema } from '../../connect/api/data/schema.ts'
-import { Struct } from '../../connect/api/data/struct.ts'
-import type { Value } from '../../connect/api/data/value.ts'
-import { DataError } from '../../connect/api/errors.ts'
+import {
+  BYTES_SCHEMA,
+  DataError,
+  Decimal,
+  decimalSchema,
+  INT32_SCHEMA,
+  logicalTypeOf,
+  Schema,
+  Struct,
+  structSchema,
+  type Value,
+} from '../../connect/api/index.ts'
 import { present } from '../../src/base/assert.ts'
 
 const PACKAGE = 'io.confluent.connect.jdbc.data'

@@ -1,9 +1,12 @@
 // The settings that the source and the sink share.
-import type { ValuesOf } from '../../connect/api/defined-config.ts'
-import type { Properties } from '../../connect/api/plugin-types.ts'
+import type {
+  MissingSettings,
+  Properties,
+  SettingProblem,
+  ValuesOf,
+} from '../../connect/api/index.ts'
 import { invalidValue } from '../../src/base/config-value.ts'
 import { ConfigError } from '../../src/base/errors.ts'
-import type { MissingSettings, SettingProblem } from '../../connect/api/connector-settings.ts'
 import { parseJdbcUrl, type JdbcTarget } from './jdbc-url.ts'
 import { findTimeZone } from '../common/time-zone.ts'
 

@@ -1,5 +1,4 @@
-import { ConnectError } from '../../connect/api/errors.ts'
-import type { Properties, TaskContext } from '../../connect/api/plugin-types.ts'
+import { ConnectError, type Properties, type TaskContext } from '../../connect/api/index.ts'
 import { ConnectionError, isError, messageOf } from '../../src/base/errors.ts'
 import { clearTimeout, setTimeout } from '../../src/real/system-timers.ts'
 import { within } from '../../src/real/until.ts'

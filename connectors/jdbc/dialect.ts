@@ -1,6 +1,5 @@
 // The interface between the two connectors and each database.
-import type { Decimal } from '../../connect/api/data/logical.ts'
-import type { SchemaType } from '../../connect/api/data/schema.ts'
+import type { Decimal, SchemaType } from '../../connect/api/index.ts'
 import type { SqlCalendar, TemporalType, Timestamp } from './sql-calendar.ts'
 
 /** The scale of a NUMERIC column that declares none, as Oracle reports it. */

@@ -1,4 +1,4 @@
-import { lazySinkPlugin, lazySourcePlugin } from '../../connect/api/lazy-plugins.ts'
+import { lazySinkPlugin, lazySourcePlugin } from '../../connect/api/index.ts'
 import { sinkSettings } from './sink/sink-settings.ts'
 import { sourceSettings } from './source/source-settings.ts'
 

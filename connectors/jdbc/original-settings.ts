@@ -1,7 +1,10 @@
 // Finds the settings that work here, and that the original or its driver rejects or reads otherwise.
-import type { SettingProblem } from '../../connect/api/connector-settings.ts'
-import { strictModeProblem } from '../../connect/api/differences.ts'
-import type { PluginMode, Properties } from '../../connect/api/plugin-types.ts'
+import {
+  strictModeProblem,
+  type PluginMode,
+  type Properties,
+  type SettingProblem,
+} from '../../connect/api/index.ts'
 import { ConfigError } from '../../src/base/errors.ts'
 import { findTimeZone, UTC } from '../common/time-zone.ts'
 import { targetOf, type ConnectionValues } from './connection-settings.ts'

@@ -1,4 +1,4 @@
-import { DataError } from '../../connect/api/errors.ts'
+import { DataError } from '../../connect/api/index.ts'
 import { civilFromDays, daysFromCivil, splitDays } from '../../src/base/dates/calendar.ts'
 import {
   calendarLocalToUtc,

@@ -1,4 +1,4 @@
-import { DataError } from '../../connect/api/errors.ts'
+import { DataError } from '../../connect/api/index.ts'
 import { JavaPattern } from '../../src/base/patterns/java-pattern.ts'
 import type { Dialect, TableId } from './dialect.ts'
 

@@ -1,4 +1,4 @@
-import { lazySinkPlugin, lazySourcePlugin } from '../../connect/api/lazy-plugins.ts'
+import { lazySinkPlugin, lazySourcePlugin } from '../../connect/api/index.ts'
 import { mongoSinkSettings } from './sink/sink-settings.ts'
 import { mongoSourceSettings } from './source/source-settings.ts'
 

@@ -1,12 +1,13 @@
 // The settings that MongoDB's source and sink have in common, and their kinds of setting.
-import { problemFromError } from '../../connect/api/problem-kind.ts'
 import {
   choiceSetting,
+  problemFromError,
   type MissingSettings,
+  type Properties,
+  type SettingOptions,
   type SettingProblem,
-} from '../../connect/api/connector-settings.ts'
-import type { SettingOptions, ValuesOf } from '../../connect/api/defined-config.ts'
-import type { Properties } from '../../connect/api/plugin-types.ts'
+  type ValuesOf,
+} from '../../connect/api/index.ts'
 import { ConfigError, type ConfigProblem } from '../../src/base/errors.ts'
 import { isDocument, type BsonDocument, type BsonValue } from '../databases/bson/bson-values.ts'
 import { parseBsonDocument, parseBsonValue } from '../databases/bson/json-parser.ts'

@@ -1,5 +1,5 @@
 import type { MongoClient, MongoClientOptions } from 'mongodb'
-import { ConnectError } from '../../connect/api/errors.ts'
+import { ConnectError } from '../../connect/api/index.ts'
 import { setTimeout } from '../../src/real/system-timers.ts'
 import { keyStoreOptions, trustStoreOptions } from '../databases/key-store-options.ts'
 import { createMongoClient, type MongoConnection } from '../databases/mongodb.ts'

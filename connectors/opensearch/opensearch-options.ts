@@ -1,5 +1,4 @@
-import { DataError } from '../../connect/api/errors.ts'
-import type { Properties } from '../../connect/api/plugin-types.ts'
+import { DataError, type Properties } from '../../connect/api/index.ts'
 import { isJsonArray, isJsonObject, type Json } from '../../src/base/exact-json.ts'
 import { keyText } from '../search/bulk-operations.ts'
 import { parseResourceMapping } from '../search/common-settings.ts'

@@ -1,6 +1,9 @@
-import type { ValuesOf } from '../../connect/api/defined-config.ts'
-import type { Properties } from '../../connect/api/plugin-types.ts'
-import { choiceSetting, ConnectorSettings } from '../../connect/api/connector-settings.ts'
+import {
+  choiceSetting,
+  ConnectorSettings,
+  type Properties,
+  type ValuesOf,
+} from '../../connect/api/index.ts'
 import {
   COMMON_SETTINGS,
   findProblems,

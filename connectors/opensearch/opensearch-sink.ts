@@ -1,5 +1,4 @@
-import type { SinkConnectorPlugin } from '../../connect/api/plugin-types.ts'
-import { lazySinkPlugin } from '../../connect/api/lazy-plugins.ts'
+import { lazySinkPlugin, type SinkConnectorPlugin } from '../../connect/api/index.ts'
 import { openSearchSettings } from './opensearch-settings.ts'
 
 /** Aiven changed the spelling of the class name in version 4. */

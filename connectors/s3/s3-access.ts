@@ -1,6 +1,5 @@
 // Decides which server the S3 sink contacts, and keeps a fixture away from Amazon.
-import { ConnectError } from '../../connect/api/errors.ts'
-import type { PluginMode } from '../../connect/api/plugin-types.ts'
+import { ConnectError, type PluginMode } from '../../connect/api/index.ts'
 import type { S3Values } from './s3-settings.ts'
 
 const AMAZON_HOST = /(?:^|\.)(?:amazonaws\.com(?:\.cn)?|amazonaws\.eu|aws)\.?$/

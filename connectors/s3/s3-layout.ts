@@ -1,6 +1,12 @@
-import { rejectDifference, warnOnce } from '../../connect/api/differences.ts'
-import { ConnectError, DataError } from '../../connect/api/errors.ts'
-import type { PluginContext, Properties, SinkRecord } from '../../connect/api/plugin-types.ts'
+import {
+  ConnectError,
+  DataError,
+  rejectDifference,
+  warnOnce,
+  type PluginContext,
+  type Properties,
+  type SinkRecord,
+} from '../../connect/api/index.ts'
 import type { BadRecords } from '../common/bad-records.ts'
 import { checkPathSegment, type FileLayout } from '../storage/file-layout.ts'
 import { s3FormatOptions, type FormatOptions } from '../storage/formats/format-settings.ts'

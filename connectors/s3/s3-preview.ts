@@ -1,5 +1,4 @@
-import type { Properties } from '../../connect/api/plugin-types.ts'
-import type { Claim, PreviewContext, SinkPreview } from '../../connect/api/preview.ts'
+import type { Claim, PreviewContext, Properties, SinkPreview } from '../../connect/api/index.ts'
 import { PreviewBadRecords } from '../common/bad-records.ts'
 import { createFilePreview, pickRecordSettings } from '../storage/file-preview.ts'
 import { S3_FORMAT_SETTINGS } from '../storage/formats/format-settings.ts'

@@ -1,7 +1,10 @@
-import type { ValuesOf } from '../../connect/api/defined-config.ts'
-import type { Properties } from '../../connect/api/plugin-types.ts'
-import { ConnectorSettings } from '../../connect/api/connector-settings.ts'
-import type { SettingProblem, SettingTable } from '../../connect/api/connector-settings.ts'
+import {
+  ConnectorSettings,
+  type Properties,
+  type SettingProblem,
+  type SettingTable,
+  type ValuesOf,
+} from '../../connect/api/index.ts'
 import {
   checkS3Format,
   S3_FORMAT_CLASS,

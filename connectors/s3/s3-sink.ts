@@ -1,4 +1,4 @@
-import { lazySinkPlugin } from '../../connect/api/lazy-plugins.ts'
+import { lazySinkPlugin } from '../../connect/api/index.ts'
 import { s3Settings } from './s3-settings.ts'
 
 export const s3SinkPlugin = lazySinkPlugin({

@@ -1,5 +1,4 @@
-import { followsOriginal } from '../../connect/api/differences.ts'
-import type { PluginContext } from '../../connect/api/plugin-types.ts'
+import { followsOriginal, type PluginContext } from '../../connect/api/index.ts'
 import type { TopicPartition } from '../../src/base/topic-partition.ts'
 import { extractorKind, partitionerKind } from '../storage/partitioners/partitioner-settings.ts'
 import type { FinishedBatch, FinishedFile, Overlap } from '../storage/store.ts'

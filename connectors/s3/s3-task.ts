@@ -1,4 +1,4 @@
-import type { SinkTask } from '../../connect/api/plugin-types.ts'
+import type { SinkTask } from '../../connect/api/index.ts'
 import { requireDrivers } from '../common/drivers.ts'
 import { s3FormatOptions } from '../storage/formats/format-settings.ts'
 import { loadFormat } from '../storage/formats/load-format.ts'

@@ -1,8 +1,12 @@
 import { cacheByIdentity } from '../../src/base/cache-by-identity.ts'
-import { getFloatHint } from '../../connect/api/data/float-hints.ts'
-import { Schema, STRING_SCHEMA, structSchema } from '../../connect/api/data/schema.ts'
-import { Struct } from '../../connect/api/data/struct.ts'
-import { DataError } from '../../connect/api/errors.ts'
+import {
+  DataError,
+  getFloatHint,
+  Schema,
+  STRING_SCHEMA,
+  Struct,
+  structSchema,
+} from '../../connect/api/index.ts'
 import { SimpleHeaderConverter } from '../../connect/converters/simple-header-converter.ts'
 import type { SideFile } from '../storage/file-layout.ts'
 import type { FormatOptions } from '../storage/formats/format-settings.ts'

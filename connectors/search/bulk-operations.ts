@@ -1,12 +1,18 @@
 import { parseInteger } from '../../src/base/int64.ts'
-import { followsOriginal, rejectDifference } from '../../connect/api/differences.ts'
-import { formattingSchema } from '../../connect/api/data/float-hints.ts'
-import { inferSchemaType, javaClassText } from '../../connect/api/data/java-class.ts'
-import { javaText } from '../../connect/api/data/java-text.ts'
-import { Instant } from '../../connect/api/data/logical.ts'
-import { ConnectError, DataError } from '../../connect/api/errors.ts'
-import type { PluginContext, SinkRecord } from '../../connect/api/plugin-types.ts'
-import { quoted } from '../../connect/converters/json-writer.ts'
+import {
+  ConnectError,
+  DataError,
+  followsOriginal,
+  formattingSchema,
+  inferSchemaType,
+  Instant,
+  javaClassText,
+  javaText,
+  rejectDifference,
+  type PluginContext,
+  type SinkRecord,
+} from '../../connect/api/index.ts'
+import { quoted } from '../../connect/converters/index.ts'
 import type { DocumentEncoder } from './documents.ts'
 import { indexNameProblem } from './index-names.ts'
 import { followsConfluent, type IdStrategy, type SinkOptions } from './sink-options.ts'

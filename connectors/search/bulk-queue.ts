@@ -1,5 +1,4 @@
-import { ConnectError } from '../../connect/api/errors.ts'
-import type { TaskContext } from '../../connect/api/plugin-types.ts'
+import { ConnectError, type TaskContext } from '../../connect/api/index.ts'
 import { clearTimeout, setTimeout } from '../../src/real/system-timers.ts'
 import type { BulkOperation } from './bulk-operations.ts'
 import type { BulkSender } from './bulk-sender.ts'

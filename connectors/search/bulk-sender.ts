@@ -1,6 +1,4 @@
-import type { PluginContext } from '../../connect/api/plugin-types.ts'
-import { rejectDifference } from '../../connect/api/differences.ts'
-import { ConnectError } from '../../connect/api/errors.ts'
+import { ConnectError, rejectDifference, type PluginContext } from '../../connect/api/index.ts'
 import type { BulkOperation } from './bulk-operations.ts'
 import type { RejectedRecords } from './rejected-records.ts'
 import {

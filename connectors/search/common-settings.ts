@@ -1,5 +1,4 @@
-import type { SettingOptions, ValuesOf } from '../../connect/api/defined-config.ts'
-import type { SettingProblem } from '../../connect/api/connector-settings.ts'
+import type { SettingOptions, SettingProblem, ValuesOf } from '../../connect/api/index.ts'
 import { indexNameProblem } from './index-names.ts'
 
 /** The settings that have the same name, default and meaning in both connectors. */

@@ -1,11 +1,18 @@
-import type { PluginContext } from '../../connect/api/plugin-types.ts'
-import { followsOriginal, rejectDifference } from '../../connect/api/differences.ts'
-import { decimalText } from '../../connect/api/data/java-text.ts'
-import { Decimal, DECIMAL_NAME } from '../../connect/api/data/logical.ts'
-import { FLOAT64_SCHEMA, type Schema } from '../../connect/api/data/schema.ts'
-import { Struct } from '../../connect/api/data/struct.ts'
-import { isList, isMap, type Value } from '../../connect/api/data/value.ts'
-import { JsonWriter, quoted } from '../../connect/converters/json-writer.ts'
+import {
+  Decimal,
+  DECIMAL_NAME,
+  decimalText,
+  FLOAT64_SCHEMA,
+  followsOriginal,
+  isList,
+  isMap,
+  rejectDifference,
+  Struct,
+  type PluginContext,
+  type Schema,
+  type Value,
+} from '../../connect/api/index.ts'
+import { JsonWriter, quoted } from '../../connect/converters/index.ts'
 import {
   ExactNumber,
   isJsonObject,

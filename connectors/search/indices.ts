@@ -1,16 +1,18 @@
-import { decimalText, javaText } from '../../connect/api/data/java-text.ts'
 import {
+  ConnectError,
   Decimal,
   DECIMAL_NAME,
+  decimalText,
   exactMsOf,
   Instant,
+  javaText,
   logicalTypeOf,
-} from '../../connect/api/data/logical.ts'
-import type { Schema } from '../../connect/api/data/schema.ts'
-import { rejectDifference, warnOnce } from '../../connect/api/differences.ts'
-import { ConnectError } from '../../connect/api/errors.ts'
-import type { PluginContext } from '../../connect/api/plugin-types.ts'
-import { quoted } from '../../connect/converters/json-writer.ts'
+  rejectDifference,
+  warnOnce,
+  type PluginContext,
+  type Schema,
+} from '../../connect/api/index.ts'
+import { quoted } from '../../connect/converters/index.ts'
 import { alreadyExists, parseBody, type SearchClient } from './search-client.ts'
 import { followsConfluent, type SinkOptions } from './sink-options.ts'
 

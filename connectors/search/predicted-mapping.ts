@@ -1,6 +1,6 @@
 // Predicts the documents that Elasticsearch and OpenSearch reject, for a preview.
 import { isJsonArray, isJsonObject, type Json } from '../../src/base/exact-json.ts'
-import { quoted } from '../../connect/converters/json-writer.ts'
+import { quoted } from '../../connect/converters/index.ts'
 import { scalarText } from './documents.ts'
 import type { SinkOptions } from './sink-options.ts'
 

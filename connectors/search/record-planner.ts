@@ -1,7 +1,11 @@
 import { setBounded } from '../../src/base/bounded-map.ts'
-import { rejectDifference } from '../../connect/api/differences.ts'
-import { DataError } from '../../connect/api/errors.ts'
-import type { PluginContext, SinkRecord, SinkTaskContext } from '../../connect/api/plugin-types.ts'
+import {
+  DataError,
+  rejectDifference,
+  type PluginContext,
+  type SinkRecord,
+  type SinkTaskContext,
+} from '../../connect/api/index.ts'
 import {
   MalformedDocumentError,
   OperationBuilder,

@@ -1,11 +1,11 @@
-import { rejectDifference } from '../../connect/api/differences.ts'
-import { DataError } from '../../connect/api/errors.ts'
-import type {
-  PluginContext,
-  Properties,
-  SinkRecord,
-  SinkTaskContext,
-} from '../../connect/api/plugin-types.ts'
+import {
+  DataError,
+  rejectDifference,
+  type PluginContext,
+  type Properties,
+  type SinkRecord,
+  type SinkTaskContext,
+} from '../../connect/api/index.ts'
 import type { BadRecords } from '../common/bad-records.ts'
 import type { CommonValues } from './common-settings.ts'
 import type { ErrorHandling, ErrorPolicy, SinkOptions } from './sink-options.ts'

@@ -4,9 +4,12 @@ import { promisify } from 'node:util'
 import { gzip } from 'node:zlib'
 import { exponentialBackoffMs } from '../../src/base/backoff.ts'
 import { tryParseJson } from '../../src/base/lenient-json.ts'
-import { rejectDifference } from '../../connect/api/differences.ts'
-import { ConnectError } from '../../connect/api/errors.ts'
-import type { Properties, TaskContext } from '../../connect/api/plugin-types.ts'
+import {
+  ConnectError,
+  rejectDifference,
+  type Properties,
+  type TaskContext,
+} from '../../connect/api/index.ts'
 import { ConfigError, messageOf } from '../../src/base/errors.ts'
 import { withPrefix } from '../../src/base/with-prefix.ts'
 import { exchange, type HttpRequest, type HttpResponse } from '../../src/real/http-exchange.ts'

@@ -1,13 +1,14 @@
-import type { Schema } from '../../connect/api/data/schema.ts'
-import { rejectDifference } from '../../connect/api/differences.ts'
-import { ConnectError } from '../../connect/api/errors.ts'
-import type { Properties, SinkRecord } from '../../connect/api/plugin-types.ts'
 import {
+  ConnectError,
+  rejectDifference,
   ToleratedError,
   type PreviewContext,
   type PreviewWrite,
+  type Properties,
+  type Schema,
   type SinkPreview,
-} from '../../connect/api/preview.ts'
+  type SinkRecord,
+} from '../../connect/api/index.ts'
 import { PreviewBadRecords } from '../common/bad-records.ts'
 import type { BulkOperation } from './bulk-operations.ts'
 import { parseDocument } from './documents.ts'

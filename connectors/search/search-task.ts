@@ -1,15 +1,16 @@
-import { ConnectError, RetriableConnectError } from '../../connect/api/errors.ts'
-import type {
-  Properties,
-  SinkRecord,
-  SinkTask,
-  SinkTaskContext,
-  TopicOffset,
-} from '../../connect/api/plugin-types.ts'
+import {
+  ConnectError,
+  isPromise,
+  RetriableConnectError,
+  type Properties,
+  type SinkRecord,
+  type SinkTask,
+  type SinkTaskContext,
+  type TopicOffset,
+} from '../../connect/api/index.ts'
 import { messageOf } from '../../src/base/errors.ts'
 import { topicPartitionKey, type TopicPartition } from '../../src/base/topic-partition.ts'
 import { clearTimeout, setTimeout } from '../../src/real/system-timers.ts'
-import { isPromise } from '../../connect/api/maybe-promise.ts'
 import { BadRecords } from '../common/bad-records.ts'
 import { BulkQueue } from './bulk-queue.ts'
 import { BulkSender } from './bulk-sender.ts'

@@ -1,5 +1,5 @@
 import type { AgentOptions } from 'node:https'
-import type { PluginMode, SinkRecord } from '../../connect/api/plugin-types.ts'
+import type { PluginMode, SinkRecord } from '../../connect/api/index.ts'
 import type { CommonValues } from './common-settings.ts'
 
 /**

@@ -1,13 +1,13 @@
-import { Decimal } from '../../connect/api/data/logical.ts'
-import { DataError } from '../../connect/api/errors.ts'
+import { DataError, Decimal } from '../../connect/api/index.ts'
 import { openPayload, rootTypeOf } from '../../platform/registry/formats/avro/avro-schema.ts'
-import { decimalOf, type AvroType } from '../../platform/registry/formats/avro/avro-type.ts'
-import type { BinaryReader } from '../../platform/registry/formats/avro/binary-reader.ts'
 import {
+  decimalOf,
   readItems,
   readJson,
   readPlain,
-} from '../../platform/registry/formats/avro/value-decoder.ts'
+  type AvroType,
+  type BinaryReader,
+} from '../../platform/registry/formats/avro/index.ts'
 import { withDataErrors, type ConnectFormat } from '../converters/connect-format.ts'
 import { decimalJson, rejectWrite } from './json-text.ts'
 

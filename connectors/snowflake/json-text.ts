@@ -1,6 +1,4 @@
-import { decimalText } from '../../connect/api/data/java-text.ts'
-import type { Decimal } from '../../connect/api/data/logical.ts'
-import { DataError } from '../../connect/api/errors.ts'
+import { DataError, decimalText, type Decimal } from '../../connect/api/index.ts'
 
 const MAX_PRECISION = 38
 const MAX_SCALE = 37

@@ -1,6 +1,5 @@
 // Configurations that Snowflake's connector rejects, according to the source of 3.5.4 and 4.0.2.
-import type { SettingProblem } from '../../connect/api/connector-settings.ts'
-import type { Properties } from '../../connect/api/plugin-types.ts'
+import type { Properties, SettingProblem } from '../../connect/api/index.ts'
 
 export const SCHEMATIZATION = 'snowflake.enable.schematization'
 export const COMPATIBILITY_CHECK = 'snowflake.streaming.validate.compatibility.with.classic'

@@ -1,18 +1,22 @@
 import { cacheByIdentity } from '../../src/base/cache-by-identity.ts'
-import { formattingSchema, getFloatHint } from '../../connect/api/data/float-hints.ts'
-import { floatText } from '../../connect/api/data/java-text.ts'
 import {
+  DataError,
   DATE_NAME,
   Decimal,
   exactMsOf,
+  floatText,
+  formattingSchema,
+  getFloatHint,
   Instant,
+  isList,
+  isMap,
   TIME_NAME,
-} from '../../connect/api/data/logical.ts'
-import type { Schema } from '../../connect/api/data/schema.ts'
-import type { Struct } from '../../connect/api/data/struct.ts'
-import { isList, isMap, type Value } from '../../connect/api/data/value.ts'
-import { DataError } from '../../connect/api/errors.ts'
-import type { Header, SinkRecord } from '../../connect/api/plugin-types.ts'
+  type Header,
+  type Schema,
+  type SinkRecord,
+  type Struct,
+  type Value,
+} from '../../connect/api/index.ts'
 import { formatDateStrings } from '../../src/base/dates/calendar.ts'
 import { decimalJson, JSON_TEXT_NAME } from './json-text.ts'
 import type { RowFormat, SinkOptions } from './snowflake-settings.ts'

@@ -1,6 +1,6 @@
 import { extname } from 'node:path'
 import { Worker } from 'node:worker_threads'
-import { ConnectError } from '../../connect/api/errors.ts'
+import { ConnectError } from '../../connect/api/index.ts'
 import { clearTimeout, setTimeout } from '../../src/real/system-timers.ts'
 import { requireDrivers } from '../common/drivers.ts'
 import type { AccountUrl } from './login.ts'

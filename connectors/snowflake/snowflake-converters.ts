@@ -1,10 +1,12 @@
-import { Schema } from '../../connect/api/data/schema.ts'
-import type { SchemaAndValue } from '../../connect/api/data/value.ts'
-import { defineConfig } from '../../connect/api/defined-config.ts'
-import { isPromise } from '../../connect/api/maybe-promise.ts'
-import { CONNECT_VERSION } from '../../connect/api/connect-version.ts'
-import type { AsyncConverterPlugin } from '../../connect/api/plugin-types.ts'
-import { checkLimits, decodeUtf8, parseData } from '../../connect/converters/json-text.ts'
+import {
+  CONNECT_VERSION,
+  defineConfig,
+  isPromise,
+  Schema,
+  type AsyncConverterPlugin,
+  type SchemaAndValue,
+} from '../../connect/api/index.ts'
+import { checkLimits, decodeUtf8, parseData } from '../../connect/converters/index.ts'
 import { readSchemaId } from '../../platform/registry/client/wire-format.ts'
 import { jsonText } from '../../src/base/exact-json.ts'
 import { definePlugin } from '../converters/converter-plugins.ts'

@@ -1,5 +1,4 @@
-import type { AnyPlugin } from '../../connect/api/plugin-types.ts'
-import { lazySinkPlugin } from '../../connect/api/lazy-plugins.ts'
+import { lazySinkPlugin, type AnyPlugin } from '../../connect/api/index.ts'
 import { snowflakeConverterPlugins } from './snowflake-converters.ts'
 import {
   readVersion3,

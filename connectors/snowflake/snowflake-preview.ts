@@ -1,6 +1,9 @@
-import { DataError } from '../../connect/api/errors.ts'
-import type { Properties } from '../../connect/api/plugin-types.ts'
-import type { PreviewContext, SinkPreview } from '../../connect/api/preview.ts'
+import {
+  DataError,
+  type PreviewContext,
+  type Properties,
+  type SinkPreview,
+} from '../../connect/api/index.ts'
 import { PreviewBadRecords } from '../common/bad-records.ts'
 import { RowEncoder } from './row-encoder.ts'
 import type { SinkOptions } from './snowflake-settings.ts'

@@ -1,12 +1,13 @@
-import { defineConfig, type ValuesOf } from '../../connect/api/defined-config.ts'
-import type { Properties } from '../../connect/api/plugin-types.ts'
-import { ConfigError } from '../../src/base/errors.ts'
 import {
   ConnectorSettings,
+  defineConfig,
   type MissingSettings,
+  type Properties,
   type SettingProblem,
   type SettingTable,
-} from '../../connect/api/connector-settings.ts'
+  type ValuesOf,
+} from '../../connect/api/index.ts'
+import { ConfigError } from '../../src/base/errors.ts'
 import { parseAccountUrl, readPrivateKey } from './login.ts'
 import {
   COMPATIBILITY_CHECK,

@@ -1,12 +1,14 @@
 import { exponentialBackoffMs } from '../../src/base/backoff.ts'
-import { ConnectError, DataError, RetriableConnectError } from '../../connect/api/errors.ts'
-import type {
-  Properties,
-  SinkRecord,
-  SinkTask,
-  SinkTaskContext,
-  TopicOffset,
-} from '../../connect/api/plugin-types.ts'
+import {
+  ConnectError,
+  DataError,
+  RetriableConnectError,
+  type Properties,
+  type SinkRecord,
+  type SinkTask,
+  type SinkTaskContext,
+  type TopicOffset,
+} from '../../connect/api/index.ts'
 import { topicPartitionKey, type TopicPartition } from '../../src/base/topic-partition.ts'
 import { BadRecords } from '../common/bad-records.ts'
 import { parseAccountUrl, readPrivateKey } from './login.ts'

@@ -1,5 +1,4 @@
-import { problemKindOf } from '../../connect/api/problem-kind.ts'
-import { DataError } from '../../connect/api/errors.ts'
+import { DataError, problemKindOf } from '../../connect/api/index.ts'
 import { ConfigError } from '../../src/base/errors.ts'
 import { javaHash } from '../../src/base/java-hash.ts'
 import { cacheByName, JavaPattern } from '../../src/base/patterns/java-pattern.ts'

@@ -1,5 +1,4 @@
-import { ConnectError, DataError } from '../../connect/api/errors.ts'
-import type { SinkRecord } from '../../connect/api/plugin-types.ts'
+import { ConnectError, DataError, type SinkRecord } from '../../connect/api/index.ts'
 import { topicPartitionKey } from '../../src/base/topic-partition.ts'
 import type { BufferedRow } from './row-encoder.ts'
 import { SnowflakeError, type Row, type Session } from './session.ts'

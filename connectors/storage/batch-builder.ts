@@ -1,9 +1,11 @@
-import { getFloatHint } from '../../connect/api/data/float-hints.ts'
-import type { Schema } from '../../connect/api/data/schema.ts'
-import { sameSchema } from '../../connect/api/data/struct.ts'
-import { rejectDifference } from '../../connect/api/differences.ts'
-import { DataError } from '../../connect/api/errors.ts'
-import type { SinkRecord } from '../../connect/api/plugin-types.ts'
+import {
+  DataError,
+  getFloatHint,
+  rejectDifference,
+  sameSchema,
+  type Schema,
+  type SinkRecord,
+} from '../../connect/api/index.ts'
 import type { BadRecords } from '../common/bad-records.ts'
 import { checkPathSegment, type FileLayout, type SideFile } from './file-layout.ts'
 import type { FileFormat, FileWriter } from './formats/file-format.ts'

@@ -1,6 +1,9 @@
-import type { Schema } from '../../connect/api/data/schema.ts'
-import { DataError } from '../../connect/api/errors.ts'
-import type { PluginContext, SinkRecord } from '../../connect/api/plugin-types.ts'
+import {
+  DataError,
+  type PluginContext,
+  type Schema,
+  type SinkRecord,
+} from '../../connect/api/index.ts'
 import type { BadRecords, OriginalTolerance } from '../common/bad-records.ts'
 import type { FileFormat } from './formats/file-format.ts'
 import type { Partitioner } from './partitioners/partitioner.ts'

@@ -1,6 +1,10 @@
 // The part of a preview that the S3 and HDFS sinks share.
-import type { Properties, SinkRecord } from '../../connect/api/plugin-types.ts'
-import type { PreviewContext, PreviewWrite } from '../../connect/api/preview.ts'
+import type {
+  PreviewContext,
+  PreviewWrite,
+  Properties,
+  SinkRecord,
+} from '../../connect/api/index.ts'
 import { present } from '../../src/base/assert.ts'
 import { PreviewBadRecords } from '../common/bad-records.ts'
 import { BatchBuilder } from './batch-builder.ts'

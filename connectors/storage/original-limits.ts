@@ -1,9 +1,15 @@
 // Finds the records that the S3 and HDFS sinks write here and that fail the originals' tasks.
-import { containsSchema, type Schema } from '../../connect/api/data/schema.ts'
-import { Struct } from '../../connect/api/data/struct.ts'
-import { isList, isMap, type Value } from '../../connect/api/data/value.ts'
-import { rejectDifference } from '../../connect/api/differences.ts'
-import type { PluginContext, SinkRecord } from '../../connect/api/plugin-types.ts'
+import {
+  containsSchema,
+  isList,
+  isMap,
+  rejectDifference,
+  Struct,
+  type PluginContext,
+  type Schema,
+  type SinkRecord,
+  type Value,
+} from '../../connect/api/index.ts'
 import { topicPartitionKey } from '../../src/base/topic-partition.ts'
 import { PARAMETERS } from '../converters/avro/conventions.ts'
 import { findEnum } from '../converters/shared-conventions.ts'

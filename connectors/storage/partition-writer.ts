@@ -1,5 +1,8 @@
-import { RetriableConnectError } from '../../connect/api/errors.ts'
-import type { SinkRecord, SinkTaskContext } from '../../connect/api/plugin-types.ts'
+import {
+  RetriableConnectError,
+  type SinkRecord,
+  type SinkTaskContext,
+} from '../../connect/api/index.ts'
 import type { TopicPartition } from '../../src/base/topic-partition.ts'
 import type { BadRecords } from '../common/bad-records.ts'
 import { BatchBuilder, type SealedBatch } from './batch-builder.ts'

@@ -1,8 +1,12 @@
-import { project } from '../../connect/api/data/projector.ts'
-import type { Field, Schema, SchemaType } from '../../connect/api/data/schema.ts'
-import { sameSchema } from '../../connect/api/data/struct.ts'
-import type { Value } from '../../connect/api/data/value.ts'
-import { DataError } from '../../connect/api/errors.ts'
+import {
+  DataError,
+  project,
+  sameSchema,
+  type Field,
+  type Schema,
+  type SchemaType,
+  type Value,
+} from '../../connect/api/index.ts'
 
 /** Converts a value to the schema of its file. */
 export type Projection = (value: Value) => Value

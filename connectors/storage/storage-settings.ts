@@ -1,5 +1,4 @@
-import type { ValuesOf } from '../../connect/api/defined-config.ts'
-import type { SettingProblem, SettingTable } from '../../connect/api/connector-settings.ts'
+import type { SettingProblem, SettingTable, ValuesOf } from '../../connect/api/index.ts'
 import {
   checkPartitioner,
   PARTITIONER_SETTINGS,

@@ -1,12 +1,13 @@
-import { rejectDifference } from '../../connect/api/differences.ts'
-import { ConnectError, RetriableConnectError } from '../../connect/api/errors.ts'
-import type {
-  Properties,
-  SinkRecord,
-  SinkTask,
-  SinkTaskContext,
-  TopicOffset,
-} from '../../connect/api/plugin-types.ts'
+import {
+  ConnectError,
+  rejectDifference,
+  RetriableConnectError,
+  type Properties,
+  type SinkRecord,
+  type SinkTask,
+  type SinkTaskContext,
+  type TopicOffset,
+} from '../../connect/api/index.ts'
 import { assert } from '../../src/base/assert.ts'
 import { topicPartitionKey, type TopicPartition } from '../../src/base/topic-partition.ts'
 import { clearTimeout, setTimeout } from '../../src/real/system-timers.ts'

@@ -1,4 +1,4 @@
-import { DataError } from '../../connect/api/errors.ts'
+import { DataError } from '../../connect/api/index.ts'
 
 /** A bad record that fails the original's task even if the connector has a dead letter queue. */
 export class UnreportedError extends DataError {

@@ -1,7 +1,7 @@
 // The process of a Connect worker or a schema registry.
 import { randomBytes } from 'node:crypto'
 import type { WorkerEvent } from '../../connect/index.ts'
-import type { Intercept } from '../../platform/registry/rest/rest-app.ts'
+import type { Intercept } from '../../platform/registry/index.ts'
 import type { LogLevel } from '../../src/base/log-options.ts'
 import { ChildCalls, type ChildOptions } from '../../src/real/child-calls.ts'
 import type { HttpResponse } from '../../src/real/http-exchange.ts'

@@ -1,7 +1,7 @@
 import { FAILING_REQUESTS } from '../../failures/causes/failing-requests.ts'
 import { fits } from '../../failures/causes/rule.ts'
 import { findStall } from '../../failures/causes/stalled-partition.ts'
-import type { RequestFailure } from '../../failures/history/messages/request-failure.ts'
+import type { RequestFailure } from '../../failures/history/messages/index.ts'
 import type { CutState } from '../../failures/history/traffic.ts'
 import type { Frame } from '../model/frame.ts'
 

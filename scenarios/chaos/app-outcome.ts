@@ -1,6 +1,6 @@
 import { describeCheck } from '../../dashboard/frames/describe-check.ts'
 import { stripVTControlCharacters } from 'node:util'
-import type { Outcome } from '../../dashboard/model/recording.ts'
+import type { Outcome } from '../../dashboard/model/index.ts'
 import { present } from '../../src/base/assert.ts'
 import type { Observation } from './verdict/baseline-model.ts'
 import { distinctClients } from './history/clients.ts'

@@ -1,5 +1,5 @@
 import type { RunViewer } from '../../fixture/dashboard/replay/run-viewer.ts'
-import type { FaultState } from '../../dashboard/model/frame.ts'
+import type { FaultState } from '../../dashboard/model/index.ts'
 import { parseDurationMs } from '../../src/base/duration.ts'
 import type { RecordedEvent } from '../../fixture/index.ts'
 import { ConfigError, KafketteError, messageOf, TimeoutError } from '../../src/base/errors.ts'

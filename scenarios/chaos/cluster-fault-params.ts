@@ -6,7 +6,7 @@ import type {
   FaultNeeds,
   FaultParams,
   MaintenanceKind,
-} from '../../failures/faults/table.ts'
+} from '../../failures/faults/index.ts'
 
 type Capability = (typeof FIXTURE_CAPABILITIES)[number]
 

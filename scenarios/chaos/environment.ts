@@ -1,4 +1,4 @@
-import { resolveTarget } from '../../failures/faults/resolve-target.ts'
+import { resolveTarget } from '../../failures/faults/index.ts'
 import { linkClusters, type Cluster, type ClusterLink } from '../../fixture/index.ts'
 import type {
   Broker,
@@ -24,7 +24,7 @@ import { inputClusterOf, type InputCluster } from './input/input-cluster.ts'
 import { ClientWatch } from './faults/client-watch.ts'
 import { clientRackOf, withMaintenance, type UpgradeStart } from './faults/maintenance-cluster.ts'
 import { SASL_SESSION_MS, wrapSeed } from './limits.ts'
-import { type RecordContent } from '../../failures/history/entries.ts'
+import type { RecordContent } from '../../failures/history/journal/index.ts'
 import { loadSchemas } from './watch/record-decoding.ts'
 import type { Decode, Item } from './record-id.ts'
 import type { GroupReading, MemberReading } from './history/reading.ts'

@@ -23,7 +23,7 @@ export {
   followerOf,
   leaderOf,
   otherController,
-} from '../../failures/faults/selectors.ts'
+} from '../../failures/faults/index.ts'
 export type { KafketteErrorCode } from '../../src/base/code-table.ts'
 export { compareRecords } from '../../src/base/compare-records.ts'
 export type {

@@ -1,5 +1,5 @@
 import type { ReadRecord } from '../../fixture/index.ts'
-import type { RecordContent } from '../../failures/history/entries.ts'
+import type { RecordContent } from '../../failures/history/journal/index.ts'
 import { tolerateLoss } from '../../src/base/data-loss.ts'
 import { rawJson } from '../../src/base/exact-json.ts'
 import { fitsDouble } from '../../src/base/record-json.ts'

@@ -1,8 +1,7 @@
 // The public types of a scenario's result. A report is plain data, and is also the JSON output.
 
-import type { LaggingPartition } from '../../failures/causes/stalled-application.ts'
-import type { RecordPosition } from '../../failures/history/entries.ts'
-import type { Cause } from '../../failures/causes/record-rule.ts'
+import type { Cause, LaggingPartition } from '../../failures/causes/index.ts'
+import type { RecordPosition } from '../../failures/history/journal/index.ts'
 import type { CommandChange } from './setup/command-change.ts'
 
 /**
@@ -271,8 +270,7 @@ export interface ViolatingRecord {
 }
 
 export type { Cause, LaggingPartition, RecordPosition }
-export type { StallPattern } from '../../failures/causes/lagging-consumer.ts'
-export type { LastRequest } from '../../failures/causes/stalled-application.ts'
+export type { LastRequest, StallPattern } from '../../failures/causes/index.ts'
 
 export interface TimelineEntry {
   readonly atMs: number

@@ -1,5 +1,5 @@
 // The script of every page: the dashboard, with the lessons and the playground on top of it.
-import { mount, readPageData, showDashboard } from '../../dashboard/app/start-page.tsx'
+import { mount, readPageData, showDashboard } from '../../dashboard/app/index.ts'
 import { DemoApp } from './lessons/demo-app.tsx'
 import { PlaygroundApp } from './playground/playground-app.tsx'
 

@@ -1,5 +1,9 @@
-import type { Frame, PartitionState } from '../../dashboard/model/frame.ts'
-import type { IncidentKind, IncidentState } from '../../dashboard/model/incident.ts'
+import type {
+  Frame,
+  IncidentKind,
+  IncidentState,
+  PartitionState,
+} from '../../dashboard/model/index.ts'
 import type { RecordCell } from '../../failures/history/traffic.ts'
 
 /** Findings with shorter gaps between them are one burst. */

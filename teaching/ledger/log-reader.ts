@@ -6,7 +6,7 @@ import {
   recordsOf,
   type Batch,
   type BatchRecord,
-} from '../../failures/history/records/batches.ts'
+} from '../../failures/history/index.ts'
 import { textOf } from '../../dashboard/frames/client-records.ts'
 import { attempt } from '../../src/base/attempt.ts'
 import type { RecordCell } from '../../failures/history/traffic.ts'

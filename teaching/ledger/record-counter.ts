@@ -1,7 +1,7 @@
 import { getOrInsert } from '../../src/base/get-or-insert.ts'
 import { topicPartitionKey, type TopicPartition } from '../../src/base/topic-partition.ts'
 import type { RecordCell } from '../../failures/history/traffic.ts'
-import type { GroupCounts } from '../../dashboard/model/record-counts.ts'
+import type { GroupCounts } from '../../dashboard/model/index.ts'
 import { DenseNumbers } from './dense-numbers.ts'
 import { IncidentLog, type Finding } from './incident-log.ts'
 import { LeaderLogs } from './leader-logs.ts'

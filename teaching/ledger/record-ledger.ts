@@ -1,4 +1,4 @@
-import { MAX_COUNTED_RECORDS, type RecordCounts } from '../../dashboard/model/record-counts.ts'
+import { MAX_COUNTED_RECORDS, type RecordCounts } from '../../dashboard/model/index.ts'
 import { DenseNumbers } from './dense-numbers.ts'
 
 const UNACKNOWLEDGED = 0

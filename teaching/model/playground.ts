@@ -1,8 +1,6 @@
 // The interface between the playground's page and the Web Worker that runs its cluster.
-import type { FeedItem } from '../../dashboard/model/feed-item.ts'
-import type { FramePatch } from '../../dashboard/model/frame-patch.ts'
+import type { FeedItem, FramePatch, Outcome } from '../../dashboard/model/index.ts'
 import type { LessonAction, LessonState, LessonSummary } from './lesson-state.ts'
-import type { Outcome } from '../../dashboard/model/recording.ts'
 import type { SandboxAction, SandboxState } from './sandbox.ts'
 import type { MessageDetail } from '../../failures/history/traffic.ts'
 

@@ -1,7 +1,5 @@
 import type { Action, ActivityState } from '../model/playground.ts'
-import type { SimBackend } from '../../scenarios/simulator/cluster/sim-backend.ts'
-import type { SimObserver } from '../../scenarios/simulator/replay/sim-observer.ts'
-import type { Wait } from '../../scenarios/simulator/run/sim-run.ts'
+import type { SimBackend, SimObserver, Wait } from '../../scenarios/simulator/index.ts'
 
 /** A simulated cluster and its observer. */
 export interface Stage {

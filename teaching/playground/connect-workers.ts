@@ -8,13 +8,13 @@ import {
   type Herder,
   type Properties,
 } from '../../connect/index.ts'
-import type { WorkerState } from '../../dashboard/model/frame.ts'
+import type { WorkerState } from '../../dashboard/model/index.ts'
 import {
+  connectGroupSettings,
+  ConnectWire,
   reportOf,
   runningTasks,
-} from '../../scenarios/simulator/workload/connect/connect-operator.ts'
-import { ConnectWire } from '../../scenarios/simulator/workload/connect/connect-wire.ts'
-import { connectGroupSettings } from '../../scenarios/simulator/workload/connect/worker-settings.ts'
+} from '../../scenarios/simulator/index.ts'
 import { messageOf } from '../../src/base/errors.ts'
 import type { NodePorts } from '../../src/ports/ports.ts'
 import type { Stage } from './activity.ts'

@@ -1,4 +1,4 @@
-import { diffFrames, EMPTY_FRAME } from '../../dashboard/model/frame-patch.ts'
+import { diffFrames, EMPTY_FRAME } from '../../dashboard/model/index.ts'
 import type { Action, Catalogue, PlaygroundApi, Setup, Update } from '../model/playground.ts'
 import type { MessageDetail } from '../../failures/history/traffic.ts'
 import { ConfigError } from '../../src/base/errors.ts'

@@ -1,6 +1,6 @@
 import type { Action } from '../model/playground.ts'
 import type { MessageState } from '../../failures/history/traffic.ts'
-import type { Wait } from '../../scenarios/simulator/run/sim-run.ts'
+import type { Wait } from '../../scenarios/simulator/index.ts'
 import { ConfigError, KafketteError, messageOf } from '../../src/base/errors.ts'
 import type { SimWorld } from '../../src/sim/sim-world.ts'
 import type { Activity } from './activity.ts'

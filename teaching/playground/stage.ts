@@ -1,9 +1,12 @@
 import { RunFeed } from '../../dashboard/frames/run-feed.ts'
-import { SimBackend } from '../../scenarios/simulator/cluster/sim-backend.ts'
-import { History } from '../../scenarios/simulator/history/history.ts'
-import type { ClusterPlan, Plan } from '../../scenarios/simulator/plan/plan.ts'
-import { SimObserver } from '../../scenarios/simulator/replay/sim-observer.ts'
-import { worldOf } from '../../scenarios/simulator/run/sim-run.ts'
+import {
+  History,
+  SimBackend,
+  SimObserver,
+  worldOf,
+  type ClusterPlan,
+  type Plan,
+} from '../../scenarios/simulator/index.ts'
 import type { Stage } from './activity.ts'
 
 export type StageShape = Partial<Pick<ClusterPlan, 'brokers' | 'controllers' | 'properties'>> & {

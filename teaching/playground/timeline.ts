@@ -1,6 +1,9 @@
-import type { FeedItem } from '../../dashboard/model/feed-item.ts'
-import { EMPTY_FRAME, reuseUnchanged } from '../../dashboard/model/frame-patch.ts'
-import type { Frame } from '../../dashboard/model/frame.ts'
+import {
+  EMPTY_FRAME,
+  reuseUnchanged,
+  type FeedItem,
+  type Frame,
+} from '../../dashboard/model/index.ts'
 import type { ActivityState } from '../model/playground.ts'
 import type { Activity } from './activity.ts'
 import type { Run, Stop } from './run.ts'

@@ -1,14 +1,11 @@
-import type { Schema } from '../../../connect/api/data/schema.ts'
-import type { SchemaAndValue } from '../../../connect/api/data/value.ts'
-import { DataError } from '../../../connect/api/errors.ts'
+import { DataError, type Schema, type SchemaAndValue } from '../../../connect/api/index.ts'
 import {
   openPayload,
   parseAvroSchema,
   rootTypeOf,
   toPayload,
 } from '../../../platform/registry/formats/avro/avro-schema.ts'
-import type { AvroType } from '../../../platform/registry/formats/avro/avro-type.ts'
-import { BinaryWriter } from '../../../platform/registry/formats/avro/binary-writer.ts'
+import { BinaryWriter, type AvroType } from '../../../platform/registry/formats/avro/index.ts'
 import type { ParsedSchema } from '../../../platform/registry/formats/schema-format.ts'
 import { jsonText } from '../../../src/base/exact-json.ts'
 import {

@@ -1,12 +1,16 @@
-import { DECIMAL_NAME, logicalTypeOf } from '../../../connect/api/data/logical.ts'
-import type { Schema } from '../../../connect/api/data/schema.ts'
-import { sameSchema, Struct } from '../../../connect/api/data/struct.ts'
-import { isList, isMap, type Value } from '../../../connect/api/data/value.ts'
-import { DataError } from '../../../connect/api/errors.ts'
-import { qualify } from '../../../platform/registry/formats/avro/avro-type.ts'
+import {
+  DataError,
+  DECIMAL_NAME,
+  isList,
+  isMap,
+  logicalTypeOf,
+  sameSchema,
+  Struct,
+  type Schema,
+  type Value,
+} from '../../../connect/api/index.ts'
+import { exactDouble, qualify, signExtend } from '../../../platform/registry/formats/avro/index.ts'
 import { avsc } from '../../../platform/registry/formats/avro/avsc.ts'
-import { signExtend } from '../../../platform/registry/formats/avro/decimals.ts'
-import { exactDouble } from '../../../platform/registry/formats/avro/java-json.ts'
 import type { Json } from '../../../src/base/exact-json.ts'
 import { shortenFloat } from '../../../src/base/numbers.ts'
 import { checkSchemaDepth } from '../../../platform/registry/formats/schema-format.ts'

@@ -1,4 +1,4 @@
-import type { SettingOptions, ValuesOf } from '../../../connect/api/defined-config.ts'
+import type { SettingOptions, ValuesOf } from '../../../connect/api/index.ts'
 
 /** The settings of Confluent's AvroData. The converter itself defines `schemas.cache.config`. */
 export const AVRO_SETTINGS = {

@@ -1,19 +1,19 @@
 // The name, version, doc and parameters that Confluent's AvroData derives from an Avro type.
 import {
+  DataError,
   DATE_NAME,
   DECIMAL_NAME,
   TIME_NAME,
   TIMESTAMP_NAME,
-} from '../../../connect/api/data/logical.ts'
-import { DataError } from '../../../connect/api/errors.ts'
+} from '../../../connect/api/index.ts'
 import {
   isNamed,
+  printJson,
   type AvroType,
   type EnumType,
   type Properties,
   type RecordType,
-} from '../../../platform/registry/formats/avro/avro-type.ts'
-import { printJson } from '../../../platform/registry/formats/avro/java-json.ts'
+} from '../../../platform/registry/formats/avro/index.ts'
 import { isJsonObject } from '../../../src/base/exact-json.ts'
 import type { AvroSettings } from './avro-settings.ts'
 import { DEFAULT_NAME, DEFAULT_PRECISION, logicalNameOf, PARAMETERS } from './conventions.ts'

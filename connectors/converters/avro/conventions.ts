@@ -4,9 +4,10 @@ import {
   DECIMAL_NAME,
   TIME_NAME,
   TIMESTAMP_NAME,
-} from '../../../connect/api/data/logical.ts'
-import type { Schema, SchemaType } from '../../../connect/api/data/schema.ts'
-import type { AvroType, PrimitiveType } from '../../../platform/registry/formats/avro/avro-type.ts'
+  type Schema,
+  type SchemaType,
+} from '../../../connect/api/index.ts'
+import type { AvroType, PrimitiveType } from '../../../platform/registry/formats/avro/index.ts'
 import { GENERALIZED_ENUM, GENERALIZED_UNION, PRECISION, scrub } from '../shared-conventions.ts'
 import type { AvroSettings } from './avro-settings.ts'
 

@@ -1,31 +1,30 @@
-import { logicalTypeOf } from '../../../connect/api/data/logical.ts'
 import {
+  DataError,
+  logicalTypeOf,
   Schema,
   STRING_SCHEMA,
+  Struct,
+  structOf,
   type SchemaOptions,
   type SchemaType,
-} from '../../../connect/api/data/schema.ts'
-import { Struct, structOf } from '../../../connect/api/data/struct.ts'
-import type { Value } from '../../../connect/api/data/value.ts'
-import { DataError } from '../../../connect/api/errors.ts'
+  type Value,
+} from '../../../connect/api/index.ts'
 import {
+  BinaryReader,
   branchName,
+  encodeDefault,
   isNamed,
+  mismatch,
+  readItems,
+  ValueError,
+  within,
   type ArrayType,
   type AvroField,
   type AvroType,
   type BranchType,
   type RecordType,
   type UnionType,
-} from '../../../platform/registry/formats/avro/avro-type.ts'
-import { BinaryReader } from '../../../platform/registry/formats/avro/binary-reader.ts'
-import { readItems } from '../../../platform/registry/formats/avro/value-decoder.ts'
-import { encodeDefault } from '../../../platform/registry/formats/avro/value-encoder.ts'
-import {
-  mismatch,
-  ValueError,
-  within,
-} from '../../../platform/registry/formats/avro/value-error.ts'
+} from '../../../platform/registry/formats/avro/index.ts'
 import { MAX_VALUE_DEPTH } from '../../../platform/registry/formats/schema-format.ts'
 import { KafketteError } from '../../../src/base/errors.ts'
 import type { Json } from '../../../src/base/exact-json.ts'

@@ -1,12 +1,23 @@
 // Schemaless data is written as Confluent's `Anything` record, which has an optional field per type.
-import { getFloatHint, setFloatHint } from '../../../connect/api/data/float-hints.ts'
-import { javaClassOf } from '../../../connect/api/data/java-class.ts'
-import { FLOAT32_SCHEMA, FLOAT64_SCHEMA, type Schema } from '../../../connect/api/data/schema.ts'
-import { isList, isMap, type SchemaAndValue, type Value } from '../../../connect/api/data/value.ts'
-import type { BinaryReader } from '../../../platform/registry/formats/avro/binary-reader.ts'
-import type { BinaryWriter } from '../../../platform/registry/formats/avro/binary-writer.ts'
-import { readItems } from '../../../platform/registry/formats/avro/value-decoder.ts'
-import { mismatch, ValueError } from '../../../platform/registry/formats/avro/value-error.ts'
+import {
+  FLOAT32_SCHEMA,
+  FLOAT64_SCHEMA,
+  getFloatHint,
+  isList,
+  isMap,
+  javaClassOf,
+  setFloatHint,
+  type Schema,
+  type SchemaAndValue,
+  type Value,
+} from '../../../connect/api/index.ts'
+import {
+  mismatch,
+  readItems,
+  ValueError,
+  type BinaryReader,
+  type BinaryWriter,
+} from '../../../platform/registry/formats/avro/index.ts'
 import { MAX_VALUE_DEPTH } from '../../../platform/registry/formats/schema-format.ts'
 import { isInt64 } from '../../../src/base/int64.ts'
 import { NAMESPACE } from './conventions.ts'

@@ -1,26 +1,31 @@
-import { schemaText } from '../../../connect/api/data/java-class.ts'
-import { DECIMAL_NAME, logicalTypeOf } from '../../../connect/api/data/logical.ts'
-import type { Field, Schema } from '../../../connect/api/data/schema.ts'
-import { sameSchema, Struct } from '../../../connect/api/data/struct.ts'
-import { isList, isMap, type Value } from '../../../connect/api/data/value.ts'
-import { DataError } from '../../../connect/api/errors.ts'
+import {
+  DataError,
+  DECIMAL_NAME,
+  isList,
+  isMap,
+  logicalTypeOf,
+  sameSchema,
+  schemaText,
+  Struct,
+  type Field,
+  type Schema,
+  type Value,
+} from '../../../connect/api/index.ts'
 import {
   branchName,
+  encodeDefault,
   isNamed,
   isPromotable,
-  type AvroField,
-  type AvroType,
-  type BranchType,
-  type RecordType,
-} from '../../../platform/registry/formats/avro/avro-type.ts'
-import type { BinaryWriter } from '../../../platform/registry/formats/avro/binary-writer.ts'
-import { signExtend } from '../../../platform/registry/formats/avro/decimals.ts'
-import { encodeDefault } from '../../../platform/registry/formats/avro/value-encoder.ts'
-import {
   mismatch,
+  signExtend,
   ValueError,
   within,
-} from '../../../platform/registry/formats/avro/value-error.ts'
+  type AvroField,
+  type AvroType,
+  type BinaryWriter,
+  type BranchType,
+  type RecordType,
+} from '../../../platform/registry/formats/avro/index.ts'
 import { isInt64 } from '../../../src/base/int64.ts'
 import type { AvroSettings } from './avro-settings.ts'
 import {

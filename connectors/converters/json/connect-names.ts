@@ -1,4 +1,4 @@
-import type { Schema, SchemaType } from '../../../connect/api/data/schema.ts'
+import type { Schema, SchemaType } from '../../../connect/api/index.ts'
 import { findEnum, GENERALIZED_UNION } from '../shared-conventions.ts'
 
 export const NAMESPACE = 'io.confluent.connect.json'

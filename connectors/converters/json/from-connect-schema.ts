@@ -1,8 +1,9 @@
-import { DECIMAL_NAME } from '../../../connect/api/data/logical.ts'
-import type { Schema } from '../../../connect/api/data/schema.ts'
-import { DataError } from '../../../connect/api/errors.ts'
-import { parseDocument, toDocument } from '../../../platform/registry/formats/json/json-document.ts'
-import type { JsonValue } from '../../../platform/registry/formats/json/json-document.ts'
+import { DataError, DECIMAL_NAME, type Schema } from '../../../connect/api/index.ts'
+import {
+  parseDocument,
+  toDocument,
+  type JsonValue,
+} from '../../../platform/registry/formats/json/index.ts'
 import { findEnumSymbols, isJsonText, isObjectMap, isUnion } from './connect-names.ts'
 import { NAMESPACE, NULL_SYMBOL, PRIMITIVES } from './connect-names.ts'
 import type { JsonSettings } from './json-settings.ts'

@@ -1,9 +1,9 @@
-import { jsonToData } from '../../../connect/converters/json-value-reader.ts'
+import { jsonToData } from '../../../connect/converters/index.ts'
 import {
   parseDocument,
   payloadText,
   printDocument,
-} from '../../../platform/registry/formats/json/json-document.ts'
+} from '../../../platform/registry/formats/json/index.ts'
 import { rootOf } from '../../../platform/registry/formats/json/json-schema.ts'
 import { parseExactJson } from '../../../src/base/exact-json.ts'
 import { withDataErrors, type ConnectFormat } from '../connect-format.ts'

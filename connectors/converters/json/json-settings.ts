@@ -1,4 +1,4 @@
-import type { SettingOptions, ValuesOf } from '../../../connect/api/defined-config.ts'
+import type { SettingOptions, ValuesOf } from '../../../connect/api/index.ts'
 
 const ONLY_JAVA_OBJECTS = 'it applies only to Java objects, not to Connect data'
 

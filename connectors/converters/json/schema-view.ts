@@ -1,11 +1,11 @@
 import {
+  findImpliedTypes,
   isArray,
   isJsonMap,
   toDecimal,
-} from '../../../platform/registry/formats/json/json-document.ts'
-import type { JsonValue } from '../../../platform/registry/formats/json/json-document.ts'
-import type { SchemaNode } from '../../../platform/registry/formats/json/schema-node.ts'
-import { findImpliedTypes } from '../../../platform/registry/formats/json/schema-shape.ts'
+  type JsonValue,
+  type SchemaNode,
+} from '../../../platform/registry/formats/json/index.ts'
 import { ExactNumber } from '../../../src/base/exact-json.ts'
 
 const ALL_TYPES = ['null', 'boolean', 'integer', 'number', 'string', 'array', 'object']

@@ -1,9 +1,17 @@
-import { Schema, STRING_SCHEMA } from '../../../connect/api/data/schema.ts'
-import type { Field, SchemaOptions, SchemaType } from '../../../connect/api/data/schema.ts'
-import { DataError } from '../../../connect/api/errors.ts'
-import { isJsonMap, printDocument } from '../../../platform/registry/formats/json/json-document.ts'
-import type { JsonValue } from '../../../platform/registry/formats/json/json-document.ts'
-import type { SchemaNode } from '../../../platform/registry/formats/json/schema-node.ts'
+import {
+  DataError,
+  Schema,
+  STRING_SCHEMA,
+  type Field,
+  type SchemaOptions,
+  type SchemaType,
+} from '../../../connect/api/index.ts'
+import {
+  isJsonMap,
+  printDocument,
+  type JsonValue,
+  type SchemaNode,
+} from '../../../platform/registry/formats/json/index.ts'
 import { MAX_SCHEMA_DEPTH } from '../../../platform/registry/formats/schema-format.ts'
 import { ExactNumber } from '../../../src/base/exact-json.ts'
 import { GENERALIZED_ENUM, GENERALIZED_UNION } from '../shared-conventions.ts'

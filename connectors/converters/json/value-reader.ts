@@ -1,20 +1,22 @@
 import { reportLoss, tolerateLoss } from '../../../src/base/data-loss.ts'
-import { DECIMAL_NAME, Decimal } from '../../../connect/api/data/logical.ts'
-import type { Field, Schema } from '../../../connect/api/data/schema.ts'
-import { Struct } from '../../../connect/api/data/struct.ts'
-import type { Value } from '../../../connect/api/data/value.ts'
-import { DataError } from '../../../connect/api/errors.ts'
-import { jsonToValue, UNDECLARED_FIELD } from '../../../connect/converters/json-value-reader.ts'
+import {
+  DataError,
+  Decimal,
+  DECIMAL_NAME,
+  Struct,
+  type Field,
+  type Schema,
+  type Value,
+} from '../../../connect/api/index.ts'
+import { jsonToValue, UNDECLARED_FIELD } from '../../../connect/converters/index.ts'
 import {
   isArray,
   isJsonMap,
   printDocument,
-} from '../../../platform/registry/formats/json/json-document.ts'
-import { toDecimal } from '../../../platform/registry/formats/json/json-document.ts'
-import type {
-  JsonObject,
-  JsonValue,
-} from '../../../platform/registry/formats/json/json-document.ts'
+  toDecimal,
+  type JsonObject,
+  type JsonValue,
+} from '../../../platform/registry/formats/json/index.ts'
 import { ExactNumber, type Json } from '../../../src/base/exact-json.ts'
 import { findEnumSymbols, isJsonText, isObjectMap, isUnion } from './connect-names.ts'
 import type { JsonSettings } from './json-settings.ts'

@@ -1,13 +1,14 @@
-import { DECIMAL_NAME } from '../../../connect/api/data/logical.ts'
-import type { Schema } from '../../../connect/api/data/schema.ts'
-import { Struct } from '../../../connect/api/data/struct.ts'
-import { isList, isMap, type Value } from '../../../connect/api/data/value.ts'
-import { DataError } from '../../../connect/api/errors.ts'
-import { JsonWriter, quoted } from '../../../connect/converters/json-writer.ts'
 import {
-  parseDocument,
-  printDocument,
-} from '../../../platform/registry/formats/json/json-document.ts'
+  DataError,
+  DECIMAL_NAME,
+  isList,
+  isMap,
+  Struct,
+  type Schema,
+  type Value,
+} from '../../../connect/api/index.ts'
+import { JsonWriter, quoted } from '../../../connect/converters/index.ts'
+import { parseDocument, printDocument } from '../../../platform/registry/formats/json/index.ts'
 import { isJsonText, isObjectMap, isUnion } from './connect-names.ts'
 import type { JsonSettings } from './json-settings.ts'
 import { SchemaView } from './schema-view.ts'

@@ -1,7 +1,6 @@
 // The names and schema parameters with which Confluent's converter describes Protobuf types.
-import type { Schema } from '../../../connect/api/data/schema.ts'
-import { DataError } from '../../../connect/api/errors.ts'
-import { excerpt, isIdentifier } from '../../../platform/registry/formats/protobuf/model.ts'
+import { DataError, type Schema } from '../../../connect/api/index.ts'
+import { excerpt, isIdentifier } from '../../../platform/registry/formats/protobuf/index.ts'
 import { findEnum, GENERALIZED_UNION, scrub } from '../shared-conventions.ts'
 import type { ProtobufSettings } from './protobuf-settings.ts'
 

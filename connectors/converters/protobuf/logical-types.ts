@@ -1,6 +1,7 @@
 // Connect's logical types as Protobuf messages.
 import { reportLoss } from '../../../src/base/data-loss.ts'
 import {
+  DataError,
   DATE_NAME,
   dateSchema,
   Decimal,
@@ -15,14 +16,10 @@ import {
   TIMESTAMP_NAME,
   timestampSchema,
   type LogicalType,
-} from '../../../connect/api/data/logical.ts'
-import type { Schema } from '../../../connect/api/data/schema.ts'
-import type { Value } from '../../../connect/api/data/value.ts'
-import { DataError } from '../../../connect/api/errors.ts'
-import type {
-  WireMessage,
-  WireValue,
-} from '../../../platform/registry/formats/protobuf/wire-codec.ts'
+  type Schema,
+  type Value,
+} from '../../../connect/api/index.ts'
+import type { WireMessage, WireValue } from '../../../platform/registry/formats/protobuf/index.ts'
 import { civilFromDays, daysFromCivil, splitDays } from '../../../src/base/dates/calendar.ts'
 import { bytesOfInteger, integerOfBytes, plainInteger } from '../../../src/base/numbers.ts'
 import { PRECISION } from '../shared-conventions.ts'

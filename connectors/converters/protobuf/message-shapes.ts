@@ -1,11 +1,11 @@
 // Recognizes the messages that do not become a STRUCT.
-import { isWrapperName } from '../../../platform/registry/formats/protobuf/builtin-sources.ts'
 import {
+  isWrapperName,
   mapFieldsOf,
   messageOf,
   type Field,
   type Message,
-} from '../../../platform/registry/formats/protobuf/model.ts'
+} from '../../../platform/registry/formats/protobuf/index.ts'
 import { WRAPPER_PACKAGE } from './connect-names.ts'
 
 /** The `value` field, if the message only wraps it. */

@@ -1,20 +1,17 @@
-import type { Schema } from '../../../connect/api/data/schema.ts'
-import { DataError } from '../../../connect/api/errors.ts'
-import { BUILTIN_SOURCES } from '../../../platform/registry/formats/protobuf/builtin-sources.ts'
+import { DataError, type Schema } from '../../../connect/api/index.ts'
 import {
-  encodeIndexes,
-  findMessage,
-  selectMessage,
-  splitPayload,
-} from '../../../platform/registry/formats/protobuf/message-indexes.ts'
-import type { Message } from '../../../platform/registry/formats/protobuf/model.ts'
-import { parseProto } from '../../../platform/registry/formats/protobuf/proto-parser.ts'
-import { protoFileOf } from '../../../platform/registry/formats/protobuf/protobuf-schema.ts'
-import {
+  BUILTIN_SOURCES,
   decodeMessage,
+  encodeIndexes,
   encodeMessage,
   FieldBudget,
-} from '../../../platform/registry/formats/protobuf/wire-codec.ts'
+  findMessage,
+  parseProto,
+  protoFileOf,
+  selectMessage,
+  splitPayload,
+  type Message,
+} from '../../../platform/registry/formats/protobuf/index.ts'
 import type {
   ImportedSchema,
   ParsedSchema,

@@ -1,4 +1,4 @@
-import type { SettingOptions, ValuesOf } from '../../../connect/api/defined-config.ts'
+import type { SettingOptions, ValuesOf } from '../../../connect/api/index.ts'
 
 /** The settings of Confluent's ProtobufData and Protobuf serializer. */
 export const PROTOBUF_SETTINGS = {

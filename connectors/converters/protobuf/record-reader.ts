@@ -1,30 +1,28 @@
 // Derives the Connect schema of a message, together with the function that converts its values.
 import { reportLoss } from '../../../src/base/data-loss.ts'
 import {
+  DataError,
   Schema,
+  Struct,
   type Field as ConnectField,
   type SchemaType,
-} from '../../../connect/api/data/schema.ts'
-import { Struct } from '../../../connect/api/data/struct.ts'
-import type { Value } from '../../../connect/api/data/value.ts'
-import { DataError } from '../../../connect/api/errors.ts'
-import { isWrapperName } from '../../../platform/registry/formats/protobuf/builtin-sources.ts'
+  type Value,
+} from '../../../connect/api/index.ts'
 import {
+  encodeMessage,
+  fieldParameters,
+  isWrapperName,
   messageOf,
+  valueOrDefault,
   type Enum,
   type Field,
+  type FieldBudget,
   type Message,
   type Oneof,
   type ScalarType,
-} from '../../../platform/registry/formats/protobuf/model.ts'
-import { fieldParameters } from '../../../platform/registry/formats/protobuf/option-codec.ts'
-import {
-  encodeMessage,
-  valueOrDefault,
-  type FieldBudget,
   type WireMessage,
   type WireValue,
-} from '../../../platform/registry/formats/protobuf/wire-codec.ts'
+} from '../../../platform/registry/formats/protobuf/index.ts'
 import { plainInteger } from '../../../src/base/numbers.ts'
 import { checkSchemaDepth } from '../../../platform/registry/formats/schema-format.ts'
 import { GENERALIZED_ENUM, GENERALIZED_UNION } from '../shared-conventions.ts'

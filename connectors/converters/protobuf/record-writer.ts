@@ -1,25 +1,25 @@
 // Converts Connect values to the fields of a message, which are matched by name.
-import { logicalTypeOf } from '../../../connect/api/data/logical.ts'
-import type { Schema } from '../../../connect/api/data/schema.ts'
-import { Struct } from '../../../connect/api/data/struct.ts'
-import { isList, isMap, type Value } from '../../../connect/api/data/value.ts'
-import { DataError } from '../../../connect/api/errors.ts'
 import {
+  DataError,
+  isList,
+  isMap,
+  logicalTypeOf,
+  Struct,
+  type Schema,
+  type Value,
+} from '../../../connect/api/index.ts'
+import {
+  checkPresence,
+  decodeMessage,
+  invalidValue,
   messageOf,
+  requireScalar,
   type Enum,
   type Field,
   type Message,
-} from '../../../platform/registry/formats/protobuf/model.ts'
-import {
-  checkPresence,
-  invalidValue,
-  requireScalar,
-} from '../../../platform/registry/formats/protobuf/plain-values.ts'
-import {
-  decodeMessage,
   type WireMessage,
   type WireValue,
-} from '../../../platform/registry/formats/protobuf/wire-codec.ts'
+} from '../../../platform/registry/formats/protobuf/index.ts'
 import { plainInteger } from '../../../src/base/numbers.ts'
 import { RECURSIVE_MESSAGE, scrubName, TYPE, unionNameOf } from './connect-names.ts'
 import { logicalMessageOf } from './logical-types.ts'

@@ -1,16 +1,20 @@
 // Generates proto3 text for a Connect schema.
-import { DECIMAL_NAME } from '../../../connect/api/data/logical.ts'
-import type { Field, Schema, SchemaType } from '../../../connect/api/data/schema.ts'
-import { DataError } from '../../../connect/api/errors.ts'
-import { WRAPPERS } from '../../../platform/registry/formats/protobuf/builtin-sources.ts'
-import { quote } from '../../../platform/registry/formats/protobuf/literals.ts'
+import {
+  DataError,
+  DECIMAL_NAME,
+  type Field,
+  type Schema,
+  type SchemaType,
+} from '../../../connect/api/index.ts'
 import {
   defaultJsonName,
   isScalarType,
   MAX_FIELD_NUMBER,
-} from '../../../platform/registry/formats/protobuf/model.ts'
-import { parseProto } from '../../../platform/registry/formats/protobuf/proto-parser.ts'
-import { printProto } from '../../../platform/registry/formats/protobuf/proto-printer.ts'
+  parseProto,
+  printProto,
+  quote,
+  WRAPPERS,
+} from '../../../platform/registry/formats/protobuf/index.ts'
 import { checkSchemaDepth } from '../../../platform/registry/formats/schema-format.ts'
 import { PRECISION } from '../shared-conventions.ts'
 import {

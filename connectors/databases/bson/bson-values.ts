@@ -1,5 +1,5 @@
 // Editable BSON that keeps every type and the order of fields, and needs no driver.
-import { DataError } from '../../../connect/api/errors.ts'
+import { DataError } from '../../../connect/api/index.ts'
 import {
   BSON_TYPE,
   MAX_BSON_DEPTH,

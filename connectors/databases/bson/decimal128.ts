@@ -1,7 +1,5 @@
 // IEEE 754 decimal128 with a binary significand, as BSON stores it.
-import { decimalText } from '../../../connect/api/data/java-text.ts'
-import { Decimal } from '../../../connect/api/data/logical.ts'
-import { DataError } from '../../../connect/api/errors.ts'
+import { DataError, Decimal, decimalText } from '../../../connect/api/index.ts'
 
 const EXPONENT_BIAS = 6176
 const MAX_EXPONENT = 6111

@@ -1,6 +1,6 @@
 // Writes encoded BSON as Extended JSON, character for character like the Java driver's JsonWriter.
 // The text is assembled as UTF-8 in one reused buffer, so a document costs one string.
-import { DataError } from '../../../connect/api/errors.ts'
+import { DataError } from '../../../connect/api/index.ts'
 import { civilFromDays, pad, splitDays } from '../../../src/base/dates/calendar.ts'
 import { javaDouble } from '../../../src/base/java-double.ts'
 import { decimal128Text } from './decimal128.ts'

@@ -1,6 +1,6 @@
 // Parses the JSON that the Java driver accepts: Extended JSON in its current and legacy forms, and
 // the shell's syntax, with unquoted names, single quotes, /patterns/ and calls such as ObjectId().
-import { DataError } from '../../../connect/api/errors.ts'
+import { DataError } from '../../../connect/api/index.ts'
 import { isInt64 } from '../../../src/base/int64.ts'
 import { bsonInt32, isDocument, type BsonDocument, type BsonValue } from './bson-values.ts'
 import { bsonRegex, callShellFunction, unwrapExtendedJson } from './json-wrappers.ts'

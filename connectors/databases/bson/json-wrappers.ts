@@ -1,7 +1,6 @@
 // The JSON notations of BSON's own types: `{"$oid": "..."}` and the shell's `ObjectId("...")`.
 import { parseInteger } from '../../../src/base/int64.ts'
-import { parseFloating } from '../../../connect/api/data/java-number.ts'
-import { DataError } from '../../../connect/api/errors.ts'
+import { DataError, parseFloating } from '../../../connect/api/index.ts'
 import { daysFromCivil } from '../../../src/base/dates/calendar.ts'
 import { wallClockMs } from '../../../src/real/system-timers.ts'
 import {

@@ -1,5 +1,5 @@
 // Reads encoded BSON in place. Plain objects would reorder numeric keys and merge the number types.
-import { DataError } from '../../../connect/api/errors.ts'
+import { DataError } from '../../../connect/api/index.ts'
 
 /** The type codes of the BSON specification. */
 export const BSON_TYPE = {

@@ -1,6 +1,5 @@
 // The change events that MongoDB would send for a sample document.
-import { DataError } from '../../../connect/api/errors.ts'
-import type { PreviewSample } from '../../../connect/api/preview.ts'
+import { DataError, type PreviewSample } from '../../../connect/api/index.ts'
 import { isJsonObject, jsonText, type Json } from '../../../src/base/exact-json.ts'
 import {
   bsonDate,

@@ -1,9 +1,15 @@
-import { Schema } from '../../../connect/api/data/schema.ts'
-import type { Struct } from '../../../connect/api/data/struct.ts'
-import { isStruct, type Value } from '../../../connect/api/data/value.ts'
-import { followsOriginal, rejectDifference } from '../../../connect/api/differences.ts'
-import { ConnectError, DataError } from '../../../connect/api/errors.ts'
-import type { PluginContext, Properties } from '../../../connect/api/plugin-types.ts'
+import {
+  ConnectError,
+  DataError,
+  followsOriginal,
+  isStruct,
+  rejectDifference,
+  Schema,
+  type PluginContext,
+  type Properties,
+  type Struct,
+  type Value,
+} from '../../../connect/api/index.ts'
 import { messageOf } from '../../../src/base/errors.ts'
 import { ColumnRules, type ColumnDescription } from './column-rules.ts'
 import { envelopeSchema, structOf } from './envelope.ts'

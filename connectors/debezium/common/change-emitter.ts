@@ -1,15 +1,18 @@
 import { randomUUID } from 'node:crypto'
 import {
+  DataError,
+  followsOriginal,
   INT64_SCHEMA,
   optionalSchema,
+  sameValue,
   Schema,
   STRING_SCHEMA,
   structSchema,
-} from '../../../connect/api/data/schema.ts'
-import { sameValue, type Struct } from '../../../connect/api/data/struct.ts'
-import { followsOriginal } from '../../../connect/api/differences.ts'
-import { DataError } from '../../../connect/api/errors.ts'
-import type { Header, SourceMap, SourceTaskContext } from '../../../connect/api/plugin-types.ts'
+  type Header,
+  type SourceMap,
+  type SourceTaskContext,
+  type Struct,
+} from '../../../connect/api/index.ts'
 import { namesInHashOrder } from '../../../src/base/java-hash-map.ts'
 import type { CapturedTable, Row } from './captured-table.ts'
 import { structOf, TRANSACTION_BLOCK } from './envelope.ts'

@@ -1,8 +1,11 @@
 import { createHash, getHashes } from 'node:crypto'
 import { toProblem } from '../../../src/base/config-def.ts'
-import { followsOriginal } from '../../../connect/api/differences.ts'
-import type { PluginContext, Properties } from '../../../connect/api/plugin-types.ts'
-import type { SettingProblem } from '../../../connect/api/connector-settings.ts'
+import {
+  followsOriginal,
+  type PluginContext,
+  type Properties,
+  type SettingProblem,
+} from '../../../connect/api/index.ts'
 import { serializeString } from './java-string.ts'
 import { matchesAny, patternListProblem, type NameFilter } from './name-filters.ts'
 import { ORIGINAL } from './original-validation.ts'

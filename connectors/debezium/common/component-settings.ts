@@ -2,11 +2,11 @@
 import {
   choiceSetting,
   ConnectorSettings,
+  type Properties,
   type SettingProblem,
   type SettingTable,
-} from '../../../connect/api/connector-settings.ts'
-import type { ValuesOf } from '../../../connect/api/defined-config.ts'
-import type { Properties } from '../../../connect/api/plugin-types.ts'
+  type ValuesOf,
+} from '../../../connect/api/index.ts'
 import { ConfigError } from '../../../src/base/errors.ts'
 import { withPrefix } from '../../../src/base/with-prefix.ts'
 import { patternsSetting } from './shared-settings.ts'

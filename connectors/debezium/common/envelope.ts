@@ -2,11 +2,12 @@ import {
   INT64_SCHEMA,
   optionalSchema,
   STRING_SCHEMA,
+  structOf,
   structSchema,
   type Schema,
-} from '../../../connect/api/data/schema.ts'
-import { structOf, type Struct } from '../../../connect/api/data/struct.ts'
-import type { Value } from '../../../connect/api/data/value.ts'
+  type Struct,
+  type Value,
+} from '../../../connect/api/index.ts'
 import { semanticSchema } from './semantic-types.ts'
 
 /** The Debezium release whose records the connectors reproduce. */

@@ -1,7 +1,10 @@
 // Checks that the settings of a relational connector that select tables and columns have an effect.
-import { warnOnce } from '../../../connect/api/differences.ts'
-import type { PluginContext, Properties } from '../../../connect/api/plugin-types.ts'
-import type { PreviewContext } from '../../../connect/api/preview.ts'
+import {
+  warnOnce,
+  type PluginContext,
+  type PreviewContext,
+  type Properties,
+} from '../../../connect/api/index.ts'
 import { nearestName } from '../../../src/base/nearest-name.ts'
 import { unquoteName } from '../signals/qualified-names.ts'
 import { signalTableOf } from '../signals/signal-settings.ts'

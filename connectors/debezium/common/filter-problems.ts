@@ -1,5 +1,5 @@
 // Finds the patterns that match no name, whatever the database contains.
-import type { Harm } from '../../../connect/api/preview.ts'
+import type { Harm } from '../../../connect/api/index.ts'
 import { exampleMatches } from '../../../connect/common/pattern-examples.ts'
 import { splitPatterns } from './name-filters.ts'
 import {

@@ -1,9 +1,12 @@
 // A preview for Debezium's relational connectors that Kafkette lacks, such as SQL Server's. It applies
 // only the settings that all of them share, and emits only an insert.
-import { ConnectorSettings } from '../../../connect/api/connector-settings.ts'
-import { optionalSchema } from '../../../connect/api/data/schema.ts'
-import type { Properties } from '../../../connect/api/plugin-types.ts'
-import type { PreviewContext, SourcePreview } from '../../../connect/api/preview.ts'
+import {
+  ConnectorSettings,
+  optionalSchema,
+  type PreviewContext,
+  type Properties,
+  type SourcePreview,
+} from '../../../connect/api/index.ts'
 import { TableCompiler, type Column } from './captured-table.ts'
 import { SourceBlock } from './envelope.ts'
 import { nameFilter } from './name-filters.ts'

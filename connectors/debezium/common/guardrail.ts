@@ -1,8 +1,11 @@
-import type { SettingTable } from '../../../connect/api/connector-settings.ts'
-import type { ValuesOf } from '../../../connect/api/defined-config.ts'
-import { followsOriginal, warnOnce } from '../../../connect/api/differences.ts'
-import { ConnectError } from '../../../connect/api/errors.ts'
-import type { PluginContext } from '../../../connect/api/plugin-types.ts'
+import {
+  ConnectError,
+  followsOriginal,
+  warnOnce,
+  type PluginContext,
+  type SettingTable,
+  type ValuesOf,
+} from '../../../connect/api/index.ts'
 import { ORIGINAL } from './original-validation.ts'
 
 /** Both are strings, because only strict mode rejects an invalid value. */

@@ -1,4 +1,4 @@
-import { problemFromError } from '../../../connect/api/problem-kind.ts'
+import { problemFromError } from '../../../connect/api/index.ts'
 import { matchesAnyOf } from '../../../connect/common/name-patterns.ts'
 import type { ConfigProblem } from '../../../src/base/errors.ts'
 import { JavaPattern } from '../../../src/base/patterns/java-pattern.ts'

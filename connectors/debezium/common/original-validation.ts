@@ -1,6 +1,5 @@
 // Settings that work here, or have no effect, but that Debezium rejects.
-import type { SettingProblem } from '../../../connect/api/connector-settings.ts'
-import type { Properties } from '../../../connect/api/plugin-types.ts'
+import type { Properties, SettingProblem } from '../../../connect/api/index.ts'
 
 export const ORIGINAL = 'Debezium 3.7.1'
 

@@ -1,4 +1,4 @@
-import type { PreviewInput } from '../../../connect/api/preview.ts'
+import type { PreviewInput } from '../../../connect/api/index.ts'
 import { exampleMatches } from '../../../connect/common/pattern-examples.ts'
 import type { NameLevel } from './filter-problems.ts'
 import { splitPatterns } from './name-filters.ts'

@@ -1,5 +1,10 @@
-import type { SourceRecord, SourceTaskContext } from '../../../connect/api/plugin-types.ts'
-import type { Claim, PreviewContext, PreviewRecord } from '../../../connect/api/preview.ts'
+import type {
+  Claim,
+  PreviewContext,
+  PreviewRecord,
+  SourceRecord,
+  SourceTaskContext,
+} from '../../../connect/api/index.ts'
 import { Notifications } from '../signals/notifications.ts'
 import { ChangeEmitter } from './change-emitter.ts'
 import { transactionTopic } from './names.ts'

@@ -1,4 +1,4 @@
-import type { SourceRecord } from '../../../connect/api/plugin-types.ts'
+import type { SourceRecord } from '../../../connect/api/index.ts'
 import type { CaptureValues } from './shared-settings.ts'
 
 const DEFAULT_MAX_BYTES = 16 * 1024 * 1024

@@ -1,11 +1,12 @@
 // The part of a preview that Debezium's relational connectors share.
-import { optionalSchema, STRING_SCHEMA } from '../../../connect/api/data/schema.ts'
-import type {
-  Assume,
-  PreviewRecord,
-  PreviewSample,
-  SourcePreview,
-} from '../../../connect/api/preview.ts'
+import {
+  optionalSchema,
+  STRING_SCHEMA,
+  type Assume,
+  type PreviewRecord,
+  type PreviewSample,
+  type SourcePreview,
+} from '../../../connect/api/index.ts'
 import { signalTableOf } from '../signals/signal-settings.ts'
 import { keyColumnPatterns, matchesAnyOf, nameFilter, splitPatterns } from './name-filters.ts'
 import { PreviewTables, type TableFilters } from './preview-inputs.ts'

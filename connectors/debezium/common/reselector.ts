@@ -1,10 +1,17 @@
 // Debezium's ReselectColumnsPostProcessor, which queries the database for the values that an event lacks.
-import { Decimal } from '../../../connect/api/data/logical.ts'
-import { sameValue, type Struct } from '../../../connect/api/data/struct.ts'
-import { isStruct, type Value } from '../../../connect/api/data/value.ts'
-import { warnOnce } from '../../../connect/api/differences.ts'
-import { ConnectError, DataError } from '../../../connect/api/errors.ts'
-import type { PluginContext, Properties, SourceRecord } from '../../../connect/api/plugin-types.ts'
+import {
+  ConnectError,
+  DataError,
+  Decimal,
+  isStruct,
+  sameValue,
+  warnOnce,
+  type PluginContext,
+  type Properties,
+  type SourceRecord,
+  type Struct,
+  type Value,
+} from '../../../connect/api/index.ts'
 import { messageOf } from '../../../src/base/errors.ts'
 import { integerOfBytes } from '../../../src/base/numbers.ts'
 import type { CapturedTable, FieldReader, TableCompiler } from './captured-table.ts'

@@ -1,18 +1,22 @@
 // Derives a table with one row from the sample record of a preview.
 import {
+  DataError,
   DATE_NAME,
   Decimal,
   DECIMAL_NAME,
   Instant,
+  isStruct,
+  sameValue,
   TIME_NAME,
   TIMESTAMP_NAME,
-} from '../../../connect/api/data/logical.ts'
-import type { Schema } from '../../../connect/api/data/schema.ts'
-import { sameValue, type Struct } from '../../../connect/api/data/struct.ts'
-import { isStruct, type SchemaAndValue, type Value } from '../../../connect/api/data/value.ts'
-import { DataError } from '../../../connect/api/errors.ts'
-import type { Assume, PreviewSample } from '../../../connect/api/preview.ts'
-import { JsonWriter } from '../../../connect/converters/json-writer.ts'
+  type Assume,
+  type PreviewSample,
+  type Schema,
+  type SchemaAndValue,
+  type Struct,
+  type Value,
+} from '../../../connect/api/index.ts'
+import { JsonWriter } from '../../../connect/converters/index.ts'
 import { integerOfBytes } from '../../../src/base/numbers.ts'
 import type { TableDefinition } from './captured-table.ts'
 import type { TableName } from './preview-inputs.ts'

@@ -1,17 +1,18 @@
-import { Decimal, decimalSchema } from '../../../connect/api/data/logical.ts'
 import {
   BYTES_SCHEMA,
+  DataError,
+  Decimal,
+  decimalSchema,
   FLOAT64_SCHEMA,
   INT32_SCHEMA,
   optionalSchema,
   Schema,
   STRING_SCHEMA,
+  Struct,
   structSchema,
   type SchemaType,
-} from '../../../connect/api/data/schema.ts'
-import { Struct } from '../../../connect/api/data/struct.ts'
-import type { Value } from '../../../connect/api/data/value.ts'
-import { DataError } from '../../../connect/api/errors.ts'
+  type Value,
+} from '../../../connect/api/index.ts'
 import { bytesOfInteger } from '../../../src/base/numbers.ts'
 
 /** Maps a database type to Connect data. `Raw` is the form in which values arrive. */

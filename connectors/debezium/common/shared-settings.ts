@@ -1,15 +1,15 @@
 import type { CheckResult } from '../../../src/base/config-def.ts'
-import type { ValuesOf } from '../../../connect/api/defined-config.ts'
-import type { Properties } from '../../../connect/api/plugin-types.ts'
-import { invalidValue, type ConfigValue } from '../../../src/base/config-value.ts'
 import {
   choiceSetting,
   type ConnectorSettings,
+  type IneffectiveSettings,
   type MissingSettings,
+  type Properties,
   type SettingProblem,
   type SettingTable,
-  type IneffectiveSettings,
-} from '../../../connect/api/connector-settings.ts'
+  type ValuesOf,
+} from '../../../connect/api/index.ts'
+import { invalidValue, type ConfigValue } from '../../../src/base/config-value.ts'
 import { SIGNAL_FAMILIES, SIGNAL_INEFFECTIVE, SIGNAL_SETTINGS } from '../signals/signal-settings.ts'
 import { COLUMN_RULE_FAMILIES, columnRuleProblems } from './column-rules.ts'
 import { keyColumnPatterns, patternListProblem } from './name-filters.ts'

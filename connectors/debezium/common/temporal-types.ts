@@ -1,12 +1,12 @@
 import {
+  DataError,
   dateSchema,
   Instant,
   timeSchema,
   timestampSchema,
-} from '../../../connect/api/data/logical.ts'
-import type { Schema } from '../../../connect/api/data/schema.ts'
-import type { Value } from '../../../connect/api/data/value.ts'
-import { DataError } from '../../../connect/api/errors.ts'
+  type Schema,
+  type Value,
+} from '../../../connect/api/index.ts'
 import { civilFromDays, pad } from '../../../src/base/dates/calendar.ts'
 import { isInt64 } from '../../../src/base/int64.ts'
 import { plainInteger } from '../../../src/base/numbers.ts'

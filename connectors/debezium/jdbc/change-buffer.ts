@@ -1,7 +1,13 @@
-import { javaText } from '../../../connect/api/data/java-text.ts'
-import { exactMsOf, Instant } from '../../../connect/api/data/logical.ts'
-import { sameSchema, Struct } from '../../../connect/api/data/struct.ts'
-import { isList, isMap, type Value } from '../../../connect/api/data/value.ts'
+import {
+  exactMsOf,
+  Instant,
+  isList,
+  isMap,
+  javaText,
+  sameSchema,
+  Struct,
+  type Value,
+} from '../../../connect/api/index.ts'
 import type { KeyedChange } from './change-reader.ts'
 import type { TargetTable } from './target-tables.ts'
 

@@ -1,16 +1,18 @@
 // Reads Debezium envelopes and flattened records as changes to a table.
 import {
+  DataError,
   INT32_SCHEMA,
   INT64_SCHEMA,
+  sameSchema,
   STRING_SCHEMA,
+  Struct,
+  structOf,
   structSchema,
   type Field,
   type Schema,
-} from '../../../connect/api/data/schema.ts'
-import { sameSchema, Struct, structOf } from '../../../connect/api/data/struct.ts'
-import type { Value } from '../../../connect/api/data/value.ts'
-import { DataError } from '../../../connect/api/errors.ts'
-import type { SinkRecord } from '../../../connect/api/plugin-types.ts'
+  type SinkRecord,
+  type Value,
+} from '../../../connect/api/index.ts'
 import { JavaPattern } from '../../../src/base/patterns/java-pattern.ts'
 import { PASSTHROUGH_STRATEGY, type SinkValues } from './sink-settings.ts'
 

@@ -1,10 +1,14 @@
 // What the type mappings of PostgreSQL and MySQL share.
-import { decimalText, floatText } from '../../../connect/api/data/java-text.ts'
-import { Decimal } from '../../../connect/api/data/logical.ts'
-import type { Schema } from '../../../connect/api/data/schema.ts'
-import { Struct } from '../../../connect/api/data/struct.ts'
-import { isList, type Value } from '../../../connect/api/data/value.ts'
-import { DataError } from '../../../connect/api/errors.ts'
+import {
+  DataError,
+  Decimal,
+  decimalText,
+  floatText,
+  isList,
+  Struct,
+  type Schema,
+  type Value,
+} from '../../../connect/api/index.ts'
 import type { Parameter, WrittenColumn } from '../../jdbc/dialect.ts'
 
 /** The length of a column that has no limit. */

@@ -1,10 +1,18 @@
 // The column types of MySQL and MariaDB.
-import { javaText } from '../../../connect/api/data/java-text.ts'
-import { DECIMAL_NAME, exactMsOf, Instant, TIME_NAME } from '../../../connect/api/data/logical.ts'
-import type { Schema, SchemaType } from '../../../connect/api/data/schema.ts'
-import { Struct } from '../../../connect/api/data/struct.ts'
-import { isList, isMap, type Value } from '../../../connect/api/data/value.ts'
-import { DataError } from '../../../connect/api/errors.ts'
+import {
+  DataError,
+  DECIMAL_NAME,
+  exactMsOf,
+  Instant,
+  isList,
+  isMap,
+  javaText,
+  Struct,
+  TIME_NAME,
+  type Schema,
+  type SchemaType,
+  type Value,
+} from '../../../connect/api/index.ts'
 import { fromVariableDecimal } from '../../jdbc/complex-types.ts'
 import type { WrittenColumn } from '../../jdbc/dialect.ts'
 import {

@@ -1,10 +1,17 @@
 // Parameters have the types that the JDBC driver gives them, so that PostgreSQL accepts and rejects
 // the same values as it does from the original.
-import { javaText } from '../../../connect/api/data/java-text.ts'
-import { Decimal, DECIMAL_NAME, TIME_NAME } from '../../../connect/api/data/logical.ts'
-import type { Schema, SchemaType } from '../../../connect/api/data/schema.ts'
-import { isList, isMap, type Value } from '../../../connect/api/data/value.ts'
-import { DataError } from '../../../connect/api/errors.ts'
+import {
+  DataError,
+  Decimal,
+  DECIMAL_NAME,
+  isList,
+  isMap,
+  javaText,
+  TIME_NAME,
+  type Schema,
+  type SchemaType,
+  type Value,
+} from '../../../connect/api/index.ts'
 import { fromVariableDecimal } from '../../jdbc/complex-types.ts'
 import type { Parameter, WrittenColumn } from '../../jdbc/dialect.ts'
 import {

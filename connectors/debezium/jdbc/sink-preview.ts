@@ -1,7 +1,11 @@
-import { warnOnce } from '../../../connect/api/differences.ts'
-import { ConnectError } from '../../../connect/api/errors.ts'
-import type { Properties, SinkRecord } from '../../../connect/api/plugin-types.ts'
-import type { PreviewContext, SinkPreview } from '../../../connect/api/preview.ts'
+import {
+  ConnectError,
+  warnOnce,
+  type PreviewContext,
+  type Properties,
+  type SinkPreview,
+  type SinkRecord,
+} from '../../../connect/api/index.ts'
 import {
   offlineConnections,
   type OfflineConnection,

@@ -1,11 +1,11 @@
 import {
   choiceSetting,
   ConnectorSettings,
+  regexProblem,
+  type Properties,
   type SettingProblem,
-} from '../../../connect/api/connector-settings.ts'
-import type { ValuesOf } from '../../../connect/api/defined-config.ts'
-import type { Properties } from '../../../connect/api/plugin-types.ts'
-import { regexProblem } from '../../../connect/api/regex-problem.ts'
+  type ValuesOf,
+} from '../../../connect/api/index.ts'
 import { invalidValue } from '../../../src/base/config-value.ts'
 import { ConfigError } from '../../../src/base/errors.ts'
 import { findTimeZone } from '../../common/time-zone.ts'

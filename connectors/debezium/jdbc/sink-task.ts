@@ -1,11 +1,13 @@
-import { rejectDifference, warnOnce } from '../../../connect/api/differences.ts'
-import { ConnectError, RetriableConnectError } from '../../../connect/api/errors.ts'
-import type {
-  Properties,
-  SinkRecord,
-  SinkTask,
-  SinkTaskContext,
-} from '../../../connect/api/plugin-types.ts'
+import {
+  ConnectError,
+  rejectDifference,
+  RetriableConnectError,
+  warnOnce,
+  type Properties,
+  type SinkRecord,
+  type SinkTask,
+  type SinkTaskContext,
+} from '../../../connect/api/index.ts'
 import { messageOf } from '../../../src/base/errors.ts'
 import { hasDriverCode, isUnknownHost } from '../../common/driver-errors.ts'
 import { isMysqlUnavailable } from '../../databases/mysql.ts'

@@ -1,8 +1,11 @@
 // Finds, creates and alters the tables, and builds the statements that write to them.
-import type { Field } from '../../../connect/api/data/schema.ts'
-import { warnOnce } from '../../../connect/api/differences.ts'
-import { DataError } from '../../../connect/api/errors.ts'
-import type { PluginContext, TaskContext } from '../../../connect/api/plugin-types.ts'
+import {
+  DataError,
+  warnOnce,
+  type Field,
+  type PluginContext,
+  type TaskContext,
+} from '../../../connect/api/index.ts'
 import { messageOf } from '../../../src/base/errors.ts'
 import { findTimeZone, UTC } from '../../common/time-zone.ts'
 import { selectAll, type Database } from '../../jdbc/database.ts'

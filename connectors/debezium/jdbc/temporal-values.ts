@@ -1,14 +1,14 @@
 // Converts Connect's and Debezium's temporal types to SQL text, as a worker in UTC would.
 import {
+  DataError,
   DATE_NAME,
   exactMsOf,
   Instant,
   TIME_NAME,
   TIMESTAMP_NAME,
-} from '../../../connect/api/data/logical.ts'
-import type { Value } from '../../../connect/api/data/value.ts'
-import { DataError } from '../../../connect/api/errors.ts'
-import type { TaskContext } from '../../../connect/api/plugin-types.ts'
+  type TaskContext,
+  type Value,
+} from '../../../connect/api/index.ts'
 import { calendarLocalToUtc, UTC, type TimeZone } from '../../common/time-zone.ts'
 import type { Database } from '../../jdbc/database.ts'
 import {

@@ -1,5 +1,5 @@
 import { splitList } from '../../../src/base/split-list.ts'
-import type { Properties, SourceTaskContext } from '../../../connect/api/plugin-types.ts'
+import type { Properties, SourceTaskContext } from '../../../connect/api/index.ts'
 import { setBounded } from '../../../src/base/bounded-map.ts'
 import { nameFilter, type NameFilter } from '../common/name-filters.ts'
 import { readSettings, type CaptureValues } from '../common/shared-settings.ts'

@@ -1,12 +1,13 @@
 import {
+  DataError,
   INT32_SCHEMA,
   optionalSchema,
   Schema,
   STRING_SCHEMA,
+  structOf,
   structSchema,
-} from '../../../connect/api/data/schema.ts'
-import { structOf, type Struct } from '../../../connect/api/data/struct.ts'
-import { DataError } from '../../../connect/api/errors.ts'
+  type Struct,
+} from '../../../connect/api/index.ts'
 import { decodeValue, isDocument, numberOf } from '../../databases/bson/bson-values.ts'
 import { documentJson, valueJson } from '../../databases/bson/extended-json.ts'
 import { findRawField } from '../../databases/bson/raw-bson.ts'

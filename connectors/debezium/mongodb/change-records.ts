@@ -1,8 +1,11 @@
 // Converts snapshot documents and change events to Debezium's records.
-import { structOf, type Struct } from '../../../connect/api/data/struct.ts'
-import { warnOnce } from '../../../connect/api/differences.ts'
-import { DataError } from '../../../connect/api/errors.ts'
-import type { SourceMap } from '../../../connect/api/plugin-types.ts'
+import {
+  DataError,
+  structOf,
+  warnOnce,
+  type SourceMap,
+  type Struct,
+} from '../../../connect/api/index.ts'
 import type { ChangeEmitter, Message } from '../common/change-emitter.ts'
 import type { SnapshotMarker } from '../common/envelope.ts'
 import type { CaptureScope } from './capture-scope.ts'

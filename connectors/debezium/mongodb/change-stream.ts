@@ -1,7 +1,7 @@
 // Opens the change stream of a task's scope, with the pipeline that its settings describe.
 import type { ClientSession, Document, Long, Timestamp } from 'mongodb'
 import { splitList } from '../../../src/base/split-list.ts'
-import { ConnectError } from '../../../connect/api/errors.ts'
+import { ConnectError } from '../../../connect/api/index.ts'
 import { hasDriverCode } from '../../common/driver-errors.ts'
 import { toDriverValue, type MongoConnection } from '../../databases/mongodb.ts'
 import type { CaptureScope } from './capture-scope.ts'

@@ -1,5 +1,5 @@
 import type { MongoClientOptions } from 'mongodb'
-import { ConnectError } from '../../../connect/api/errors.ts'
+import { ConnectError } from '../../../connect/api/index.ts'
 import { isError } from '../../../src/base/errors.ts'
 import { hasDriverCode } from '../../common/driver-errors.ts'
 import { keyStoreOptions, trustStoreOptions } from '../../databases/key-store-options.ts'

@@ -1,5 +1,5 @@
 // Applies field.exclude.list and field.renames to documents and to the descriptions of updates.
-import { DataError } from '../../../connect/api/errors.ts'
+import { DataError } from '../../../connect/api/index.ts'
 import {
   decodeDocument,
   encodeDocument,

@@ -1,12 +1,12 @@
-import type { Properties } from '../../../connect/api/plugin-types.ts'
 import type {
   Claim,
   PreviewContext,
   PreviewInput,
   PreviewRecord,
   PreviewSample,
+  Properties,
   SourcePreview,
-} from '../../../connect/api/preview.ts'
+} from '../../../connect/api/index.ts'
 import {
   bsonBinary,
   documentOf,

@@ -1,12 +1,12 @@
-import { problemFromError } from '../../../connect/api/problem-kind.ts'
 import {
   choiceSetting,
   ConnectorSettings,
+  problemFromError,
+  type Properties,
   type SettingProblem,
   type SettingTable,
-} from '../../../connect/api/connector-settings.ts'
-import type { ValuesOf } from '../../../connect/api/defined-config.ts'
-import type { Properties } from '../../../connect/api/plugin-types.ts'
+  type ValuesOf,
+} from '../../../connect/api/index.ts'
 import { invalidValue, type ConfigValue } from '../../../src/base/config-value.ts'
 import type { ConfigProblem } from '../../../src/base/errors.ts'
 import { isDocument, type BsonDocument } from '../../databases/bson/bson-values.ts'

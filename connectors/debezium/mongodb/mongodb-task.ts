@@ -1,7 +1,5 @@
 import type { ClientSession } from 'mongodb'
-import { followsOriginal } from '../../../connect/api/differences.ts'
-import { ConnectError } from '../../../connect/api/errors.ts'
-import type { SourceTask } from '../../../connect/api/plugin-types.ts'
+import { ConnectError, followsOriginal, type SourceTask } from '../../../connect/api/index.ts'
 import { requireDrivers } from '../../common/drivers.ts'
 import type { MongoConnection } from '../../databases/mongodb.ts'
 import { CaptureTask, type CaptureSession } from '../common/capture-task.ts'

@@ -1,5 +1,5 @@
 // Debezium's source offsets for MongoDB. The source partition is {"server_id": topic.prefix}.
-import type { SourceMap } from '../../../connect/api/plugin-types.ts'
+import type { SourceMap } from '../../../connect/api/index.ts'
 import { encodeDocument } from '../../databases/bson/bson-values.ts'
 
 /** The offset of a position that is not a change. `token` is an encoded resume token. */

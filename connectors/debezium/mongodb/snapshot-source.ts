@@ -1,6 +1,5 @@
 import type { ClientSession, Collection, Document } from 'mongodb'
-import { warnOnce } from '../../../connect/api/differences.ts'
-import { ConnectError } from '../../../connect/api/errors.ts'
+import { ConnectError, warnOnce } from '../../../connect/api/index.ts'
 import {
   bsonBinary,
   bsonInt32,

@@ -1,5 +1,5 @@
 import type { ClientSession, Document } from 'mongodb'
-import type { SourceMap } from '../../../connect/api/plugin-types.ts'
+import type { SourceMap } from '../../../connect/api/index.ts'
 import { parseBsonDocument } from '../../databases/bson/json-parser.ts'
 import { toDriverValue, type MongoConnection } from '../../databases/mongodb.ts'
 import type { SnapshotSelection } from '../common/captured-table.ts'

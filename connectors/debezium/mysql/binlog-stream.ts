@@ -1,7 +1,4 @@
-import type { Struct } from '../../../connect/api/data/struct.ts'
-import { warnOnce } from '../../../connect/api/differences.ts'
-import { ConnectError } from '../../../connect/api/errors.ts'
-import type { SourceMap } from '../../../connect/api/plugin-types.ts'
+import { ConnectError, warnOnce, type SourceMap, type Struct } from '../../../connect/api/index.ts'
 import { messageOf } from '../../../src/base/errors.ts'
 import type { Change, ChangeEmitter } from '../common/change-emitter.ts'
 import type { SnapshotMarker } from '../common/envelope.ts'

@@ -2,10 +2,11 @@ import {
   INT32_SCHEMA,
   INT64_SCHEMA,
   optionalSchema,
+  rejectDifference,
   STRING_SCHEMA,
-} from '../../../connect/api/data/schema.ts'
-import { rejectDifference } from '../../../connect/api/differences.ts'
-import type { Properties, SourceTaskContext } from '../../../connect/api/plugin-types.ts'
+  type Properties,
+  type SourceTaskContext,
+} from '../../../connect/api/index.ts'
 import {
   TableCompiler,
   type CapturedTable,

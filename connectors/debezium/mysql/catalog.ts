@@ -1,5 +1,5 @@
 import { deflateRawSync, inflateRawSync } from 'node:zlib'
-import { ConnectError } from '../../../connect/api/errors.ts'
+import { ConnectError } from '../../../connect/api/index.ts'
 import type { ColumnType } from './column-types.ts'
 
 /** Columns and tables are stored in offsets as JSON, so their property names must not change. */

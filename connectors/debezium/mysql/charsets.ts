@@ -1,4 +1,4 @@
-import { ConnectError } from '../../../connect/api/errors.ts'
+import { ConnectError } from '../../../connect/api/index.ts'
 
 export type TextDecoding = (bytes: Buffer, start: number, end: number) => string
 

@@ -8,8 +8,8 @@ import {
   INT64_SCHEMA,
   INT8_SCHEMA,
   Schema,
-} from '../../../connect/api/data/schema.ts'
-import type { Value } from '../../../connect/api/data/value.ts'
+  type Value,
+} from '../../../connect/api/index.ts'
 import type { ExactInt64 } from '../../../src/base/int64.ts'
 import { plainInteger } from '../../../src/base/numbers.ts'
 import type { TableDefinition } from '../common/captured-table.ts'

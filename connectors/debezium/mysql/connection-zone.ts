@@ -1,7 +1,6 @@
 // Debezium's queries return a TIMESTAMP in the server's time zone, and its JDBC driver takes that for
 // a time in database.connectionTimeZone. Kafkette's queries use UTC, so they need no such setting.
-import { rejectDifference } from '../../../connect/api/differences.ts'
-import type { Properties, TaskContext } from '../../../connect/api/plugin-types.ts'
+import { rejectDifference, type Properties, type TaskContext } from '../../../connect/api/index.ts'
 import { findTimeZone, UTC, type TimeZone } from '../../common/time-zone.ts'
 import type { TableDefinition } from '../common/captured-table.ts'
 import { ORIGINAL } from '../common/original-validation.ts'

@@ -1,7 +1,7 @@
 import { connect, type Socket } from 'node:net'
 import type { Connection as CallbackConnection } from 'mysql2'
 import type { Connection as DriverConnection } from 'mysql2/promise'
-import { RetriableConnectError } from '../../../connect/api/errors.ts'
+import { RetriableConnectError } from '../../../connect/api/index.ts'
 import { isError } from '../../../src/base/errors.ts'
 import { hasDriverCode } from '../../common/driver-errors.ts'
 import type { DatabaseAddress, SslMode } from '../../databases/database-address.ts'

@@ -1,5 +1,5 @@
 // The settings of Debezium's built-in column converters. Only the MySQL connector has any.
-import { ConnectorSettings, type SettingTable } from '../../../connect/api/connector-settings.ts'
+import { ConnectorSettings, type SettingTable } from '../../../connect/api/index.ts'
 import { daysFromCivil } from '../../../src/base/dates/calendar.ts'
 import type { BuiltIns } from '../common/component-settings.ts'
 import { patternsSetting } from '../common/shared-settings.ts'

@@ -1,15 +1,17 @@
 // Debezium's built-in column converters, which replace the usual mapping of some columns.
 import {
   BOOLEAN_SCHEMA,
+  ConnectError,
   FLOAT32_SCHEMA,
   FLOAT64_SCHEMA,
+  followsOriginal,
   INT16_SCHEMA,
+  rejectDifference,
   STRING_SCHEMA,
-} from '../../../connect/api/data/schema.ts'
-import type { Value } from '../../../connect/api/data/value.ts'
-import { followsOriginal, rejectDifference } from '../../../connect/api/differences.ts'
-import { ConnectError } from '../../../connect/api/errors.ts'
-import type { PluginContext, Properties } from '../../../connect/api/plugin-types.ts'
+  type PluginContext,
+  type Properties,
+  type Value,
+} from '../../../connect/api/index.ts'
 import type { Column as MappedColumn, TableDefinition } from '../common/captured-table.ts'
 import { componentsOf } from '../common/component-settings.ts'
 import { matchesAny, nameFilter } from '../common/name-filters.ts'

@@ -1,5 +1,5 @@
 // Evaluates the literal of a DEFAULT clause for its column.
-import { Decimal } from '../../../connect/api/data/logical.ts'
+import { Decimal } from '../../../connect/api/index.ts'
 import { roundHalfUp } from '../common/semantic-types.ts'
 import type { Column } from './catalog.ts'
 import type { Cell } from './cells.ts'

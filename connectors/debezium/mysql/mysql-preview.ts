@@ -1,8 +1,12 @@
 // Creates the table of a sample row through the task's DDL parser, and emits changes of that row.
-import type { Struct } from '../../../connect/api/data/struct.ts'
-import { DataError } from '../../../connect/api/errors.ts'
-import type { Properties } from '../../../connect/api/plugin-types.ts'
-import type { Claim, PreviewContext, SourcePreview } from '../../../connect/api/preview.ts'
+import {
+  DataError,
+  type Claim,
+  type PreviewContext,
+  type Properties,
+  type SourcePreview,
+  type Struct,
+} from '../../../connect/api/index.ts'
 import { quoteMysqlName } from '../../databases/mysql.ts'
 import type { Operation } from '../common/change-emitter.ts'
 import type { SnapshotMarker } from '../common/envelope.ts'

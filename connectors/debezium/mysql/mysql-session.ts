@@ -1,7 +1,10 @@
 import { randomInt } from 'node:crypto'
-import { rejectDifference } from '../../../connect/api/differences.ts'
-import { ConnectError } from '../../../connect/api/errors.ts'
-import type { SourceMap, SourceTask } from '../../../connect/api/plugin-types.ts'
+import {
+  ConnectError,
+  rejectDifference,
+  type SourceMap,
+  type SourceTask,
+} from '../../../connect/api/index.ts'
 import { requireDrivers } from '../../common/drivers.ts'
 import type { DatabaseAddress } from '../../databases/database-address.ts'
 import { CaptureTask, type CaptureSession } from '../common/capture-task.ts'

@@ -1,11 +1,11 @@
-import type { ValuesOf } from '../../../connect/api/defined-config.ts'
 import {
   choiceSetting,
   ConnectorSettings,
+  type Properties,
   type SettingProblem,
   type SettingTable,
-} from '../../../connect/api/connector-settings.ts'
-import type { Properties } from '../../../connect/api/plugin-types.ts'
+  type ValuesOf,
+} from '../../../connect/api/index.ts'
 import { COMPONENT_SETTINGS, ComponentSettings } from '../common/component-settings.ts'
 import { GUARDRAIL_SETTINGS } from '../common/guardrail.ts'
 import {

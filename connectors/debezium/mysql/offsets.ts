@@ -1,5 +1,4 @@
-import { ConnectError } from '../../../connect/api/errors.ts'
-import type { SourceMap } from '../../../connect/api/plugin-types.ts'
+import { ConnectError, type SourceMap } from '../../../connect/api/index.ts'
 import { isOnDemandSnapshot } from '../signals/snapshot-progress.ts'
 
 export interface BinlogPosition {

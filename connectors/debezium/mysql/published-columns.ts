@@ -1,7 +1,10 @@
 // Debezium derives some attributes of a column from its DDL differently than the server does.
 import { isDeepStrictEqual } from 'node:util'
-import { followsOriginal, rejectDifference } from '../../../connect/api/differences.ts'
-import type { PluginContext } from '../../../connect/api/plugin-types.ts'
+import {
+  followsOriginal,
+  rejectDifference,
+  type PluginContext,
+} from '../../../connect/api/index.ts'
 import { ORIGINAL } from '../common/original-validation.ts'
 import { qualifiedName, type Column, type Table } from './catalog.ts'
 import type { Cell } from './cells.ts'

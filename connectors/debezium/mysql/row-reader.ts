@@ -1,5 +1,4 @@
-import { followsOriginal } from '../../../connect/api/differences.ts'
-import { DataError } from '../../../connect/api/errors.ts'
+import { DataError, followsOriginal } from '../../../connect/api/index.ts'
 import type { DatabaseAddress } from '../../databases/database-address.ts'
 import { quoteMysqlName } from '../../databases/mysql.ts'
 import { ORIGINAL } from '../common/original-validation.ts'

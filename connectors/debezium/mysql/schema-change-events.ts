@@ -1,13 +1,13 @@
 import {
+  followsOriginal,
   INT32_SCHEMA,
   INT64_SCHEMA,
   optionalSchema,
   Schema,
   STRING_SCHEMA,
   structSchema,
-} from '../../../connect/api/data/schema.ts'
-import type { Struct } from '../../../connect/api/data/struct.ts'
-import { followsOriginal } from '../../../connect/api/differences.ts'
+  type Struct,
+} from '../../../connect/api/index.ts'
 import { namesInHashOrder } from '../../../src/base/java-hash-map.ts'
 import type { Message } from '../common/change-emitter.ts'
 import { structOf } from '../common/envelope.ts'

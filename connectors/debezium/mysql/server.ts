@@ -1,4 +1,4 @@
-import { ConnectError } from '../../../connect/api/errors.ts'
+import { ConnectError } from '../../../connect/api/index.ts'
 import { hasDriverCode } from '../../common/driver-errors.ts'
 import { quoteMysqlName } from '../../databases/mysql.ts'
 import { dumpBinlog, type DumpRequest } from './binlog/binlog-dump.ts'

@@ -1,4 +1,4 @@
-import { ConnectError } from '../../../connect/api/errors.ts'
+import { ConnectError } from '../../../connect/api/index.ts'
 import { quoteMysqlName } from '../../databases/mysql.ts'
 import type { SnapshotSelection } from '../common/captured-table.ts'
 import type { ChangeEmitter } from '../common/change-emitter.ts'

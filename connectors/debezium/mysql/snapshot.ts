@@ -1,6 +1,4 @@
-import { ConnectError } from '../../../connect/api/errors.ts'
-import type { SourceMap } from '../../../connect/api/plugin-types.ts'
-import type { Struct } from '../../../connect/api/data/struct.ts'
+import { ConnectError, type SourceMap, type Struct } from '../../../connect/api/index.ts'
 import { messageOf } from '../../../src/base/errors.ts'
 import { isMysqlUnavailable, quoteMysqlName } from '../../databases/mysql.ts'
 import type { SnapshotSelection } from '../common/captured-table.ts'

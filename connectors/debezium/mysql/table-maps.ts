@@ -1,5 +1,4 @@
-import { followsOriginal, rejectDifference } from '../../../connect/api/differences.ts'
-import { ConnectError } from '../../../connect/api/errors.ts'
+import { ConnectError, followsOriginal, rejectDifference } from '../../../connect/api/index.ts'
 import type { CapturedTable } from '../common/captured-table.ts'
 import { ORIGINAL } from '../common/original-validation.ts'
 import { findMismatch, RowDecoder, wireColumnsOf, type TableMap } from './binlog/row-decoder.ts'

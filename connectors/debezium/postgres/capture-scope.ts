@@ -1,6 +1,10 @@
-import { optionalSchema, STRING_SCHEMA } from '../../../connect/api/data/schema.ts'
-import { rejectDifference } from '../../../connect/api/differences.ts'
-import type { Properties, SourceTaskContext } from '../../../connect/api/plugin-types.ts'
+import {
+  optionalSchema,
+  rejectDifference,
+  STRING_SCHEMA,
+  type Properties,
+  type SourceTaskContext,
+} from '../../../connect/api/index.ts'
 import {
   TableCompiler,
   type CapturedTable,

@@ -1,6 +1,5 @@
 import type { Client } from 'pg'
-import { followsOriginal } from '../../../connect/api/differences.ts'
-import { ConnectError } from '../../../connect/api/errors.ts'
+import { ConnectError, followsOriginal } from '../../../connect/api/index.ts'
 import { quotePostgresName } from '../../databases/postgres.ts'
 import type { Column, TableDefinition } from '../common/captured-table.ts'
 import { ORIGINAL } from '../common/original-validation.ts'

@@ -1,13 +1,13 @@
 import {
+  ConnectError,
+  followsOriginal,
   optionalSchema,
   STRING_SCHEMA,
   structSchema,
   type Schema,
-} from '../../../connect/api/data/schema.ts'
-import type { Struct } from '../../../connect/api/data/struct.ts'
-import { followsOriginal } from '../../../connect/api/differences.ts'
-import { ConnectError } from '../../../connect/api/errors.ts'
-import type { SourceMap } from '../../../connect/api/plugin-types.ts'
+  type SourceMap,
+  type Struct,
+} from '../../../connect/api/index.ts'
 import { UNAVAILABLE, type CapturedTable, type Row } from '../common/captured-table.ts'
 import type { Change, ChangeEmitter, Operation } from '../common/change-emitter.ts'
 import { structOf, TRANSACTION_BLOCK, type SnapshotMarker } from '../common/envelope.ts'

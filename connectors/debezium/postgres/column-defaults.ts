@@ -1,4 +1,4 @@
-import type { Value } from '../../../connect/api/data/value.ts'
+import type { Value } from '../../../connect/api/index.ts'
 import type { ColumnType } from '../common/semantic-types.ts'
 import type { PostgresType } from './column-types.ts'
 

@@ -1,22 +1,26 @@
 import { createHash } from 'node:crypto'
-import { Decimal, decimalSchema, Instant } from '../../../connect/api/data/logical.ts'
 import {
   BOOLEAN_SCHEMA,
+  DataError,
+  Decimal,
+  decimalSchema,
+  fieldValuesOf,
   FLOAT32_SCHEMA,
   FLOAT64_SCHEMA,
+  followsOriginal,
+  Instant,
   INT16_SCHEMA,
   INT32_SCHEMA,
   INT64_SCHEMA,
+  isStruct,
   optionalSchema,
+  rejectDifference,
   Schema,
   STRING_SCHEMA,
   structSchema,
-} from '../../../connect/api/data/schema.ts'
-import { fieldValuesOf } from '../../../connect/api/data/struct.ts'
-import { isStruct, type Value } from '../../../connect/api/data/value.ts'
-import { followsOriginal, rejectDifference } from '../../../connect/api/differences.ts'
-import { DataError } from '../../../connect/api/errors.ts'
-import type { PluginContext } from '../../../connect/api/plugin-types.ts'
+  type PluginContext,
+  type Value,
+} from '../../../connect/api/index.ts'
 import { isInt64 } from '../../../src/base/int64.ts'
 import { namesInHashOrder } from '../../../src/base/java-hash-map.ts'
 import { plainInteger } from '../../../src/base/numbers.ts'

@@ -1,6 +1,6 @@
 import { Socket } from 'node:net'
 import type { Client } from 'pg'
-import { ConnectError } from '../../../connect/api/errors.ts'
+import { ConnectError } from '../../../connect/api/index.ts'
 import type { DatabaseAddress, SslMode } from '../../databases/database-address.ts'
 import { connectPostgres } from '../../databases/postgres.ts'
 import type { PostgresValues } from './postgres-settings.ts'

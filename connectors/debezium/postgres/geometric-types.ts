@@ -1,5 +1,9 @@
-import { BYTES_SCHEMA, FLOAT64_SCHEMA, structSchema } from '../../../connect/api/data/schema.ts'
-import type { Struct } from '../../../connect/api/data/struct.ts'
+import {
+  BYTES_SCHEMA,
+  FLOAT64_SCHEMA,
+  structSchema,
+  type Struct,
+} from '../../../connect/api/index.ts'
 import { structOf } from '../common/envelope.ts'
 import { GEOMETRY, POINT, SRID, type ColumnType } from '../common/semantic-types.ts'
 

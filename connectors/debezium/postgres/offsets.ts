@@ -1,5 +1,8 @@
-import { ConnectError } from '../../../connect/api/errors.ts'
-import type { AlteredSourceOffset, SourceMap } from '../../../connect/api/plugin-types.ts'
+import {
+  ConnectError,
+  type AlteredSourceOffset,
+  type SourceMap,
+} from '../../../connect/api/index.ts'
 import { checkProgress, isOnDemandSnapshot } from '../signals/snapshot-progress.ts'
 
 /** The last event that was delivered from a transaction whose commit was not. */

@@ -1,7 +1,7 @@
 // Decodes the streaming replication protocol with version 1 of pgoutput. pg-logical-replication is
 // not used: it parses values with pg's global parsers, which drop microseconds, and it confirms one
 // byte more than requested, which can skip a transaction.
-import { ConnectError } from '../../../connect/api/errors.ts'
+import { ConnectError } from '../../../connect/api/index.ts'
 import { UNAVAILABLE } from '../common/captured-table.ts'
 import { lsnOf } from './offsets.ts'
 

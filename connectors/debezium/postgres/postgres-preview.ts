@@ -1,8 +1,14 @@
 // Passes the messages that pgoutput would send for a sample row through the task's change stream.
-import type { Schema } from '../../../connect/api/data/schema.ts'
-import { isList, type Value } from '../../../connect/api/data/value.ts'
-import type { Properties } from '../../../connect/api/plugin-types.ts'
-import type { Assume, Claim, PreviewContext, SourcePreview } from '../../../connect/api/preview.ts'
+import {
+  isList,
+  type Assume,
+  type Claim,
+  type PreviewContext,
+  type Properties,
+  type Schema,
+  type SourcePreview,
+  type Value,
+} from '../../../connect/api/index.ts'
 import { splitPatterns } from '../common/name-filters.ts'
 import { PreviewRecorder, topicPrefixClaim } from '../common/preview-recorder.ts'
 import {

@@ -1,12 +1,12 @@
 import type { CheckResult } from '../../../src/base/config-def.ts'
-import type { ValuesOf } from '../../../connect/api/defined-config.ts'
-import { invalidValue, type ConfigValue } from '../../../src/base/config-value.ts'
 import {
   choiceSetting,
   ConnectorSettings,
   type SettingProblem,
   type SettingTable,
-} from '../../../connect/api/connector-settings.ts'
+  type ValuesOf,
+} from '../../../connect/api/index.ts'
+import { invalidValue, type ConfigValue } from '../../../src/base/config-value.ts'
 import { COMPONENT_SETTINGS, ComponentSettings } from '../common/component-settings.ts'
 import { patternListProblem, splitPatterns } from '../common/name-filters.ts'
 import {

@@ -1,6 +1,5 @@
 import type { Client } from 'pg'
-import { ConnectError } from '../../../connect/api/errors.ts'
-import type { SourceMap, SourceTask } from '../../../connect/api/plugin-types.ts'
+import { ConnectError, type SourceMap, type SourceTask } from '../../../connect/api/index.ts'
 import { messageOf } from '../../../src/base/errors.ts'
 import { clearTimeout, setTimeout } from '../../../src/real/system-timers.ts'
 import { hasDriverCode } from '../../common/driver-errors.ts'

@@ -1,5 +1,5 @@
 import type { Client } from 'pg'
-import { ConnectError } from '../../../connect/api/errors.ts'
+import { ConnectError } from '../../../connect/api/index.ts'
 import { messageOf } from '../../../src/base/errors.ts'
 import { hasDriverCode } from '../../common/driver-errors.ts'
 import { quotePostgresName } from '../../databases/postgres.ts'

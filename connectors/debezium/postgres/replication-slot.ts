@@ -1,5 +1,5 @@
 import type { Client } from 'pg'
-import { ConnectError } from '../../../connect/api/errors.ts'
+import { ConnectError } from '../../../connect/api/index.ts'
 import { monotonicMs, sleep } from '../../../src/real/system-timers.ts'
 import { selectRows } from './catalog.ts'
 import { parseLsn } from './offsets.ts'

@@ -1,5 +1,5 @@
 // Decides when to take a snapshot, and whether the slot can continue from the stored offset.
-import { ConnectError } from '../../../connect/api/errors.ts'
+import { ConnectError } from '../../../connect/api/index.ts'
 import type { CaptureScope } from './capture-scope.ts'
 import { formatLsn, type StoredPosition } from './offsets.ts'
 import type { PostgresValues } from './postgres-settings.ts'

@@ -1,6 +1,5 @@
 import type { Client } from 'pg'
-import { followsOriginal } from '../../../connect/api/differences.ts'
-import { ConnectError } from '../../../connect/api/errors.ts'
+import { ConnectError, followsOriginal } from '../../../connect/api/index.ts'
 import { isPostgresUnavailable, quotePostgresName } from '../../databases/postgres.ts'
 import type { SnapshotSelection } from '../common/captured-table.ts'
 import type { KeyPart } from '../signals/chunk-keys.ts'

@@ -1,6 +1,5 @@
 import type { Client } from 'pg'
-import { followsOriginal } from '../../../connect/api/differences.ts'
-import { ConnectError } from '../../../connect/api/errors.ts'
+import { ConnectError, followsOriginal } from '../../../connect/api/index.ts'
 import { messageOf } from '../../../src/base/errors.ts'
 import { quotePostgresName } from '../../databases/postgres.ts'
 import type { CapturedTable, Row, SnapshotSelection } from '../common/captured-table.ts'

@@ -1,6 +1,6 @@
 // Parses PostgreSQL's text output, with DateStyle=ISO and IntervalStyle=postgres.
 import { findClosingQuote } from '../../../src/base/json-limits.ts'
-import { DataError } from '../../../connect/api/errors.ts'
+import { DataError } from '../../../connect/api/index.ts'
 import { daysFromCivil } from '../../../src/base/dates/calendar.ts'
 import { dateTimeOf, type DateTime } from '../common/temporal-types.ts'
 

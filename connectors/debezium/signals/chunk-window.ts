@@ -1,4 +1,4 @@
-import { fieldValuesOf, Struct } from '../../../connect/api/data/struct.ts'
+import { fieldValuesOf, Struct } from '../../../connect/api/index.ts'
 import type { Message } from '../common/change-emitter.ts'
 import type { ChunkKey } from './chunk-keys.ts'
 import type { Chunk, ChunkRow } from './snapshot-source.ts'

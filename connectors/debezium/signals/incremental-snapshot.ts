@@ -1,6 +1,9 @@
 import { randomUUID } from 'node:crypto'
-import { followsOriginal } from '../../../connect/api/differences.ts'
-import type { SourceMap, SourceTaskContext } from '../../../connect/api/plugin-types.ts'
+import {
+  followsOriginal,
+  type SourceMap,
+  type SourceTaskContext,
+} from '../../../connect/api/index.ts'
 import { messageOf } from '../../../src/base/errors.ts'
 import { JavaPattern } from '../../../src/base/patterns/java-pattern.ts'
 import type { ChangeEmitter, Message } from '../common/change-emitter.ts'

@@ -1,5 +1,9 @@
-import { ConnectError } from '../../../connect/api/errors.ts'
-import type { Properties, SourceMap, SourceTaskContext } from '../../../connect/api/plugin-types.ts'
+import {
+  ConnectError,
+  type Properties,
+  type SourceMap,
+  type SourceTaskContext,
+} from '../../../connect/api/index.ts'
 import { messageOf } from '../../../src/base/errors.ts'
 import { didYouMean } from '../../../src/base/nearest-name.ts'
 import type { TopicPartition } from '../../../src/base/topic-partition.ts'

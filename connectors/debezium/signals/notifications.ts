@@ -2,10 +2,10 @@ import {
   INT64_SCHEMA,
   Schema,
   STRING_SCHEMA,
+  structOf,
   structSchema,
-} from '../../../connect/api/data/schema.ts'
-import { structOf } from '../../../connect/api/data/struct.ts'
-import type { SourceTaskContext } from '../../../connect/api/plugin-types.ts'
+  type SourceTaskContext,
+} from '../../../connect/api/index.ts'
 import type { ChangeEmitter } from '../common/change-emitter.ts'
 import { signalTableOf, type SignalValues } from './signal-settings.ts'
 

@@ -1,7 +1,10 @@
 // The channels that are polled. The source channel is part of the stream.
 import { readFileSync, statSync, truncateSync } from 'node:fs'
-import { followsOriginal } from '../../../connect/api/differences.ts'
-import type { SourceMap, SourceTaskContext } from '../../../connect/api/plugin-types.ts'
+import {
+  followsOriginal,
+  type SourceMap,
+  type SourceTaskContext,
+} from '../../../connect/api/index.ts'
 import { messageOf } from '../../../src/base/errors.ts'
 import { decodeConfigText } from '../../../src/base/properties-text.ts'
 import { MAX_SIGNAL_LENGTH, parseSignal, type Signal } from './signal-data.ts'

@@ -1,10 +1,10 @@
 import type { CheckResult } from '../../../src/base/config-def.ts'
-import type { ValuesOf } from '../../../connect/api/defined-config.ts'
 import {
   choiceSetting,
   type SettingProblem,
   type SettingTable,
-} from '../../../connect/api/connector-settings.ts'
+  type ValuesOf,
+} from '../../../connect/api/index.ts'
 import type { ConfigValue } from '../../../src/base/config-value.ts'
 import { splitQualifiedName } from './qualified-names.ts'
 

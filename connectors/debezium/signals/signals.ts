@@ -1,6 +1,10 @@
-import { fieldValuesOf } from '../../../connect/api/data/struct.ts'
-import { rejectDifference } from '../../../connect/api/differences.ts'
-import type { Properties, SourceMap, SourceTaskContext } from '../../../connect/api/plugin-types.ts'
+import {
+  fieldValuesOf,
+  rejectDifference,
+  type Properties,
+  type SourceMap,
+  type SourceTaskContext,
+} from '../../../connect/api/index.ts'
 import { messageOf } from '../../../src/base/errors.ts'
 import { JavaPattern } from '../../../src/base/patterns/java-pattern.ts'
 import { PatternError } from '../../../src/base/patterns/pattern-error.ts'

@@ -1,6 +1,5 @@
 // The entries that an incremental snapshot adds to every offset, in Debezium's format.
-import { ConnectError } from '../../../connect/api/errors.ts'
-import type { SourceMap } from '../../../connect/api/plugin-types.ts'
+import { ConnectError, type SourceMap } from '../../../connect/api/index.ts'
 import { messageOf } from '../../../src/base/errors.ts'
 import { decodeKey, encodeKey, type ChunkKey } from './chunk-keys.ts'
 import type { TableRequest } from './snapshot-source.ts'

@@ -1,5 +1,5 @@
 // What signals need from a database. Nothing here is specific to SQL.
-import type { Struct } from '../../../connect/api/data/struct.ts'
+import type { Struct } from '../../../connect/api/index.ts'
 import type { SnapshotSelection } from '../common/captured-table.ts'
 import type { ChunkKey } from './chunk-keys.ts'
 

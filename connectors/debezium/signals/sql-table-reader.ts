@@ -1,5 +1,5 @@
 // Reads a table in key order, for PostgreSQL and MySQL. Only a signal's filter is SQL from the user.
-import { ConnectError } from '../../../connect/api/errors.ts'
+import { ConnectError } from '../../../connect/api/index.ts'
 import type { CapturedTable, Row } from '../common/captured-table.ts'
 import type { ChunkKey, KeyPart } from './chunk-keys.ts'
 import type { Chunk, TableReader } from './snapshot-source.ts'

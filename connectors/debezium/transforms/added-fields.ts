@@ -1,7 +1,11 @@
 // The change event metadata that ExtractNewRecordState adds to values and headers.
-import { optionalSchema, type Field, type Schema } from '../../../connect/api/data/schema.ts'
-import { Struct } from '../../../connect/api/data/struct.ts'
-import type { Value } from '../../../connect/api/data/value.ts'
+import {
+  optionalSchema,
+  Struct,
+  type Field,
+  type Schema,
+  type Value,
+} from '../../../connect/api/index.ts'
 import { requireField, requireStruct } from './change-events.ts'
 
 export interface AddedField extends Field {

@@ -1,9 +1,13 @@
 // Reads Debezium's change events, and derives schemas from theirs.
-import type { Field, Schema, SchemaType } from '../../../connect/api/data/schema.ts'
-import { Struct } from '../../../connect/api/data/struct.ts'
-import type { Value } from '../../../connect/api/data/value.ts'
-import { DataError } from '../../../connect/api/errors.ts'
-import type { ConnectRecord } from '../../../connect/api/plugin-types.ts'
+import {
+  DataError,
+  Struct,
+  type ConnectRecord,
+  type Field,
+  type Schema,
+  type SchemaType,
+  type Value,
+} from '../../../connect/api/index.ts'
 import { setBounded } from '../../../src/base/bounded-map.ts'
 
 const MAX_VARIANTS_PER_SCHEMA = 256

@@ -1,6 +1,9 @@
-import type { SettingOptions, ValuesOf } from '../../../connect/api/defined-config.ts'
+import {
+  ConnectorSettings,
+  type SettingOptions,
+  type ValuesOf,
+} from '../../../connect/api/index.ts'
 import { invalidValue, type ConfigValue } from '../../../src/base/config-value.ts'
-import { ConnectorSettings } from '../../../connect/api/connector-settings.ts'
 import { ADJUSTMENT_MODES } from '../common/avro-names.ts'
 import { ORIGINAL } from '../common/original-validation.ts'
 import { checkRegex } from './transform-plugin.ts'

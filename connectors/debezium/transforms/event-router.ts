@@ -1,14 +1,19 @@
-import { Schema, STRING_SCHEMA } from '../../../connect/api/data/schema.ts'
-import { sameSchema, Struct } from '../../../connect/api/data/struct.ts'
-import { NULL_VALUE, type SchemaAndValue, type Value } from '../../../connect/api/data/value.ts'
-import { followsOriginal } from '../../../connect/api/differences.ts'
-import { ConnectError, DataError } from '../../../connect/api/errors.ts'
-import type {
-  ConnectRecord,
-  Properties,
-  Transform,
-  TransformContext,
-} from '../../../connect/api/plugin-types.ts'
+import {
+  ConnectError,
+  DataError,
+  followsOriginal,
+  NULL_VALUE,
+  sameSchema,
+  Schema,
+  STRING_SCHEMA,
+  Struct,
+  type ConnectRecord,
+  type Properties,
+  type SchemaAndValue,
+  type Transform,
+  type TransformContext,
+  type Value,
+} from '../../../connect/api/index.ts'
 import { cacheByName, JavaPattern } from '../../../src/base/patterns/java-pattern.ts'
 import { ORIGINAL } from '../common/original-validation.ts'
 import {

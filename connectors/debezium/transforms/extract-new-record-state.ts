@@ -1,8 +1,15 @@
-import { STRING_SCHEMA, type Schema } from '../../../connect/api/data/schema.ts'
-import { Struct } from '../../../connect/api/data/struct.ts'
-import { isList, isMap, type SchemaAndValue } from '../../../connect/api/data/value.ts'
-import { DataError } from '../../../connect/api/errors.ts'
-import type { ConnectRecord, Header, Transform } from '../../../connect/api/plugin-types.ts'
+import {
+  DataError,
+  isList,
+  isMap,
+  STRING_SCHEMA,
+  Struct,
+  type ConnectRecord,
+  type Header,
+  type Schema,
+  type SchemaAndValue,
+  type Transform,
+} from '../../../connect/api/index.ts'
 import {
   DELETED_FIELD,
   parseReference,

@@ -1,6 +1,9 @@
-import type { SettingOptions, ValuesOf } from '../../../connect/api/defined-config.ts'
+import {
+  ConnectorSettings,
+  type SettingOptions,
+  type ValuesOf,
+} from '../../../connect/api/index.ts'
 import { invalidValue } from '../../../src/base/config-value.ts'
-import { ConnectorSettings } from '../../../connect/api/connector-settings.ts'
 import { ORIGINAL } from '../common/original-validation.ts'
 
 export interface DeleteHandling {

@@ -1,9 +1,13 @@
-import { optionalSchema, Schema } from '../../../connect/api/data/schema.ts'
-import { Struct } from '../../../connect/api/data/struct.ts'
-import type { Value } from '../../../connect/api/data/value.ts'
-import { followsOriginal, rejectDifference } from '../../../connect/api/differences.ts'
-import { DataError } from '../../../connect/api/errors.ts'
-import type { PluginContext } from '../../../connect/api/plugin-types.ts'
+import {
+  DataError,
+  followsOriginal,
+  optionalSchema,
+  rejectDifference,
+  Schema,
+  Struct,
+  type PluginContext,
+  type Value,
+} from '../../../connect/api/index.ts'
 import {
   ExactNumber,
   isJsonArray,

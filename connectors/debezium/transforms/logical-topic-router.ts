@@ -1,13 +1,15 @@
-import { STRING_SCHEMA, type Schema } from '../../../connect/api/data/schema.ts'
-import { Struct } from '../../../connect/api/data/struct.ts'
-import type { SettingOptions, ValuesOf } from '../../../connect/api/defined-config.ts'
-import type {
-  ConnectRecord,
-  Transform,
-  TransformPlugin,
-} from '../../../connect/api/plugin-types.ts'
+import {
+  ConnectorSettings,
+  STRING_SCHEMA,
+  Struct,
+  type ConnectRecord,
+  type Schema,
+  type SettingOptions,
+  type Transform,
+  type TransformPlugin,
+  type ValuesOf,
+} from '../../../connect/api/index.ts'
 import { cacheByName, JavaPattern } from '../../../src/base/patterns/java-pattern.ts'
-import { ConnectorSettings } from '../../../connect/api/connector-settings.ts'
 import { ADJUSTMENT_MODES, adjustSchemaName } from '../common/avro-names.ts'
 import { DerivedSchemas, envelopeOf, requireStruct } from './change-events.ts'
 import { checkRegex, debeziumTransformPlugin } from './transform-plugin.ts'

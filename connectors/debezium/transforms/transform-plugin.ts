@@ -1,15 +1,17 @@
-import type { SettingOptions, ValuesOf } from '../../../connect/api/defined-config.ts'
-import { CONNECT_VERSION } from '../../../connect/api/connect-version.ts'
-import { warnOnce } from '../../../connect/api/differences.ts'
-import type {
-  ConnectRecord,
-  Properties,
-  Transform,
-  TransformContext,
-  TransformPlugin,
-} from '../../../connect/api/plugin-types.ts'
-import { regexProblem } from '../../../connect/api/regex-problem.ts'
-import type { ConnectorSettings, SettingTable } from '../../../connect/api/connector-settings.ts'
+import {
+  CONNECT_VERSION,
+  regexProblem,
+  warnOnce,
+  type ConnectorSettings,
+  type ConnectRecord,
+  type Properties,
+  type SettingOptions,
+  type SettingTable,
+  type Transform,
+  type TransformContext,
+  type TransformPlugin,
+  type ValuesOf,
+} from '../../../connect/api/index.ts'
 import { envelopeOf } from './change-events.ts'
 
 const QUIET: TransformContext = { warn: () => undefined }

@@ -1,7 +1,7 @@
 import type { Connection as CoreConnection } from 'mysql2'
 import type { Connection, FieldPacket } from 'mysql2/promise'
 import { javaDouble } from '../../../src/base/java-double.ts'
-import { DataError } from '../../../connect/api/errors.ts'
+import { DataError } from '../../../connect/api/index.ts'
 import type {
   Cell,
   Cursor,

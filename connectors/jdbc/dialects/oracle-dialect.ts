@@ -1,5 +1,5 @@
 import type Driver from 'oracledb'
-import { ConnectError, DataError } from '../../../connect/api/errors.ts'
+import { ConnectError, DataError } from '../../../connect/api/index.ts'
 import { isError, messageOf } from '../../../src/base/errors.ts'
 import { isSocketFailure } from '../../common/driver-errors.ts'
 import { loadDriver } from '../../common/drivers.ts'

@@ -1,5 +1,5 @@
 import type Driver from 'oracledb'
-import { ConnectError } from '../../../connect/api/errors.ts'
+import { ConnectError } from '../../../connect/api/index.ts'
 import type {
   Cursor,
   ListedTable,

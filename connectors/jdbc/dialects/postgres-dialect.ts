@@ -1,5 +1,4 @@
-import { decimalText } from '../../../connect/api/data/java-text.ts'
-import { Decimal } from '../../../connect/api/data/logical.ts'
+import { Decimal, decimalText } from '../../../connect/api/index.ts'
 import { isError } from '../../../src/base/errors.ts'
 import { hasDriverCode, isUnknownHost } from '../../common/driver-errors.ts'
 import {

@@ -1,6 +1,6 @@
 // Writes rows with the effect of one statement for each, which is how a JDBC driver sends a batch.
 import type { Client } from 'pg'
-import { Decimal } from '../../../connect/api/data/logical.ts'
+import { Decimal } from '../../../connect/api/index.ts'
 import { hasDriverCode } from '../../common/driver-errors.ts'
 import type { Parameter, WriteStatement, WrittenColumn } from '../dialect.ts'
 import type { PostgresTarget } from '../jdbc-url.ts'

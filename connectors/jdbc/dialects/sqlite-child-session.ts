@@ -1,5 +1,4 @@
-import { Decimal } from '../../../connect/api/data/logical.ts'
-import { ConnectError, DataError } from '../../../connect/api/errors.ts'
+import { ConnectError, DataError, Decimal } from '../../../connect/api/index.ts'
 import { ChildCalls } from '../../../src/real/child-calls.ts'
 import type { ConnectionValues } from '../connection-settings.ts'
 import type { Parameter, Session, WrittenColumn } from '../dialect.ts'

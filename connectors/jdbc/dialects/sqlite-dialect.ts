@@ -1,5 +1,5 @@
 import type * as Sqlite from 'node:sqlite'
-import { ConnectError, DataError } from '../../../connect/api/errors.ts'
+import { ConnectError, DataError } from '../../../connect/api/index.ts'
 import { messageOf } from '../../../src/base/errors.ts'
 import {
   Dialect,

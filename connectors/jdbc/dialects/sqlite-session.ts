@@ -1,6 +1,5 @@
 import type { DatabaseSync, SQLInputValue, StatementColumnMetadata } from 'node:sqlite'
-import { Decimal } from '../../../connect/api/data/logical.ts'
-import { DataError } from '../../../connect/api/errors.ts'
+import { DataError, Decimal } from '../../../connect/api/index.ts'
 import { isError } from '../../../src/base/errors.ts'
 import { monotonicMs, nextTurn, sleep, wallClockMs } from '../../../src/real/system-timers.ts'
 import type {

@@ -1,5 +1,5 @@
 import type { DatabaseSync, SQLInputValue, StatementSync } from 'node:sqlite'
-import { Decimal } from '../../../connect/api/data/logical.ts'
+import { Decimal } from '../../../connect/api/index.ts'
 import type { Parameter, ValueType, WriteStatement } from '../dialect.ts'
 import { changeRowSql, intoSql, listOf } from './common-sql.ts'
 

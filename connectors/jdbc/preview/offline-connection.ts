@@ -1,6 +1,6 @@
 // Reduces the connection settings, which may have placeholders, to those that affect the SQL.
 import { substitute } from '../../../src/base/config-references.ts'
-import type { Properties } from '../../../connect/api/plugin-types.ts'
+import type { Properties } from '../../../connect/api/index.ts'
 
 export type Scheme = 'postgresql' | 'mysql' | 'mariadb' | 'sqlite' | 'oracle'
 

@@ -1,6 +1,10 @@
 // What the previews of Confluent's and Debezium's JDBC sinks share.
-import type { SinkRecord } from '../../../connect/api/plugin-types.ts'
-import type { PreviewContext, PreviewWrite, SinkPreview } from '../../../connect/api/preview.ts'
+import type {
+  PreviewContext,
+  PreviewWrite,
+  SinkPreview,
+  SinkRecord,
+} from '../../../connect/api/index.ts'
 import type { OfflineDatabase, OfflineSession } from './offline-database.ts'
 
 /** Runs a sink's record code for one dialect. */

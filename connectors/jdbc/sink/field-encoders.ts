@@ -1,17 +1,18 @@
 // Maps Connect schemas to column types, and Connect values to parameters.
 import { shortenFloat } from '../../../src/base/numbers.ts'
 import {
+  ConnectError,
+  DataError,
   DATE_NAME,
   DECIMAL_NAME,
+  rejectDifference,
   TIME_NAME,
   TIMESTAMP_NAME,
   type Instant,
-} from '../../../connect/api/data/logical.ts'
-import type { Schema } from '../../../connect/api/data/schema.ts'
-import type { Value } from '../../../connect/api/data/value.ts'
-import { rejectDifference } from '../../../connect/api/differences.ts'
-import { ConnectError, DataError } from '../../../connect/api/errors.ts'
-import type { PluginContext } from '../../../connect/api/plugin-types.ts'
+  type PluginContext,
+  type Schema,
+  type Value,
+} from '../../../connect/api/index.ts'
 import { fromVariableDecimal, JSON_SCHEMA, VARIABLE_DECIMAL_SCHEMA } from '../complex-types.ts'
 import { selectAll, type Database } from '../database.ts'
 import type { NewColumn, Parameter, Session, ValueType } from '../dialect.ts'

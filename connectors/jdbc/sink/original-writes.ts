@@ -1,13 +1,13 @@
 // Finds the writes that succeed here and that the database would reject from Confluent's sink.
-import { DECIMAL_NAME } from '../../../connect/api/data/logical.ts'
-import type { Schema } from '../../../connect/api/data/schema.ts'
-import { isList } from '../../../connect/api/data/value.ts'
 import {
+  DECIMAL_NAME,
   followsOriginal,
+  isList,
   rejectDifference,
   strictModeProblem,
-} from '../../../connect/api/differences.ts'
-import type { PluginContext } from '../../../connect/api/plugin-types.ts'
+  type PluginContext,
+  type Schema,
+} from '../../../connect/api/index.ts'
 import { hasDriverCode } from '../../common/driver-errors.ts'
 import type { Database } from '../database.ts'
 import type { Session, TableId, ValueType } from '../dialect.ts'

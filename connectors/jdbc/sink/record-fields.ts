@@ -1,15 +1,17 @@
 // Selects the parts of a record that become columns.
-import type { Field, Schema } from '../../../connect/api/data/schema.ts'
 import {
+  DataError,
+  fieldValuesOf,
   INT32_SCHEMA,
   INT64_SCHEMA,
   optionalSchema,
   STRING_SCHEMA,
-} from '../../../connect/api/data/schema.ts'
-import { fieldValuesOf, type Struct } from '../../../connect/api/data/struct.ts'
-import type { Value } from '../../../connect/api/data/value.ts'
-import { DataError } from '../../../connect/api/errors.ts'
-import type { SinkRecord } from '../../../connect/api/plugin-types.ts'
+  type Field,
+  type Schema,
+  type SinkRecord,
+  type Struct,
+  type Value,
+} from '../../../connect/api/index.ts'
 import type { SinkValues } from './sink-settings.ts'
 
 const KAFKA_COLUMNS = ['__connect_topic', '__connect_partition', '__connect_offset'] as const

@@ -1,6 +1,10 @@
 import { isError } from '../../../src/base/errors.ts'
-import type { Properties, SinkRecord } from '../../../connect/api/plugin-types.ts'
-import type { PreviewContext, SinkPreview } from '../../../connect/api/preview.ts'
+import type {
+  PreviewContext,
+  Properties,
+  SinkPreview,
+  SinkRecord,
+} from '../../../connect/api/index.ts'
 import { PreviewBadRecords } from '../../common/bad-records.ts'
 import { offlineConnections, type OfflineConnection } from '../preview/offline-connection.ts'
 import { OfflineDatabase, OfflineSession } from '../preview/offline-database.ts'

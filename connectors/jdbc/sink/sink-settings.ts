@@ -1,7 +1,10 @@
-import { strictModeProblem } from '../../../connect/api/differences.ts'
-import type { PluginMode } from '../../../connect/api/plugin-types.ts'
-import type { ValuesOf } from '../../../connect/api/defined-config.ts'
-import { ConnectorSettings, type SettingProblem } from '../../../connect/api/connector-settings.ts'
+import {
+  ConnectorSettings,
+  strictModeProblem,
+  type PluginMode,
+  type SettingProblem,
+  type ValuesOf,
+} from '../../../connect/api/index.ts'
 import {
   complexTypeWarnings,
   CONNECTION_SETTINGS,

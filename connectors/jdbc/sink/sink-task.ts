@@ -1,12 +1,16 @@
-import { followsOriginal, strictModeProblem, warnOnce } from '../../../connect/api/differences.ts'
+import {
+  ConnectError,
+  DataError,
+  followsOriginal,
+  RetriableConnectError,
+  strictModeProblem,
+  warnOnce,
+  type Properties,
+  type SinkRecord,
+  type SinkTask,
+  type SinkTaskContext,
+} from '../../../connect/api/index.ts'
 import { UNPAIRED_SURROGATE } from '../../../src/base/data-loss.ts'
-import { ConnectError, DataError, RetriableConnectError } from '../../../connect/api/errors.ts'
-import type {
-  Properties,
-  SinkRecord,
-  SinkTask,
-  SinkTaskContext,
-} from '../../../connect/api/plugin-types.ts'
 import { BadRecords } from '../../common/bad-records.ts'
 import { Database, describeError, QueryTimeoutError } from '../database.ts'
 import type { Parameter, Session, WriteStatement } from '../dialect.ts'

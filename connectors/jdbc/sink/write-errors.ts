@@ -1,6 +1,5 @@
 // Decides which errors fail the task, and which ones `errors.tolerance` covers.
-import { ConnectError, DataError } from '../../../connect/api/errors.ts'
-import type { PluginMode } from '../../../connect/api/plugin-types.ts'
+import { ConnectError, DataError, type PluginMode } from '../../../connect/api/index.ts'
 import type { BadRecords, OriginalTolerance } from '../../common/bad-records.ts'
 
 /** The table or the database rejects a record. The original reports these, and fails on others. */

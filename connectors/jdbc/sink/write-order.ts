@@ -1,8 +1,7 @@
 // Divides the writes of one transaction into batches, and orders them.
 import { hashMapOrder } from '../../../src/base/java-hash-map.ts'
 import { javaHash } from '../../../src/base/java-hash.ts'
-import { sameSchema } from '../../../connect/api/data/struct.ts'
-import type { SinkRecord } from '../../../connect/api/plugin-types.ts'
+import { sameSchema, type SinkRecord } from '../../../connect/api/index.ts'
 import type { Parameter, TableId, WriteStatement } from '../dialect.ts'
 import type { JdbcTarget } from '../jdbc-url.ts'
 import type { WritePlan } from './write-planner.ts'

@@ -1,12 +1,14 @@
 import {
+  ConnectError,
+  DataError,
   followsOriginal,
   rejectDifference,
+  sameSchema,
   strictModeProblem,
-} from '../../../connect/api/differences.ts'
-import type { Schema } from '../../../connect/api/data/schema.ts'
-import { sameSchema } from '../../../connect/api/data/struct.ts'
-import { ConnectError, DataError } from '../../../connect/api/errors.ts'
-import type { PluginContext, SinkRecord } from '../../../connect/api/plugin-types.ts'
+  type PluginContext,
+  type Schema,
+  type SinkRecord,
+} from '../../../connect/api/index.ts'
 import type { Database } from '../database.ts'
 import type {
   Parameter,

@@ -1,6 +1,5 @@
 // Derives the tables of a preview from the settings, and passes them through the task's filters.
-import { ConnectError } from '../../../connect/api/errors.ts'
-import type { PreviewContext } from '../../../connect/api/preview.ts'
+import { ConnectError, type PreviewContext } from '../../../connect/api/index.ts'
 import { exampleMatches } from '../../../connect/common/pattern-examples.ts'
 import type { Database } from '../database.ts'
 import type { TableId } from '../dialect.ts'

@@ -1,7 +1,11 @@
 // Maps PostgreSQL's arrays, JSON and hstore for `sql.complex.types.enable`.
-import { Decimal } from '../../../connect/api/data/logical.ts'
-import { optionalSchema, Schema, STRING_SCHEMA } from '../../../connect/api/data/schema.ts'
-import type { Value } from '../../../connect/api/data/value.ts'
+import {
+  Decimal,
+  optionalSchema,
+  Schema,
+  STRING_SCHEMA,
+  type Value,
+} from '../../../connect/api/index.ts'
 import { namesInHashOrder } from '../../../src/base/java-hash-map.ts'
 import { parseArray, parseHstore } from '../../debezium/postgres/text-formats.ts'
 import { JSON_SCHEMA, toVariableDecimal, VARIABLE_DECIMAL_SCHEMA } from '../complex-types.ts'

@@ -1,5 +1,4 @@
-import { strictModeProblem } from '../../../connect/api/differences.ts'
-import { ConnectError } from '../../../connect/api/errors.ts'
+import { ConnectError, strictModeProblem } from '../../../connect/api/index.ts'
 import { JavaPattern } from '../../../src/base/patterns/java-pattern.ts'
 import type { Session, TableColumn, TableId } from '../dialect.ts'
 import { findColumn, plainNameOf, storedNameOf } from '../table-names.ts'

@@ -1,5 +1,5 @@
 // Reports the tables and columns that Kafkette finds and the original does not.
-import { rejectDifference } from '../../../connect/api/differences.ts'
+import { rejectDifference } from '../../../connect/api/index.ts'
 import type { TableId } from '../dialect.ts'
 import { UNKNOWN_DATABASE } from '../preview/offline-connection.ts'
 import { isReservedWord } from '../preview/reserved-words.ts'

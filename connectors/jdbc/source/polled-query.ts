@@ -1,10 +1,12 @@
-import { rejectDifference, strictModeProblem } from '../../../connect/api/differences.ts'
-import { ConnectError, DataError } from '../../../connect/api/errors.ts'
-import type {
-  SourceMap,
-  SourceRecord,
-  SourceTaskContext,
-} from '../../../connect/api/plugin-types.ts'
+import {
+  ConnectError,
+  DataError,
+  rejectDifference,
+  strictModeProblem,
+  type SourceMap,
+  type SourceRecord,
+  type SourceTaskContext,
+} from '../../../connect/api/index.ts'
 import type { Cell, Cursor, ResultColumn, Row, Session, TableId } from '../dialect.ts'
 import { timestampOfMs, type Timestamp } from '../sql-calendar.ts'
 import { findColumn, plainNameOf, quotedNameOf } from '../table-names.ts'

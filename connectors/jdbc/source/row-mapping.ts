@@ -1,15 +1,16 @@
 import {
+  DataError,
   dateSchema,
   Decimal,
   decimalSchema,
   Instant,
+  rejectDifference,
+  Schema,
+  Struct,
   timeSchema,
   timestampSchema,
-} from '../../../connect/api/data/logical.ts'
-import { Schema } from '../../../connect/api/data/schema.ts'
-import { Struct } from '../../../connect/api/data/struct.ts'
-import { rejectDifference, warnOnce } from '../../../connect/api/differences.ts'
-import { DataError } from '../../../connect/api/errors.ts'
+  warnOnce,
+} from '../../../connect/api/index.ts'
 import { splitDays } from '../../../src/base/dates/calendar.ts'
 import { isInt64 } from '../../../src/base/int64.ts'
 import { UNSET_SCALE, type Cell, type ResultColumn, type Row, type ValueType } from '../dialect.ts'

@@ -1,16 +1,18 @@
 // Stands in for the database in a preview: every table and query has the sample as its only row.
 import {
+  DataError,
   DATE_NAME,
   Decimal,
   DECIMAL_NAME,
   Instant,
+  isStruct,
   TIME_NAME,
   TIMESTAMP_NAME,
-} from '../../../connect/api/data/logical.ts'
-import type { Schema } from '../../../connect/api/data/schema.ts'
-import { isStruct, type Value } from '../../../connect/api/data/value.ts'
-import { DataError } from '../../../connect/api/errors.ts'
-import type { Assume, PreviewSample } from '../../../connect/api/preview.ts'
+  type Assume,
+  type PreviewSample,
+  type Schema,
+  type Value,
+} from '../../../connect/api/index.ts'
 import { isJsonObject, jsonText, type Json } from '../../../src/base/exact-json.ts'
 import { UTC } from '../../common/time-zone.ts'
 import type { Database } from '../database.ts'

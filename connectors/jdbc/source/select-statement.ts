@@ -1,7 +1,6 @@
 // The original joins the query, its own criteria and the suffix with spaces, and prepares the result
 // with a JDBC driver. Kafkette sends plain SQL, so it handles the driver's syntax here.
-import { rejectDifference } from '../../../connect/api/differences.ts'
-import type { PluginContext } from '../../../connect/api/plugin-types.ts'
+import { rejectDifference, type PluginContext } from '../../../connect/api/index.ts'
 import { isCode, tokenize, type DatabaseKind, type Token } from './sql-tokens.ts'
 
 /** The clauses that select new rows. They are empty in bulk mode. */

@@ -1,4 +1,4 @@
-import type { PluginContext } from '../../../connect/api/plugin-types.ts'
+import type { PluginContext } from '../../../connect/api/index.ts'
 import type { Database } from '../database.ts'
 import type { TableId } from '../dialect.ts'
 import type { SourceValues } from './source-settings.ts'

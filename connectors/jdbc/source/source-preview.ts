@@ -1,11 +1,12 @@
-import type { Properties, SourceRecord } from '../../../connect/api/plugin-types.ts'
 import type {
   PreviewContext,
   PreviewInput,
   PreviewRecord,
   PreviewSample,
+  Properties,
   SourcePreview,
-} from '../../../connect/api/preview.ts'
+  SourceRecord,
+} from '../../../connect/api/index.ts'
 import { Database } from '../database.ts'
 import type { TableId } from '../dialect.ts'
 import { offlineConnections } from '../preview/offline-connection.ts'

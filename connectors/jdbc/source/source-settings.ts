@@ -1,10 +1,13 @@
 import type { CheckResult } from '../../../src/base/config-def.ts'
-import type { ValuesOf } from '../../../connect/api/defined-config.ts'
-import { strictModeProblem } from '../../../connect/api/differences.ts'
-import type { PluginMode } from '../../../connect/api/plugin-types.ts'
-import { regexProblem } from '../../../connect/api/regex-problem.ts'
+import {
+  ConnectorSettings,
+  regexProblem,
+  strictModeProblem,
+  type PluginMode,
+  type SettingProblem,
+  type ValuesOf,
+} from '../../../connect/api/index.ts'
 import { invalidValue, type ConfigValue } from '../../../src/base/config-value.ts'
-import { ConnectorSettings, type SettingProblem } from '../../../connect/api/connector-settings.ts'
 import {
   CONNECTION_SETTINGS,
   complexTypeWarnings,

@@ -1,11 +1,12 @@
-import { rejectDifference, warnOnce } from '../../../connect/api/differences.ts'
-import { ConnectError } from '../../../connect/api/errors.ts'
-import type {
-  Properties,
-  SourceRecord,
-  SourceTask,
-  SourceTaskContext,
-} from '../../../connect/api/plugin-types.ts'
+import {
+  ConnectError,
+  rejectDifference,
+  warnOnce,
+  type Properties,
+  type SourceRecord,
+  type SourceTask,
+  type SourceTaskContext,
+} from '../../../connect/api/index.ts'
 import { isError } from '../../../src/base/errors.ts'
 import { Database, describeError, QueryTimeoutError } from '../database.ts'
 import type { Session, TableId } from '../dialect.ts'

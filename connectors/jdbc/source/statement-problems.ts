@@ -1,5 +1,5 @@
 // Predicts the errors that the outermost level of a statement causes on any database of its kind.
-import type { Harm } from '../../../connect/api/preview.ts'
+import type { Harm } from '../../../connect/api/index.ts'
 import { isCode, tokenize, type DatabaseKind, type Token } from './sql-tokens.ts'
 
 /** In the order that SQL requires. Servers accept the last group in various orders. */

@@ -1,4 +1,4 @@
-import { ConnectError } from '../../../connect/api/errors.ts'
+import { ConnectError } from '../../../connect/api/index.ts'
 import { JavaPattern } from '../../../src/base/patterns/java-pattern.ts'
 import type { Dialect, ListedTable, TableId } from '../dialect.ts'
 import { likePattern, plainNameOf, quotedNameOf } from '../table-names.ts'

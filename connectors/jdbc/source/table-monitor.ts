@@ -1,9 +1,12 @@
-import { warnOnce } from '../../../connect/api/differences.ts'
-import { ConnectError } from '../../../connect/api/errors.ts'
-import type { ConnectorContext, Properties } from '../../../connect/api/plugin-types.ts'
+import {
+  ConnectError,
+  warnOnce,
+  type ConnectorContext,
+  type Properties,
+  type TaskPlanner,
+} from '../../../connect/api/index.ts'
 import { isError, messageOf } from '../../../src/base/errors.ts'
 import { clearTimeout, setTimeout } from '../../../src/real/system-timers.ts'
-import type { TaskPlanner } from '../../../connect/api/lazy-plugins.ts'
 import { Database } from '../database.ts'
 import type { ListedTable, TableId } from '../dialect.ts'
 import { queryOf, sourceSettings, type SourceValues } from './source-settings.ts'

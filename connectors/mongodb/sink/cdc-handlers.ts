@@ -1,5 +1,5 @@
 // Turns the change events of MongoDB's source and of Debezium into the writes that repeat them.
-import { DataError } from '../../../connect/api/errors.ts'
+import { DataError } from '../../../connect/api/index.ts'
 import {
   documentOf,
   isDocument,

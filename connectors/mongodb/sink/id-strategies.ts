@@ -1,4 +1,4 @@
-import { DataError } from '../../../connect/api/errors.ts'
+import { DataError } from '../../../connect/api/index.ts'
 import { isDocument, UUID_SUBTYPE, type BsonValue } from '../../databases/bson/bson-values.ts'
 import { readUuid } from '../../databases/bson/json-wrappers.ts'
 import { BSON_TYPE, RawValue } from '../../databases/bson/raw-bson.ts'

@@ -1,4 +1,4 @@
-import { narrowInteger } from '../../../connect/api/data/java-number.ts'
+import { narrowInteger } from '../../../connect/api/index.ts'
 import { cacheByName } from '../../../src/base/patterns/java-pattern.ts'
 import {
   bsonDate,

@@ -1,12 +1,19 @@
 // Converts the key and the value of a record to BSON.
-import { getNumberHint } from '../../../connect/api/data/float-hints.ts'
-import { Decimal, exactMsOf, Instant } from '../../../connect/api/data/logical.ts'
-import type { Schema } from '../../../connect/api/data/schema.ts'
-import { Struct } from '../../../connect/api/data/struct.ts'
-import { isList, isMap, type Value } from '../../../connect/api/data/value.ts'
-import { rejectDifference } from '../../../connect/api/differences.ts'
-import { DataError } from '../../../connect/api/errors.ts'
-import type { PluginContext, SinkRecord } from '../../../connect/api/plugin-types.ts'
+import {
+  DataError,
+  Decimal,
+  exactMsOf,
+  getNumberHint,
+  Instant,
+  isList,
+  isMap,
+  rejectDifference,
+  Struct,
+  type PluginContext,
+  type Schema,
+  type SinkRecord,
+  type Value,
+} from '../../../connect/api/index.ts'
 import { messageOf } from '../../../src/base/errors.ts'
 import { namesInHashOrder } from '../../../src/base/java-hash-map.ts'
 import {

@@ -1,5 +1,5 @@
 // The writes that MongoDB rejects regardless of what a collection contains. Only a preview needs them.
-import { DataError } from '../../../connect/api/errors.ts'
+import { DataError } from '../../../connect/api/index.ts'
 import { isDocument, type BsonDocument, type BsonValue } from '../../databases/bson/bson-values.ts'
 import { BSON_TYPE, RawValue } from '../../databases/bson/raw-bson.ts'
 import { isOperator } from './write-models.ts'

@@ -1,12 +1,13 @@
 import { isDeepStrictEqual } from 'node:util'
-import { DataError } from '../../../connect/api/errors.ts'
-import type { Properties, SinkRecord } from '../../../connect/api/plugin-types.ts'
 import {
+  DataError,
   ToleratedError,
   type PreviewContext,
   type PreviewWrite,
+  type Properties,
   type SinkPreview,
-} from '../../../connect/api/preview.ts'
+  type SinkRecord,
+} from '../../../connect/api/index.ts'
 import { messageOf } from '../../../src/base/errors.ts'
 import { getOrInsert } from '../../../src/base/get-or-insert.ts'
 import { PreviewBadRecords } from '../../common/bad-records.ts'

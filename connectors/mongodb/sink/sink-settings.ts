@@ -1,7 +1,10 @@
-import { ConnectorSettings, type SettingProblem } from '../../../connect/api/connector-settings.ts'
-import { defineConfig } from '../../../connect/api/defined-config.ts'
-import { ConnectError } from '../../../connect/api/errors.ts'
-import type { Properties } from '../../../connect/api/plugin-types.ts'
+import {
+  ConnectError,
+  ConnectorSettings,
+  defineConfig,
+  type Properties,
+  type SettingProblem,
+} from '../../../connect/api/index.ts'
 import { JavaPattern } from '../../../src/base/patterns/java-pattern.ts'
 import { catchPatternError } from '../../../src/base/patterns/pattern-error.ts'
 import {

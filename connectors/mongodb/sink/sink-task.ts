@@ -3,7 +3,7 @@ import type {
   SinkRecord,
   SinkTask,
   SinkTaskContext,
-} from '../../../connect/api/plugin-types.ts'
+} from '../../../connect/api/index.ts'
 import { present } from '../../../src/base/assert.ts'
 import { getOrInsert } from '../../../src/base/get-or-insert.ts'
 import type { MongoConnection } from '../../databases/mongodb.ts'

@@ -1,6 +1,10 @@
 // The sink's settings that `topic.override.TOPIC.NAME` can set for one topic.
-import { choiceSetting, type SettingProblem } from '../../../connect/api/connector-settings.ts'
-import type { SettingOptions, ValuesOf } from '../../../connect/api/defined-config.ts'
+import {
+  choiceSetting,
+  type SettingOptions,
+  type SettingProblem,
+  type ValuesOf,
+} from '../../../connect/api/index.ts'
 import { ConfigError } from '../../../src/base/errors.ts'
 import { JavaPattern } from '../../../src/base/patterns/java-pattern.ts'
 import {

@@ -5,9 +5,14 @@ import type {
   MongoBulkWriteError,
   WriteError,
 } from 'mongodb'
-import { followsOriginal } from '../../../connect/api/differences.ts'
-import { ConnectError, DataError } from '../../../connect/api/errors.ts'
-import type { Properties, SinkRecord, SinkTaskContext } from '../../../connect/api/plugin-types.ts'
+import {
+  ConnectError,
+  DataError,
+  followsOriginal,
+  type Properties,
+  type SinkRecord,
+  type SinkTaskContext,
+} from '../../../connect/api/index.ts'
 import { messageOf } from '../../../src/base/errors.ts'
 import { BadRecords } from '../../common/bad-records.ts'
 import { hasDriverCode } from '../../common/driver-errors.ts'

@@ -1,7 +1,6 @@
 // Turns write models into the commands that Java's driver sends for a bulk write.
 import type { AnyBulkWriteOperation, Document } from 'mongodb'
-import { followsOriginal } from '../../../connect/api/differences.ts'
-import type { PluginContext } from '../../../connect/api/plugin-types.ts'
+import { followsOriginal, type PluginContext } from '../../../connect/api/index.ts'
 import type { BsonDocument } from '../../databases/bson/bson-values.ts'
 import { toDriverValue, type MongoDriver } from '../../databases/mongodb.ts'
 import { checkOperators, type WriteModel } from './write-models.ts'

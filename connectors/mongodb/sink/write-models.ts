@@ -1,5 +1,5 @@
 // The write model strategies, which turn a processed record into one write.
-import { DataError } from '../../../connect/api/errors.ts'
+import { DataError } from '../../../connect/api/index.ts'
 import {
   bsonDate,
   documentOf,

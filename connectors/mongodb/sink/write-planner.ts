@@ -1,6 +1,9 @@
-import { warnOnce } from '../../../connect/api/differences.ts'
-import { DataError } from '../../../connect/api/errors.ts'
-import type { PluginContext, SinkRecord } from '../../../connect/api/plugin-types.ts'
+import {
+  DataError,
+  warnOnce,
+  type PluginContext,
+  type SinkRecord,
+} from '../../../connect/api/index.ts'
 import { createCdcHandler, type CdcHandler } from './cdc-handlers.ts'
 import { createIdStrategy, type IdGenerator } from './id-strategies.ts'
 import { createPostProcessors } from './post-processors.ts'

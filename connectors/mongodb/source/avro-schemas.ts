@@ -1,8 +1,13 @@
 // Reads output.schema.key and output.schema.value. They use Avro's notation, but a field name may be
 // a dotted path, which Avro libraries reject.
-import { Schema, STRING_SCHEMA, type SchemaType } from '../../../connect/api/data/schema.ts'
-import { Struct, validateValue } from '../../../connect/api/data/struct.ts'
-import type { Value } from '../../../connect/api/data/value.ts'
+import {
+  Schema,
+  STRING_SCHEMA,
+  Struct,
+  validateValue,
+  type SchemaType,
+  type Value,
+} from '../../../connect/api/index.ts'
 import { ConfigError, messageOf, type ConfigProblemKind } from '../../../src/base/errors.ts'
 import {
   isJsonArray,

@@ -1,7 +1,11 @@
 import type { Db, Document, Long } from 'mongodb'
-import { followsOriginal, rejectDifference, warnOnce } from '../../../connect/api/differences.ts'
-import { ConnectError } from '../../../connect/api/errors.ts'
-import type { SourceTaskContext } from '../../../connect/api/plugin-types.ts'
+import {
+  ConnectError,
+  followsOriginal,
+  rejectDifference,
+  warnOnce,
+  type SourceTaskContext,
+} from '../../../connect/api/index.ts'
 import { messageOf } from '../../../src/base/errors.ts'
 import { decodeDocument } from '../../databases/bson/bson-values.ts'
 import { documentJson } from '../../databases/bson/extended-json.ts'

@@ -1,15 +1,15 @@
 // Converts BSON to Connect data of a given schema, for output.format.*=schema.
-import { narrowInteger } from '../../../connect/api/data/java-number.ts'
 import {
+  DataError,
   DECIMAL_NAME,
   Instant,
+  narrowInteger,
+  structOf,
   TIMESTAMP_NAME,
   type Decimal,
-} from '../../../connect/api/data/logical.ts'
-import type { Schema } from '../../../connect/api/data/schema.ts'
-import { structOf } from '../../../connect/api/data/struct.ts'
-import type { Value } from '../../../connect/api/data/value.ts'
-import { DataError } from '../../../connect/api/errors.ts'
+  type Schema,
+  type Value,
+} from '../../../connect/api/index.ts'
 import { plainInteger } from '../../../src/base/numbers.ts'
 import { decimal128Text, decodeDecimal128 } from '../../databases/bson/decimal128.ts'
 import { valueJson, type JsonMode } from '../../databases/bson/extended-json.ts'

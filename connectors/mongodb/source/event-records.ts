@@ -1,13 +1,15 @@
-import { optionalSchema, STRING_SCHEMA } from '../../../connect/api/data/schema.ts'
-import { NULL_VALUE, type SchemaAndValue } from '../../../connect/api/data/value.ts'
-import { DataError } from '../../../connect/api/errors.ts'
-import type {
-  Header,
-  PluginContext,
-  Properties,
-  SourceMap,
-  SourceRecord,
-} from '../../../connect/api/plugin-types.ts'
+import {
+  DataError,
+  NULL_VALUE,
+  optionalSchema,
+  STRING_SCHEMA,
+  type Header,
+  type PluginContext,
+  type Properties,
+  type SchemaAndValue,
+  type SourceMap,
+  type SourceRecord,
+} from '../../../connect/api/index.ts'
 import { setBounded } from '../../../src/base/bounded-map.ts'
 import { documentOf, encodeValue } from '../../databases/bson/bson-values.ts'
 import { valueJson } from '../../databases/bson/extended-json.ts'

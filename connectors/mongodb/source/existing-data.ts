@@ -1,6 +1,6 @@
 // Reads the documents that exist at the start, as insert events, for startup.mode=copy_existing.
 import type { Document, MongoClient } from 'mongodb'
-import type { SourceTaskContext } from '../../../connect/api/plugin-types.ts'
+import type { SourceTaskContext } from '../../../connect/api/index.ts'
 import { JavaPattern } from '../../../src/base/patterns/java-pattern.ts'
 import { documentOf, encodeDocument, type BsonDocument } from '../../databases/bson/bson-values.ts'
 import { findRawField, rawFields } from '../../databases/bson/raw-bson.ts'

@@ -1,7 +1,11 @@
 // Derives a document's schema for output.schema.infer.value.
-import { decimalSchema, timestampSchema } from '../../../connect/api/data/logical.ts'
-import { optionalSchema, Schema } from '../../../connect/api/data/schema.ts'
-import { DataError } from '../../../connect/api/errors.ts'
+import {
+  DataError,
+  decimalSchema,
+  optionalSchema,
+  Schema,
+  timestampSchema,
+} from '../../../connect/api/index.ts'
 import { setBounded } from '../../../src/base/bounded-map.ts'
 import { BSON_TYPE, rawFields, type RawValue } from '../../databases/bson/raw-bson.ts'
 import { decimalOf } from './connect-values.ts'

@@ -5,8 +5,8 @@ import {
   Schema,
   STRING_SCHEMA,
   structSchema,
-} from '../../../connect/api/data/schema.ts'
-import type { SchemaAndValue } from '../../../connect/api/data/value.ts'
+  type SchemaAndValue,
+} from '../../../connect/api/index.ts'
 import { valueJson, type JsonMode } from '../../databases/bson/extended-json.ts'
 import type { RawValue } from '../../databases/bson/raw-bson.ts'
 import { implementedClass } from '../shared-settings.ts'

@@ -1,5 +1,5 @@
 // Gives a generated document the fields that the output schemas expect.
-import type { Schema } from '../../../connect/api/data/schema.ts'
+import type { Schema } from '../../../connect/api/index.ts'
 import {
   bsonBinary,
   isDocument,

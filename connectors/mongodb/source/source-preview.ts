@@ -1,11 +1,11 @@
-import type { Properties } from '../../../connect/api/plugin-types.ts'
 import type {
   PreviewContext,
   PreviewInput,
   PreviewRecord,
   PreviewSample,
+  Properties,
   SourcePreview,
-} from '../../../connect/api/preview.ts'
+} from '../../../connect/api/index.ts'
 import { messageOf } from '../../../src/base/errors.ts'
 import { JavaPattern } from '../../../src/base/patterns/java-pattern.ts'
 import { encodeDocument, type BsonDocument } from '../../databases/bson/bson-values.ts'

@@ -2,8 +2,8 @@ import {
   choiceSetting,
   ConnectorSettings,
   type SettingProblem,
-} from '../../../connect/api/connector-settings.ts'
-import type { ValuesOf } from '../../../connect/api/defined-config.ts'
+  type ValuesOf,
+} from '../../../connect/api/index.ts'
 import { ConfigError } from '../../../src/base/errors.ts'
 import { JavaPattern } from '../../../src/base/patterns/java-pattern.ts'
 import { bsonTimestamp } from '../../databases/bson/bson-values.ts'

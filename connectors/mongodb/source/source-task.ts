@@ -1,11 +1,11 @@
-import { ConnectError } from '../../../connect/api/errors.ts'
-import type {
-  Properties,
-  SourceMap,
-  SourceRecord,
-  SourceTask,
-  SourceTaskContext,
-} from '../../../connect/api/plugin-types.ts'
+import {
+  ConnectError,
+  type Properties,
+  type SourceMap,
+  type SourceRecord,
+  type SourceTask,
+  type SourceTaskContext,
+} from '../../../connect/api/index.ts'
 import { messageOf } from '../../../src/base/errors.ts'
 import { encodeDocument } from '../../databases/bson/bson-values.ts'
 import { valueJson } from '../../databases/bson/extended-json.ts'

@@ -1,11 +1,7 @@
 import { warnIfLossy } from '../../../src/real/loss-warning.ts'
-import type { Schema } from '../../../connect/api/data/schema.ts'
-import { sameSchema } from '../../../connect/api/data/struct.ts'
-import type { Value } from '../../../connect/api/data/value.ts'
-import { DataError } from '../../../connect/api/errors.ts'
+import { DataError, sameSchema, type Schema, type Value } from '../../../connect/api/index.ts'
 import { parseAvroSchema, rootTypeOf } from '../../../platform/registry/formats/avro/avro-schema.ts'
-import type { AvroType } from '../../../platform/registry/formats/avro/avro-type.ts'
-import { BinaryWriter } from '../../../platform/registry/formats/avro/binary-writer.ts'
+import { BinaryWriter, type AvroType } from '../../../platform/registry/formats/avro/index.ts'
 import {
   InvalidDataError,
   InvalidSchemaError,

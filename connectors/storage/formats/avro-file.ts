@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto'
 import { crc32, deflateRawSync } from 'node:zlib'
-import { BinaryWriter } from '../../../platform/registry/formats/avro/binary-writer.ts'
+import { BinaryWriter } from '../../../platform/registry/formats/avro/index.ts'
 import { AvroEncoder, checkFileSchema, type AvroRecord } from './avro-encoder.ts'
 import type { EmitChunk, FileFormat, FileWriter } from './file-format.ts'
 import type { AvroCodec, FormatOptions } from './format-settings.ts'

@@ -1,6 +1,4 @@
-import type { Schema } from '../../../connect/api/data/schema.ts'
-import type { Value } from '../../../connect/api/data/value.ts'
-import type { PreviewWrite } from '../../../connect/api/preview.ts'
+import type { PreviewWrite, Schema, Value } from '../../../connect/api/index.ts'
 
 /** Receives the next bytes of a file. The writer never modifies a chunk that it has emitted. */
 export type EmitChunk = (chunk: Buffer) => void

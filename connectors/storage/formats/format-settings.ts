@@ -1,8 +1,11 @@
-import type { ValuesOf } from '../../../connect/api/defined-config.ts'
-import type { Properties } from '../../../connect/api/plugin-types.ts'
+import type {
+  Properties,
+  SettingProblem,
+  SettingTable,
+  ValuesOf,
+} from '../../../connect/api/index.ts'
 import { assert } from '../../../src/base/assert.ts'
 import type { ConfigProblem } from '../../../src/base/errors.ts'
-import type { SettingProblem, SettingTable } from '../../../connect/api/connector-settings.ts'
 import { AVRO_SETTINGS, type AvroSettings } from '../../converters/avro/avro-settings.ts'
 import { unknownClassProblem } from '../custom-class.ts'
 

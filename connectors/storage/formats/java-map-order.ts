@@ -1,8 +1,14 @@
 // Java's converters return a HashMap, so the originals write the entries of a map in hash order.
-import { copyFloatHint } from '../../../connect/api/data/float-hints.ts'
-import { fieldValuesOf, Struct, structOf } from '../../../connect/api/data/struct.ts'
-import { isList, isMap, type Value } from '../../../connect/api/data/value.ts'
-import type { PluginMode } from '../../../connect/api/plugin-types.ts'
+import {
+  copyFloatHint,
+  fieldValuesOf,
+  isList,
+  isMap,
+  Struct,
+  structOf,
+  type PluginMode,
+  type Value,
+} from '../../../connect/api/index.ts'
 import { javaHash } from '../../../src/base/java-hash.ts'
 import { hashMapOrder } from '../../../src/base/java-hash-map.ts'
 import type { FileFormat } from './file-format.ts'

@@ -1,10 +1,17 @@
-import { getFloatHint } from '../../../connect/api/data/float-hints.ts'
-import { decimalText, javaText } from '../../../connect/api/data/java-text.ts'
-import { Decimal, exactMsOf, Instant } from '../../../connect/api/data/logical.ts'
-import type { Schema } from '../../../connect/api/data/schema.ts'
-import { Struct } from '../../../connect/api/data/struct.ts'
-import { isList, isMap, type Value } from '../../../connect/api/data/value.ts'
-import { JsonWriter } from '../../../connect/converters/json-writer.ts'
+import {
+  Decimal,
+  decimalText,
+  exactMsOf,
+  getFloatHint,
+  Instant,
+  isList,
+  isMap,
+  javaText,
+  Struct,
+  type Schema,
+  type Value,
+} from '../../../connect/api/index.ts'
+import { JsonWriter } from '../../../connect/converters/index.ts'
 import { UnreportedError } from '../unreported-error.ts'
 import { createDelimitedFormat, type DelimitedFormat } from './delimited-file.ts'
 import type { FormatOptions } from './format-settings.ts'

@@ -1,4 +1,4 @@
-import { quoted } from '../../../connect/converters/json-writer.ts'
+import { quoted } from '../../../connect/converters/index.ts'
 
 const SLAB_BYTES = 64 * 1024
 const QUOTE = 0x22

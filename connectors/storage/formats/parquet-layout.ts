@@ -3,17 +3,17 @@
 // hyparquet-writer rejects parquet-avro's two-level lists, and writes a zero DECIMAL as an empty
 // byte array, which readers reject. It therefore gets a working schema with three-level lists and
 // plain bytes. That schema has the same columns and levels as the one that the footer declares.
-import { DataError } from '../../../connect/api/errors.ts'
+import { DataError } from '../../../connect/api/index.ts'
 import {
   decimalOf,
   type ArrayType,
   type AvroType,
+  type BinaryReader,
   type BranchType,
   type MapType,
   type RecordType,
   type UnionType,
-} from '../../../platform/registry/formats/avro/avro-type.ts'
-import type { BinaryReader } from '../../../platform/registry/formats/avro/binary-reader.ts'
+} from '../../../platform/registry/formats/avro/index.ts'
 import { logicalNameOf } from '../../converters/avro/conventions.ts'
 
 /** A named type can be used many times, so a small Avro schema can have very many columns. */

@@ -1,11 +1,16 @@
-import { followsOriginal, rejectDifference } from '../../../connect/api/differences.ts'
-import { javaClassOf, schemaText } from '../../../connect/api/data/java-class.ts'
-import { Instant } from '../../../connect/api/data/logical.ts'
-import type { Schema } from '../../../connect/api/data/schema.ts'
-import { Struct } from '../../../connect/api/data/struct.ts'
-import type { Value } from '../../../connect/api/data/value.ts'
-import { DataError } from '../../../connect/api/errors.ts'
-import type { PluginContext, SinkRecord } from '../../../connect/api/plugin-types.ts'
+import {
+  DataError,
+  followsOriginal,
+  Instant,
+  javaClassOf,
+  rejectDifference,
+  schemaText,
+  Struct,
+  type PluginContext,
+  type Schema,
+  type SinkRecord,
+  type Value,
+} from '../../../connect/api/index.ts'
 import { UnreportedError } from '../unreported-error.ts'
 import type { PartitionerValues } from './partitioner-settings.ts'
 import { createEscaper, isSafeUnescaped } from './path-escaping.ts'

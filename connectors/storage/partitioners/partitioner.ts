@@ -1,4 +1,4 @@
-import type { PluginContext, SinkRecord } from '../../../connect/api/plugin-types.ts'
+import type { PluginContext, SinkRecord } from '../../../connect/api/index.ts'
 import { createFieldEncoder } from './field-partitioner.ts'
 import { partitionerKind, pathPatternOf, type PartitionerValues } from './partitioner-settings.ts'
 import { createTimestampExtractor, type ExtractTimestamp } from './timestamp-extractors.ts'

@@ -1,11 +1,16 @@
-import { javaClassOf } from '../../../connect/api/data/java-class.ts'
-import { Instant, TIMESTAMP_NAME } from '../../../connect/api/data/logical.ts'
-import type { Schema } from '../../../connect/api/data/schema.ts'
-import { Struct } from '../../../connect/api/data/struct.ts'
-import { isMap, type Value } from '../../../connect/api/data/value.ts'
-import { rejectDifference } from '../../../connect/api/differences.ts'
-import { DataError } from '../../../connect/api/errors.ts'
-import type { PluginContext, SinkRecord } from '../../../connect/api/plugin-types.ts'
+import {
+  DataError,
+  Instant,
+  isMap,
+  javaClassOf,
+  rejectDifference,
+  Struct,
+  TIMESTAMP_NAME,
+  type PluginContext,
+  type Schema,
+  type SinkRecord,
+  type Value,
+} from '../../../connect/api/index.ts'
 import { UnreportedError } from '../unreported-error.ts'
 import { parseIsoTime } from './iso-time.ts'
 import { extractorKind, type PartitionerValues } from './partitioner-settings.ts'

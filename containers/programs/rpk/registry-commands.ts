@@ -1,4 +1,4 @@
-import type { RegisteredSchema } from '../../../platform/registry/client/registry-types.ts'
+import type { RegisteredSchema } from '../../../platform/registry/client/index.ts'
 import { basicAuthorization, parseUrl, transfer } from '../http/transfer.ts'
 import { requireFile } from '../files.ts'
 import { ProgramExit, unsupported } from '../outcome.ts'

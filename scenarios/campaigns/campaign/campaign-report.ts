@@ -1,6 +1,6 @@
 import { SEEDED_KINDS } from '../../simulator/swarm/fault-kinds.ts'
 import { invariantLabel } from '../../simulator/invariants.ts'
-import { faultName } from '../../../failures/faults/table.ts'
+import { faultName } from '../../../failures/faults/index.ts'
 import type { EventProbe } from '../../simulator/probes/index.ts'
 import type { Verdict } from '../../simulator/run/run-result.ts'
 import { swarmFlags, swarmText, type Swarm } from '../../simulator/swarm/swarm-profile.ts'

@@ -1,6 +1,6 @@
 import { SEEDED_KINDS } from '../../simulator/swarm/fault-kinds.ts'
 import { invariantCode, INVARIANTS, type Invariant } from '../../simulator/invariants.ts'
-import type { FaultKind } from '../../../failures/faults/table.ts'
+import type { FaultKind } from '../../../failures/faults/index.ts'
 import type { Profile } from '../../simulator/plan/plan.ts'
 import { PROBES, type EventProbe } from '../../simulator/probes/index.ts'
 import type { SeedOutcome } from './seed-outcome.ts'

@@ -1,4 +1,4 @@
-import type { FaultKind } from '../../../failures/faults/table.ts'
+import type { FaultKind } from '../../../failures/faults/index.ts'
 import type { Profile } from '../../simulator/plan/plan.ts'
 import type { RunResult, Verdict } from '../../simulator/run/run-result.ts'
 

@@ -1,5 +1,5 @@
 import { invariantCode, invariantLabel } from '../../simulator/invariants.ts'
-import { faultName } from '../../../failures/faults/table.ts'
+import { faultName } from '../../../failures/faults/index.ts'
 import { encodeRow, type Trace, type TraceRow } from '../../../src/sim/trace.ts'
 import { runAnyPlan } from '../campaign/run-seed.ts'
 import type { Plan } from '../../simulator/plan/plan.ts'

@@ -1,4 +1,4 @@
-import { faultName, type FaultKind } from '../../../failures/faults/table.ts'
+import { faultName, type FaultKind } from '../../../failures/faults/index.ts'
 import type { Fault } from '../../simulator/plan/fault.ts'
 import type { Plan } from '../../simulator/plan/plan.ts'
 import { runPlan, type RunObserver } from '../../simulator/run/run-plan.ts'

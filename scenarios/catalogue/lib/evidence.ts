@@ -1,6 +1,6 @@
 import type { EntryKind, HistoryEntry } from '../../simulator/history/history.ts'
 import type { Operation } from '../../simulator/history/operation.ts'
-import type { FaultKind } from '../../../failures/faults/table.ts'
+import type { FaultKind } from '../../../failures/faults/index.ts'
 import type { Plan } from '../../simulator/plan/plan.ts'
 import type { FiredFault } from '../../simulator/run/run-result.ts'
 import type { NodeEvent } from '../../../src/ports/events.ts'

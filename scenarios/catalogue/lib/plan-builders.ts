@@ -3,7 +3,7 @@ import {
   type FaultName,
   type FaultParams,
   type KindOfName,
-} from '../../../failures/faults/table.ts'
+} from '../../../failures/faults/index.ts'
 import type { Fault } from '../../simulator/plan/fault.ts'
 import type { ClusterPlan, Plan, TopicPlan } from '../../simulator/plan/plan.ts'
 import type {

@@ -1,7 +1,7 @@
 import Table from 'cli-table3'
 import type { TestCase } from '../../chaos/report-junit.ts'
 import { invariantCode, withInvariantCodes } from '../../simulator/invariants.ts'
-import { faultName } from '../../../failures/faults/table.ts'
+import { faultName } from '../../../failures/faults/index.ts'
 import { colors } from '../../../src/real/colors.ts'
 import { capitalize, displayName, failureLabel } from './display-names.ts'
 import type { PlanReport } from './plan-run.ts'

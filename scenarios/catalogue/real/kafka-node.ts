@@ -1,5 +1,4 @@
-import type { Distribution } from '../../../fixture/launch/process/distribution.ts'
-import { KafkaServer } from '../../../fixture/launch/process/kafka-server.ts'
+import { KafkaServer, type Distribution } from '../../../fixture/launch/index.ts'
 import type { LaunchedProcess } from '../../../fixture/launch/process/launched-process.ts'
 import type { NodeAddresses, NodeOptions, ProcessNode } from './process-node.ts'
 

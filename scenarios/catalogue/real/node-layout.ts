@@ -1,5 +1,5 @@
 import { join } from 'node:path'
-import { resolveTarget } from '../../../failures/faults/resolve-target.ts'
+import { resolveTarget } from '../../../failures/faults/index.ts'
 import { findFreePort } from '../../../src/real/free-port.ts'
 import { rackOf } from '../../simulator/plan/cluster-nodes.ts'
 import { CONSUMER_GROUP_SETTINGS } from '../../simulator/plan/consumer-group-settings.ts'

@@ -6,11 +6,16 @@ import type { NodePorts } from '../../../src/ports/ports.ts'
 import type { Random } from '../../../src/ports/random.ts'
 import { SimRandom } from '../../../src/sim/sim-random.ts'
 import { realPorts } from '../../../fixture/launch/real-ports.ts'
-import { clientAdmin } from '../../../failures/faults/client-admin.ts'
-import type { FaultCluster } from '../../../failures/faults/cluster.ts'
-import { applyFault, isApplied, resolveFault } from '../../../failures/faults/inject.ts'
-import { toPromise } from '../../../failures/faults/steps.ts'
-import { faultName, FAULTS } from '../../../failures/faults/table.ts'
+import {
+  applyFault,
+  clientAdmin,
+  faultName,
+  FAULTS,
+  isApplied,
+  resolveFault,
+  toPromise,
+  type FaultCluster,
+} from '../../../failures/faults/index.ts'
 import { createClient, type Admin, type Client } from '../../../src/client/index.ts'
 import { rackOf } from '../../simulator/plan/cluster-nodes.ts'
 import type { Fault } from '../../simulator/plan/fault.ts'

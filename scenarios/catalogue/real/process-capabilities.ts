@@ -1,9 +1,9 @@
-import type { Capability } from '../../../failures/faults/cluster.ts'
 import {
   FAULT_KINDS,
   findMissingCapability,
+  type Capability,
   type FaultKind,
-} from '../../../failures/faults/table.ts'
+} from '../../../failures/faults/index.ts'
 import { KafketteError } from '../../../src/base/errors.ts'
 import type { Plan } from '../../simulator/plan/plan.ts'
 

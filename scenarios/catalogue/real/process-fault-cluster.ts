@@ -1,13 +1,15 @@
 // A cluster of real processes, as the definitions of faults see it.
 import { diskOptionsOf } from '../../../fixture/internal.ts'
-import type {
-  Capabilities,
-  Capability,
-  ClusterNode,
-  ClusterWith,
-  Effect,
-} from '../../../failures/faults/cluster.ts'
-import { fromPromise, resultOf, type Steps } from '../../../failures/faults/steps.ts'
+import {
+  fromPromise,
+  resultOf,
+  type Capabilities,
+  type Capability,
+  type ClusterNode,
+  type ClusterWith,
+  type Effect,
+  type Steps,
+} from '../../../failures/faults/index.ts'
 import type { NodeEvent } from '../../../src/ports/events.ts'
 import type { Random } from '../../../src/ports/random.ts'
 import type { ClusterSnapshot } from './cluster-watch.ts'

@@ -14,7 +14,7 @@ import { basename, dirname, join } from 'node:path'
 import type { Random } from '../../../src/ports/random.ts'
 import { NodeDisk } from '../../../src/real/node-disk.ts'
 import { batchesIn, type StoredBatch } from '../../../src/real/stored-batches.ts'
-import type { BitFlip } from '../../../failures/faults/cluster.ts'
+import type { BitFlip } from '../../../failures/faults/index.ts'
 import type { Undo } from './link-table.ts'
 import { removeFile, removeTree } from '../../../src/real/remove-files.ts'
 

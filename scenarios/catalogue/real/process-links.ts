@@ -1,6 +1,12 @@
 // The capabilities of the proxies between real processes.
-import type { Capabilities, Direction, Effect, Peers } from '../../../failures/faults/cluster.ts'
-import { APPLIED, undoAll } from '../../../failures/faults/definition.ts'
+import {
+  APPLIED,
+  undoAll,
+  type Capabilities,
+  type Direction,
+  type Effect,
+  type Peers,
+} from '../../../failures/faults/index.ts'
 import type { ClientHost } from './client-host.ts'
 import type { LinkConnection, LinkProxy } from './link-proxy.ts'
 import { isHost, type LinkMatch, type LinkTable } from './link-table.ts'

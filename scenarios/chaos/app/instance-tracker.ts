@@ -1,6 +1,5 @@
 // Learns from the requests which instance has which group members and transactional IDs.
-import { interpretResponse } from '../../../failures/history/interpreter/responses.ts'
-import type { RequestFact } from '../../../failures/history/facts.ts'
+import { interpretResponse, type RequestFact } from '../../../failures/history/index.ts'
 import type { Cluster, ObservedRequest, ObserverResult } from '../../../fixture/index.ts'
 import { acceptsConnections } from '../../../src/real/direct-socket.ts'
 import { interpretOnce } from '../watch/observed-facts.ts'

@@ -1,19 +1,22 @@
 import { existsSync } from 'node:fs'
 import { resolve } from 'node:path'
-import { hasDriverCode } from '../../../connectors/common/driver-errors.ts'
-import { searchForDrivers } from '../../../connectors/common/drivers.ts'
-import { UTC } from '../../../connectors/common/time-zone.ts'
-import type { Cell, Dialect, ResultColumn, Session } from '../../../connectors/jdbc/dialect.ts'
-import { MysqlDialect } from '../../../connectors/jdbc/dialects/mysql-dialect.ts'
-import { PostgresDialect } from '../../../connectors/jdbc/dialects/postgres-dialect.ts'
-import { isBusy } from '../../../connectors/jdbc/dialects/sqlite-session.ts'
 import {
+  hasDriverCode,
+  isBusy,
+  MysqlDialect,
   parseJdbcUrl,
+  PostgresDialect,
+  SqlCalendar,
+  UTC,
+  type Cell,
+  type Dialect,
   type JdbcTarget,
   type MysqlTarget,
   type PostgresTarget,
-} from '../../../connectors/jdbc/jdbc-url.ts'
-import { SqlCalendar } from '../../../connectors/jdbc/sql-calendar.ts'
+  type ResultColumn,
+  type Session,
+} from '../../../connectors/jdbc/index.ts'
+import { searchForDrivers } from '../../../connectors/common/drivers.ts'
 import { ConfigError, isError, messageOf } from '../../../src/base/errors.ts'
 import { rawJson } from '../../../src/base/exact-json.ts'
 import { ChildCalls } from '../../../src/real/child-calls.ts'

@@ -1,28 +1,28 @@
 // Offers every fault of `failures/faults` that the fixture can apply to scenario files.
 import * as v from 'valibot'
 import { FIXTURE_CAPABILITIES } from '../../../fixture/internal.ts'
-import type { Effect } from '../../../failures/faults/cluster.ts'
-import type { FaultObserver } from '../../../failures/faults/definition.ts'
 import {
   applyFault,
-  faultTopic,
-  instructFault,
-  isApplied,
-  resolveFault,
-  type FaultRequest,
-} from '../../../failures/faults/inject.ts'
-import { resultOf, toPromise } from '../../../failures/faults/steps.ts'
-import {
   describeLack,
+  describeSelector,
   FAULT_KINDS,
   faultName,
   FAULTS,
-  isMaintenance,
+  faultTopic,
   findMissingCapability,
+  instructFault,
+  isApplied,
+  isMaintenance,
   kindOfName,
+  parseTarget,
+  resolveFault,
+  resultOf,
+  toPromise,
+  type Effect,
   type FaultKind,
-} from '../../../failures/faults/table.ts'
-import { describeSelector, parseTarget } from '../../../failures/faults/target.ts'
+  type FaultObserver,
+  type FaultRequest,
+} from '../../../failures/faults/index.ts'
 import { present } from '../../../src/base/assert.ts'
 import {
   boolean,

@@ -3,7 +3,7 @@
 import type { ObservedRequest } from '../../../fixture/index.ts'
 import { topicPartitionKey } from '../../../src/base/topic-partition.ts'
 import { formatMs } from '../format-ms.ts'
-import { isLibrdkafka } from '../../../failures/causes/library-defects.ts'
+import { isLibrdkafka } from '../../../failures/causes/index.ts'
 import { hasSasl } from '../scenario-fields.ts'
 import type { IdleDropFault } from '../scenario.ts'
 import { connectionOf } from './client-watch.ts'

@@ -1,5 +1,5 @@
 // What the injectors of all faults share.
-import { hasDefect, HAZARDS } from '../../../failures/causes/library-defects.ts'
+import { hasDefect, HAZARDS } from '../../../failures/causes/index.ts'
 import { parseDurationMs } from '../../../src/base/duration.ts'
 import type { CatchUp } from '../watch/catch-up.ts'
 import type { Completion } from '../watch/completion.ts'

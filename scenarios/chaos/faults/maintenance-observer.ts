@@ -1,8 +1,12 @@
 // The runner's part in a maintenance fault: it follows the application between the steps, and records
 // the changes that the judge must know about.
-import { listPartitions } from '../../../failures/faults/client-admin.ts'
-import type { Change, FaultObserver } from '../../../failures/faults/definition.ts'
-import { fromPromise, type Steps } from '../../../failures/faults/steps.ts'
+import {
+  fromPromise,
+  listPartitions,
+  type Change,
+  type FaultObserver,
+  type Steps,
+} from '../../../failures/faults/index.ts'
 import { BURST_RECORDS, type Firing, type InjectorOptions } from './firing.ts'
 import { rotateLeaders } from './replica-sizes.ts'
 import { restartApp } from './restart-app.ts'

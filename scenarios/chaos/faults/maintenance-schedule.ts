@@ -1,6 +1,10 @@
 // The rehearsal of `--faults maintenance`. It follows from the definitions of the cluster's faults.
-import type { FaultDefinition } from '../../../failures/faults/definition.ts'
-import { FAULTS, isMaintenance, kindOfName } from '../../../failures/faults/table.ts'
+import {
+  FAULTS,
+  isMaintenance,
+  kindOfName,
+  type FaultDefinition,
+} from '../../../failures/faults/index.ts'
 import type { ScheduledFault } from '../scenario.ts'
 import { MAINTENANCE_KINDS } from './fault-kinds.ts'
 

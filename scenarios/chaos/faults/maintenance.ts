@@ -1,11 +1,14 @@
 // Runs a maintenance fault against an application, if the run can judge its effect.
 import { findMissingOption } from '../../../fixture/internal.ts'
-import type { Capability } from '../../../failures/faults/cluster.ts'
-import type { FaultObserver } from '../../../failures/faults/definition.ts'
-import { listPartitions } from '../../../failures/faults/client-admin.ts'
-import { faultTopic, type FaultRequest } from '../../../failures/faults/inject.ts'
-import { FAULTS } from '../../../failures/faults/table.ts'
-import { isSamePartition, type FetchEntry } from '../../../failures/history/entries.ts'
+import {
+  FAULTS,
+  faultTopic,
+  listPartitions,
+  type Capability,
+  type FaultObserver,
+  type FaultRequest,
+} from '../../../failures/faults/index.ts'
+import { isSamePartition, type FetchEntry } from '../../../failures/history/journal/index.ts'
 import { eventsOf } from '../history/history.ts'
 import { commandOf, isInline } from '../scenario-fields.ts'
 import { BURST_RECORDS, type Firing, type InjectorOptions } from './firing.ts'

@@ -1,7 +1,7 @@
 // Adds a partition to the input. No timer can tell a client that never notices it from one that checks
 // every ten minutes, so only a client that is known to have no such check must react without help.
-import { interpretResponse } from '../../../failures/history/interpreter/responses.ts'
-import { hasDefect } from '../../../failures/causes/library-defects.ts'
+import { interpretResponse } from '../../../failures/history/index.ts'
+import { hasDefect } from '../../../failures/causes/index.ts'
 import { findTopicRoles } from '../history/topic-use.ts'
 import { inPartition } from '../input/input-records.ts'
 import { quote } from '../record-id.ts'

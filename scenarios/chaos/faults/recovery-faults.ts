@@ -8,7 +8,7 @@ import { rotateLeaders } from './replica-sizes.ts'
 import { restartApp } from './restart-app.ts'
 import { applyRetention, passCommittedOffset } from './topic-faults.ts'
 import { formatMs } from '../format-ms.ts'
-import { coordinatorOf } from '../../../failures/faults/selectors.ts'
+import { coordinatorOf } from '../../../failures/faults/index.ts'
 
 /** Limits the time that a client with long backoffs spends in one fault. */
 const RECOVERY_MS = 4000

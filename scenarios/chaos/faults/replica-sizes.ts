@@ -1,8 +1,7 @@
 // Moves leaderships in preparation for a fault, and compares a leader's logs with its followers' to
 // find out what an `unreplicated` kill would lose.
 import type { Cluster } from '../../../fixture/index.ts'
-import { listPartitions } from '../../../failures/faults/client-admin.ts'
-import type { PartitionState } from '../../../failures/faults/cluster.ts'
+import { listPartitions, type PartitionState } from '../../../failures/faults/index.ts'
 import { topicPartitionKey } from '../../../src/base/topic-partition.ts'
 
 /** The log sizes of one partition, in bytes. */

@@ -1,5 +1,5 @@
 // Schedule 2. A `Rerun` line selects faults by their position, so any change needs a new version.
-import { CONTROLLER, leaderOf } from '../../../failures/faults/selectors.ts'
+import { CONTROLLER, leaderOf } from '../../../failures/faults/index.ts'
 import type { Duration } from '../../../src/base/duration.ts'
 import type { Random } from '../../../src/ports/random.ts'
 import type { FaultKind } from './fault-kinds.ts'

@@ -1,8 +1,8 @@
 // The faults that remove records from the input topic. Each resolves when its fault has ended, with
 // null or with the reason why it did not apply. They remove only copies that the application has never
 // seen, and inputs that it has finished, so every input still needs its output.
-import { logOffsetOf } from '../../../failures/history/generations.ts'
-import { interpretResponse } from '../../../failures/history/interpreter/responses.ts'
+import { logOffsetOf } from '../../../failures/history/journal/index.ts'
+import { interpretResponse } from '../../../failures/history/index.ts'
 import type { InputLog } from '../input/input-log.ts'
 import { quote, type Item } from '../record-id.ts'
 import type { CompactionFault, RetentionFault } from '../scenario.ts'

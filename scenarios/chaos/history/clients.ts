@@ -1,7 +1,7 @@
 // What the requests show about the application's client libraries.
 import type { ClientSoftware } from '../report.ts'
 import type { Evidence } from './evidence.ts'
-import type { UnsupportedEntry } from '../../../failures/history/entries.ts'
+import type { UnsupportedEntry } from '../../../failures/history/journal/index.ts'
 
 export function listClients(events: readonly Evidence[]): readonly ClientSoftware[] {
   return distinctClients(

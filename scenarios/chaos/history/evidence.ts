@@ -1,5 +1,5 @@
 // The events of a history.
-import { fetchesOf, type JournalEntry } from '../../../failures/history/entries.ts'
+import { fetchesOf, type JournalEntry } from '../../../failures/history/journal/index.ts'
 import type { RecordPosition } from '../report.ts'
 import type { Reading } from './reading.ts'
 import type { RunState } from './run-state.ts'

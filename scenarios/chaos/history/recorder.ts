@@ -1,4 +1,4 @@
-import { Generations } from '../../../failures/history/generations.ts'
+import { Generations } from '../../../failures/history/journal/index.ts'
 import { assert, present } from '../../../src/base/assert.ts'
 import type { FaultReport } from '../report.ts'
 import type { Evidence } from './evidence.ts'

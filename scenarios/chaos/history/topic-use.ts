@@ -1,4 +1,4 @@
-import type { TopicEntry } from '../../../failures/history/entries.ts'
+import type { TopicEntry } from '../../../failures/history/journal/index.ts'
 import { eventsOf, type History } from './history.ts'
 
 /** What the application's requests show about the role of each topic. */

@@ -1,5 +1,5 @@
 import { idOf, isRecordMatch, parseJson } from '../record-id.ts'
-import type { RecordContent } from '../../../failures/history/entries.ts'
+import type { RecordContent } from '../../../failures/history/journal/index.ts'
 import type { RecordMatch } from '../scenario.ts'
 import type { Observation } from './observation.ts'
 

@@ -1,4 +1,4 @@
-import { interpretRequest } from '../../../failures/history/interpreter/requests.ts'
+import { interpretRequest } from '../../../failures/history/index.ts'
 import type { Cluster, ObservedRequest } from '../../../fixture/index.ts'
 import { monotonicMs } from '../../../src/real/system-timers.ts'
 

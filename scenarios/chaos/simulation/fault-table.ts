@@ -1,12 +1,12 @@
 // The faults of a simulation: what each does, and the effects at which a sweep tries it.
-import type { Capability } from '../../../failures/faults/cluster.ts'
-import type { FaultDefinition } from '../../../failures/faults/definition.ts'
 import {
   describeLack,
   FAULTS,
   findMissingCapability,
   kindOfName,
-} from '../../../failures/faults/table.ts'
+  type Capability,
+  type FaultDefinition,
+} from '../../../failures/faults/index.ts'
 import { present } from '../../../src/base/assert.ts'
 import { SIMULATED_CAPABILITIES } from '../../simulator/cluster/sim-fault-cluster.ts'
 import { MAINTENANCE_KINDS, type FaultKind, type MaintenanceKind } from '../faults/fault-kinds.ts'

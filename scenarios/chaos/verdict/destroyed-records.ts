@@ -1,7 +1,6 @@
 // Separates the records that a maintenance operation has destroyed from those that the application lost.
-import { isAcknowledged } from '../../../failures/causes/record-rule.ts'
-import type { ProduceEntry } from '../../../failures/history/entries.ts'
-import { Generations } from '../../../failures/history/generations.ts'
+import { isAcknowledged } from '../../../failures/causes/index.ts'
+import { Generations, type ProduceEntry } from '../../../failures/history/journal/index.ts'
 import { eventsOf, type History } from '../history/history.ts'
 import type { Delivery, Missing } from './delivery.ts'
 import { EvidenceIndex } from './record-history.ts'

@@ -6,13 +6,16 @@ import {
   type Delivery,
   type Missing,
 } from './delivery.ts'
-import { ABORTED_RECORD, DUPLICATED_RECORD } from '../../../failures/causes/extra-record.ts'
-import { LOST_RECORD } from '../../../failures/causes/lost-record.ts'
-import { diagnose, type Diagnosis } from '../../../failures/causes/record-rule.ts'
-import { REORDERED_RECORD } from '../../../failures/causes/reordered-record.ts'
-import { WRONG_OUTPUT } from '../../../failures/causes/wrong-value.ts'
-import { fetchesOf } from '../../../failures/history/entries.ts'
-import { logOffsetOf } from '../../../failures/history/generations.ts'
+import {
+  ABORTED_RECORD,
+  diagnose,
+  DUPLICATED_RECORD,
+  LOST_RECORD,
+  REORDERED_RECORD,
+  WRONG_OUTPUT,
+  type Diagnosis,
+} from '../../../failures/causes/index.ts'
+import { fetchesOf, logOffsetOf } from '../../../failures/history/journal/index.ts'
 import { isLeftover, type ExtraRecord } from '../history/history.ts'
 import { hasFired, reportOf } from '../history/fault-record.ts'
 import { blameLibrary } from '../history/clients.ts'

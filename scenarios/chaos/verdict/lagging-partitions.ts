@@ -3,14 +3,14 @@ import { topicPartitionKey } from '../../../src/base/topic-partition.ts'
 import type { Evidence } from '../history/evidence.ts'
 import {
   isSamePartition,
+  logOffsetOf,
   type FetchEntry,
   type LastRequestEntry,
-} from '../../../failures/history/entries.ts'
-import { logOffsetOf } from '../../../failures/history/generations.ts'
+} from '../../../failures/history/journal/index.ts'
 import { eventsOf } from '../history/history.ts'
 import { groupsOf, hasCommitted, type GroupReading } from '../history/reading.ts'
 import type { LaggingPartition, RecordPosition } from '../report.ts'
-import { failsInLoop, findLagPattern } from '../../../failures/causes/lagging-consumer.ts'
+import { failsInLoop, findLagPattern } from '../../../failures/causes/index.ts'
 
 const WRITES = new Set(['Produce', 'AddPartitionsToTxn'])
 

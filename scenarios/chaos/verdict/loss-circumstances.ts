@@ -1,5 +1,5 @@
 // Selects the part of a run that concerns a lost record, for the table of causes.
-import type { Loss } from '../../../failures/causes/lost-record.ts'
+import type { Loss } from '../../../failures/causes/index.ts'
 import type { Shutdown } from '../history/evidence.ts'
 import { isLeftover } from '../history/history.ts'
 import { listShutdowns } from '../history/processes.ts'

@@ -2,18 +2,19 @@
 import type { EffectEntry, Evidence } from '../history/evidence.ts'
 import {
   fetchesOf,
+  generationOf,
   isSamePartition,
+  logOffsetOf,
   type Outcome,
   type ProduceEntry,
   type RequestEntry,
   type ResetEntry,
-} from '../../../failures/history/entries.ts'
-import { generationOf, logOffsetOf } from '../../../failures/history/generations.ts'
+} from '../../../failures/history/journal/index.ts'
 import type { History } from '../history/history.ts'
 import { quote, type Item } from '../record-id.ts'
 import type { RecordPosition } from '../report.ts'
 import type { Delivered, Missing } from './delivery.ts'
-import type { RecordRequests } from '../../../failures/causes/record-rule.ts'
+import type { RecordRequests } from '../../../failures/causes/index.ts'
 import { isGeneratedId, listGeneratedIds, type Target } from './target.ts'
 
 /** How many records are examined to learn what the application usually does. */

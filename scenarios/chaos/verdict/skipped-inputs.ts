@@ -1,6 +1,6 @@
 // An application that stores offsets or processed IDs skips the input that an earlier run has had.
 // One history cannot tell that from a loss, so these rules compare it with a repeat without faults.
-import { fetchesOf } from '../../../failures/history/entries.ts'
+import { fetchesOf } from '../../../failures/history/journal/index.ts'
 import { attempt } from '../../../src/base/attempt.ts'
 import { eventsOf, type History } from '../history/history.ts'
 import { routesOf } from './compare-contents.ts'

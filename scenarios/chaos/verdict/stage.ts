@@ -1,7 +1,11 @@
 // Follows a record through the topics that the application both writes and consumes, such as those
 // between two services or a retry topic, to the stage that lost, duplicated or reordered it.
-import { mayBeAppended } from '../../../failures/causes/extra-record.ts'
-import { fetchesOf, isSamePartition, type ProduceEntry } from '../../../failures/history/entries.ts'
+import { mayBeAppended } from '../../../failures/causes/index.ts'
+import {
+  fetchesOf,
+  isSamePartition,
+  type ProduceEntry,
+} from '../../../failures/history/journal/index.ts'
 import { eventsOf } from '../history/history.ts'
 import type { ViolationKind } from '../report.ts'
 import { describePosition, type Delivered, type Delivery } from './delivery.ts'

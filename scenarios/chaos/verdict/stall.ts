@@ -17,8 +17,7 @@ import { quote } from '../record-id.ts'
 import { REMEDIES } from './remedies.ts'
 import type { Run } from './rules.ts'
 import { fits } from '../../../failures/causes/rule.ts'
-import { STALLED_APPLICATION, type Stall } from '../../../failures/causes/stalled-application.ts'
-import { LAG_PATTERNS } from '../../../failures/causes/lagging-consumer.ts'
+import { LAG_PATTERNS, STALLED_APPLICATION, type Stall } from '../../../failures/causes/index.ts'
 import { foldOutput } from '../app/fold-output.ts'
 
 const MAX_PARTITIONS = 12

@@ -3,7 +3,7 @@ import { IDS_PER_RUN } from '../limits.ts'
 import type { Fields } from './record-fields.ts'
 import { describeMatch, idOf, quote, type Item } from '../record-id.ts'
 import { textOf } from '../../../failures/history/records/record-text.ts'
-import type { RecordContent } from '../../../failures/history/entries.ts'
+import type { RecordContent } from '../../../failures/history/journal/index.ts'
 import type { Comparison, DeliveryExpectation, SinkExpectation } from '../scenario.ts'
 
 /** Zeros may pad an ID to a fixed width, as in a UUID. */

@@ -1,7 +1,7 @@
 // Selects the faults and cluster events that belong beside a record's requests.
 import type { ActionEntry, Evidence } from '../history/evidence.ts'
 import type { FaultRecord } from '../history/fault-record.ts'
-import { isSamePartition } from '../../../failures/history/entries.ts'
+import { isSamePartition } from '../../../failures/history/journal/index.ts'
 import type { TimelineEntry, Violation } from '../report.ts'
 
 const MAX_LINES = 24

@@ -6,7 +6,7 @@ import {
   findRefetches,
   isSamePartition,
   type FetchEntry,
-} from '../../../failures/history/entries.ts'
+} from '../../../failures/history/journal/index.ts'
 import { eventsOf, type History } from '../history/history.ts'
 import { groupsOf, hasCommitted } from '../history/reading.ts'
 import { idOf, type Item } from '../record-id.ts'
@@ -16,7 +16,7 @@ import {
   WRONG_AGGREGATE,
   type AggregateRule,
   type Incident,
-} from '../../../failures/causes/wrong-value.ts'
+} from '../../../failures/causes/index.ts'
 import { fieldsOf } from './record-fields.ts'
 import { describeReset } from './record-history.ts'
 import type { Target } from './target.ts'

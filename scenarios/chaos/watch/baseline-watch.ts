@@ -2,7 +2,7 @@
 // predicts: an output that it has missed prevents a pass when it appears in a later run.
 import { present } from '../../../src/base/assert.ts'
 import { KafketteError } from '../../../src/base/errors.ts'
-import { findRefetches } from '../../../failures/history/entries.ts'
+import { findRefetches } from '../../../failures/history/journal/index.ts'
 import type { Learned } from '../app-outcome.ts'
 import { withOutput } from '../app/application.ts'
 import { eventsOf, type Contents } from '../history/history.ts'

@@ -1,6 +1,6 @@
 // Gathers the evidence for a verdict: it sends markers, restarts the application and takes readings
 // until the history proves a result. Its timers decide only what to try next, and when to give up.
-import { isSamePartition } from '../../../failures/history/entries.ts'
+import { isSamePartition } from '../../../failures/history/journal/index.ts'
 import { present } from '../../../src/base/assert.ts'
 import { topicPartitionKey } from '../../../src/base/topic-partition.ts'
 import { GRACE_MS, type Application } from '../app/application.ts'

@@ -1,4 +1,4 @@
-import type { CommitEntry, Outcome } from '../../../failures/history/entries.ts'
+import type { CommitEntry, Outcome } from '../../../failures/history/journal/index.ts'
 import type { RecordPosition } from '../report.ts'
 
 interface Commit {

@@ -1,6 +1,5 @@
 import type { ObservedRequest } from '../../../fixture/index.ts'
-import type { InterpretedRequest } from '../../../failures/history/facts.ts'
-import { interpretRequest } from '../../../failures/history/interpreter/requests.ts'
+import { interpretRequest, type InterpretedRequest } from '../../../failures/history/index.ts'
 import { cacheByIdentity } from '../../../src/base/cache-by-identity.ts'
 
 /** All observers of a request get the same object, so only the first one has to interpret it. */

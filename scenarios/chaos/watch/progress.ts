@@ -1,13 +1,14 @@
 // Follows the application through its input. It uses the requests, which is cheaper than reading the
 // topics and works while brokers are down, but is not exact enough for a verdict.
 import { topicPartitionKey } from '../../../src/base/topic-partition.ts'
-import type {
-  CommitEntry,
-  EndTxnEntry,
-  Outcome,
-  ProduceEntry,
-} from '../../../failures/history/entries.ts'
-import { countOffsets, Generations } from '../../../failures/history/generations.ts'
+import {
+  countOffsets,
+  Generations,
+  type CommitEntry,
+  type EndTxnEntry,
+  type Outcome,
+  type ProduceEntry,
+} from '../../../failures/history/journal/index.ts'
 import { getOrInsert } from '../../../src/base/get-or-insert.ts'
 import type { Outputs } from './outputs.ts'
 import type { Item } from '../record-id.ts'

@@ -1,7 +1,7 @@
 // Takes the readings of a run.
 import { getOrInsert } from '../../../src/base/get-or-insert.ts'
 import { topicPartitionKey } from '../../../src/base/topic-partition.ts'
-import type { RecordContent } from '../../../failures/history/entries.ts'
+import type { RecordContent } from '../../../failures/history/journal/index.ts'
 import type { RunEnvironment } from '../environment.ts'
 import { eventsOf, type Contents } from '../history/history.ts'
 import { groupsOf, type GroupReading, type Reading } from '../history/reading.ts'

@@ -1,6 +1,6 @@
 import type { SchemaRegistry } from '../../../fixture/index.ts'
 import { ReadRecord } from '../../../fixture/internal.ts'
-import type { RecordContent } from '../../../failures/history/entries.ts'
+import type { RecordContent } from '../../../failures/history/journal/index.ts'
 import type { ConsumerRecord } from '../../../src/client/index.ts'
 import { decodeItem, type Decode } from '../record-id.ts'
 

@@ -10,11 +10,18 @@ import { present } from '../../../src/base/assert.ts'
 import { KafketteError } from '../../../src/base/errors.ts'
 import { topicPartitionKey } from '../../../src/base/topic-partition.ts'
 import { describeUnsupported, listClients } from '../history/clients.ts'
-import type { InterpretedRequest, NodeFact, ResponseFact } from '../../../failures/history/facts.ts'
-import type { Generations } from '../../../failures/history/generations.ts'
-import { interpretEvent } from '../../../failures/history/interpreter/nodes.ts'
-import { interpretResponse } from '../../../failures/history/interpreter/responses.ts'
-import { Journal, type OpenRequest } from '../../../failures/history/journal/journal.ts'
+import {
+  interpretEvent,
+  interpretResponse,
+  type InterpretedRequest,
+  type NodeFact,
+  type ResponseFact,
+} from '../../../failures/history/index.ts'
+import {
+  Journal,
+  type Generations,
+  type OpenRequest,
+} from '../../../failures/history/journal/index.ts'
 import { budget, tooLarge } from '../../../src/real/memory-budget.ts'
 import type { Evidence } from '../history/evidence.ts'
 import type { ObservedUse, UnsupportedRequest } from '../report.ts'

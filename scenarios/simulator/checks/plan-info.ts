@@ -1,5 +1,4 @@
-import { faultTopic } from '../../../failures/faults/inject.ts'
-import type { FaultKind } from '../../../failures/faults/table.ts'
+import { faultTopic, type FaultKind } from '../../../failures/faults/index.ts'
 import { DEAD_LETTERS } from '../plan/poison.ts'
 import type { Plan } from '../plan/plan.ts'
 import { actorOf } from '../history/process-name.ts'

@@ -1,4 +1,4 @@
-import type { Assignment } from '../../../failures/faults/cluster.ts'
+import type { Assignment } from '../../../failures/faults/index.ts'
 import { firstError, type ErrorResult } from '../../../src/client/kafka-error.ts'
 import { ErrorCode } from '../../../src/wire/error-codes.ts'
 import { createTopicsApi } from '../../../src/wire/messages/19-create-topics.ts'

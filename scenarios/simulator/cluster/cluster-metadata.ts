@@ -1,5 +1,5 @@
 import type { NodeView } from '../../../broker/index.ts'
-import type { ClusterMetadata } from '../../../failures/faults/resolve-target.ts'
+import type { ClusterMetadata } from '../../../failures/faults/index.ts'
 import type { SimCluster } from './sim-cluster.ts'
 
 /** The newest metadata on any running node. */

@@ -1,4 +1,4 @@
-import type { Effect } from '../../../failures/faults/cluster.ts'
+import type { Effect } from '../../../failures/faults/index.ts'
 import type { SimWorld } from '../../../src/sim/sim-world.ts'
 
 /** Reference-counts conditions that overlapping faults share. Each result undoes its own share. */

@@ -1,11 +1,13 @@
 // The admin requests of faults, which a plan's history records.
-import type {
-  AdminRequest,
-  Capabilities,
-  PartitionState,
-  TopicSpec,
-} from '../../../failures/faults/cluster.ts'
-import { resultOf, wait, type Steps } from '../../../failures/faults/steps.ts'
+import {
+  resultOf,
+  wait,
+  type AdminRequest,
+  type Capabilities,
+  type PartitionState,
+  type Steps,
+  type TopicSpec,
+} from '../../../failures/faults/index.ts'
 import type { History } from '../history/history.ts'
 import { beginOperation, errorNameOf, outcomeOf } from '../workload/outcome.ts'
 import type { AdminDone, ClusterAdmin } from './cluster-admin.ts'

@@ -1,13 +1,18 @@
-import type { Outcome } from '../../../failures/faults/definition.ts'
-import { BACKUP_AGE_MS } from '../../../failures/faults/disk-faults.ts'
 import {
   applyFault,
+  BACKUP_AGE_MS,
+  faultName,
+  FAULTS,
   isApplied,
+  isMaintenance,
+  launch,
   resolveFault,
+  runSteps,
   timedObserver,
-} from '../../../failures/faults/inject.ts'
-import { launch, runSteps, type MaybeSteps, type Steps } from '../../../failures/faults/steps.ts'
-import { faultName, FAULTS, isMaintenance } from '../../../failures/faults/table.ts'
+  type MaybeSteps,
+  type Outcome,
+  type Steps,
+} from '../../../failures/faults/index.ts'
 import { KafketteError } from '../../../src/base/errors.ts'
 import type { Address } from '../../../src/ports/network.ts'
 import type { EventField, NodeEvent } from '../../../src/ports/events.ts'

@@ -1,6 +1,5 @@
 // The capabilities of simulated disks.
-import type { Capabilities, Effect } from '../../../failures/faults/cluster.ts'
-import { APPLIED } from '../../../failures/faults/definition.ts'
+import { APPLIED, type Capabilities, type Effect } from '../../../failures/faults/index.ts'
 import type { SimDisk } from '../../../src/sim/sim-disk.ts'
 import type { SimRandom } from '../../../src/sim/sim-random.ts'
 import type { CorruptionTracker } from './corruption-tracker.ts'

@@ -1,7 +1,13 @@
 // A simulated cluster, as the definitions of faults see it.
-import type { Capability, ClusterWith, Effect } from '../../../failures/faults/cluster.ts'
-import { resolveTarget } from '../../../failures/faults/resolve-target.ts'
-import { resultOf, wait, type Steps } from '../../../failures/faults/steps.ts'
+import {
+  resolveTarget,
+  resultOf,
+  wait,
+  type Capability,
+  type ClusterWith,
+  type Effect,
+  type Steps,
+} from '../../../failures/faults/index.ts'
 import type { SimNode } from '../../../src/sim/sim-node.ts'
 import { healthProblem } from './cluster-health.ts'
 import { metadataOf } from './cluster-metadata.ts'

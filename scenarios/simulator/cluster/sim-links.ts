@@ -1,6 +1,5 @@
 // The capabilities of the simulated network.
-import type { Capabilities, Peers } from '../../../failures/faults/cluster.ts'
-import { APPLIED, undoAll } from '../../../failures/faults/definition.ts'
+import { APPLIED, undoAll, type Capabilities, type Peers } from '../../../failures/faults/index.ts'
 import type { Holds } from './holds.ts'
 import type { SimCluster } from './sim-cluster.ts'
 

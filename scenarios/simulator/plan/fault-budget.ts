@@ -1,9 +1,8 @@
 import { hasTransactions } from './client-names.ts'
 import { nodesOf } from './cluster-nodes.ts'
-import { FAULTS } from '../../../failures/faults/table.ts'
+import { FAULTS, parseTarget } from '../../../failures/faults/index.ts'
 import type { Fault } from './fault.ts'
 import type { Plan } from './plan.ts'
-import { parseTarget } from '../../../failures/faults/target.ts'
 
 /**
  * The guarantees that still apply under the faults of a plan. A plan is over the durability budget

@@ -5,7 +5,7 @@ import {
   FAULTS,
   type FaultKind,
   type FaultParams,
-} from '../../../failures/faults/table.ts'
+} from '../../../failures/faults/index.ts'
 import {
   byKind,
   integer,

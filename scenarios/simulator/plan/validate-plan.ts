@@ -7,13 +7,17 @@ import {
   transactionalIdsOf,
 } from './client-names.ts'
 import { nodesOf } from './cluster-nodes.ts'
-import { faultName, FAULTS } from '../../../failures/faults/table.ts'
-import { faultTopic } from '../../../failures/faults/inject.ts'
+import {
+  faultName,
+  FAULTS,
+  faultTopic,
+  parseTarget,
+  SELECTORS,
+} from '../../../failures/faults/index.ts'
 import type { Fault } from './fault.ts'
 import { planSchema, type Plan } from './plan.ts'
 import { DEAD_LETTERS } from './poison.ts'
 import { assertValid } from '../../../src/base/value-schema.ts'
-import { parseTarget, SELECTORS } from '../../../failures/faults/target.ts'
 import type { CopierPlan, WorkloadPlan } from './workload-plan.ts'
 
 const OFFSETS_TOPIC = '__consumer_offsets'

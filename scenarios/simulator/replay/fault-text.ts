@@ -1,7 +1,5 @@
-import { FAULTS } from '../../../failures/faults/table.ts'
-import { faultTopic } from '../../../failures/faults/inject.ts'
+import { describeSelector, FAULTS, faultTopic } from '../../../failures/faults/index.ts'
 import type { Fault } from '../plan/fault.ts'
-import { describeSelector } from '../../../failures/faults/target.ts'
 import type { FiredFault } from '../run/run-result.ts'
 
 /** Names a node or a client in the middle of a sentence, such as `broker 2`. */

@@ -1,4 +1,4 @@
-import type { Message } from '../../../failures/history/messages/message.ts'
+import type { Message } from '../../../failures/history/messages/index.ts'
 import type { Endpoint, MessageState } from '../../../failures/history/traffic.ts'
 import { WireError } from '../../../src/base/errors.ts'
 import type { Scheduler } from '../../../src/sim/scheduler.ts'

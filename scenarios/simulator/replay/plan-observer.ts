@@ -1,6 +1,6 @@
-import { FAULTS } from '../../../failures/faults/table.ts'
+import { FAULTS } from '../../../failures/faults/index.ts'
 import { ClusterObserver, type ClusterSample } from '../../../dashboard/frames/cluster-observer.ts'
-import type { FaultState, Frame, LogTail } from '../../../dashboard/model/frame.ts'
+import type { FaultState, Frame, LogTail } from '../../../dashboard/model/index.ts'
 import type { NodeSample } from '../../../dashboard/frames/node-sample.ts'
 import type { RunFeed } from '../../../dashboard/frames/run-feed.ts'
 import type { NodeEvent } from '../../../src/ports/events.ts'

@@ -1,5 +1,5 @@
 import { invariantLabel } from '../invariants.ts'
-import { faultName } from '../../../failures/faults/table.ts'
+import { faultName } from '../../../failures/faults/index.ts'
 import { topicPartitionKey } from '../../../src/base/topic-partition.ts'
 import type { NodeEvent } from '../../../src/ports/events.ts'
 import type { HistoryEntry } from '../history/history.ts'

@@ -5,7 +5,7 @@ import {
   type NodeView,
 } from '../../../broker/index.ts'
 import type { NodeSample } from '../../../dashboard/frames/node-sample.ts'
-import type { Frame, ProcessState, WorkerState } from '../../../dashboard/model/frame.ts'
+import type { Frame, ProcessState, WorkerState } from '../../../dashboard/model/index.ts'
 import type { CutState } from '../../../failures/history/traffic.ts'
 import { topicPartitionKey } from '../../../src/base/topic-partition.ts'
 import type { KafketteEvent, NodeEvent } from '../../../src/ports/events.ts'

@@ -1,4 +1,4 @@
-import type { Frame, WorkerState } from '../../../dashboard/model/frame.ts'
+import type { Frame, WorkerState } from '../../../dashboard/model/index.ts'
 import type { MessageDetail, MessageState } from '../../../failures/history/traffic.ts'
 import type { RunFeed } from '../../../dashboard/frames/run-feed.ts'
 import { withRequestStalls } from '../../../dashboard/frames/frame-stalls.ts'

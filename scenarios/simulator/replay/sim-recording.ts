@@ -1,5 +1,5 @@
 import { invariantLabel } from '../invariants.ts'
-import type { Outcome } from '../../../dashboard/model/recording.ts'
+import type { Outcome } from '../../../dashboard/model/index.ts'
 import type { Recorder } from '../../../dashboard/frames/recorder.ts'
 import type { RunObserver } from '../run/run-plan.ts'
 import type { RunResult } from '../run/run-result.ts'

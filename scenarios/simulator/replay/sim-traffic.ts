@@ -1,8 +1,10 @@
-import { ClientRoles } from '../../../failures/history/messages/client-roles.ts'
-import { Conversation } from '../../../failures/history/messages/conversation.ts'
-import { FailedRequests } from '../../../failures/history/messages/failed-requests.ts'
-import type { Message } from '../../../failures/history/messages/message.ts'
-import { newestMessages } from '../../../failures/history/messages/newest-messages.ts'
+import {
+  ClientRoles,
+  Conversation,
+  FailedRequests,
+  newestMessages,
+  type Message,
+} from '../../../failures/history/messages/index.ts'
 import type {
   ClientState,
   Endpoint,

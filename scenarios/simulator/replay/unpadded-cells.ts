@@ -1,4 +1,4 @@
-import type { LogTail } from '../../../dashboard/model/frame.ts'
+import type { LogTail } from '../../../dashboard/model/index.ts'
 import type { RecordCell } from '../../../failures/history/traffic.ts'
 import { END_OF_VALUE, FILLER } from '../history/payload.ts'
 

@@ -1,4 +1,4 @@
-import { faultName, FAULTS } from '../../../failures/faults/table.ts'
+import { faultName, FAULTS } from '../../../failures/faults/index.ts'
 import type { FiredFault } from './run-result.ts'
 
 export function describeFired({ row, node, isIdle }: FiredFault): string {

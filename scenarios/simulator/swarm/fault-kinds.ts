@@ -1,4 +1,4 @@
-import type { FaultKind } from '../../../failures/faults/table.ts'
+import type { FaultKind } from '../../../failures/faults/index.ts'
 import type { WithParams } from '../plan/fault.ts'
 import type { Sampler } from './sampler.ts'
 import { aBroker, aClient, anyNode, type FaultScope } from './fault-target.ts'

@@ -1,4 +1,4 @@
-import { FAULTS, type FaultKind } from '../../../failures/faults/table.ts'
+import { FAULTS, type FaultKind } from '../../../failures/faults/index.ts'
 import type { Fault } from '../plan/fault.ts'
 import type { ClusterPlan } from '../plan/plan.ts'
 import type { Sampler } from './sampler.ts'

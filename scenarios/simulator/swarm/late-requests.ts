@@ -1,5 +1,5 @@
 import type { Fault } from '../plan/fault.ts'
-import type { FaultKind } from '../../../failures/faults/table.ts'
+import type { FaultKind } from '../../../failures/faults/index.ts'
 import type { ClusterPlan } from '../plan/plan.ts'
 import type { WorkloadPlan } from '../plan/workload-plan.ts'
 

@@ -1,7 +1,6 @@
 import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
-import { Badge } from '../../../dashboard/app/components/badge.tsx'
-import { Dialog } from '../../../dashboard/app/components/dialog.tsx'
+import { Badge, Dialog } from '../../../dashboard/app/index.ts'
 import type { Course } from './use-course.ts'
 
 export interface CatalogueItem {

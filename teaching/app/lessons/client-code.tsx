@@ -1,9 +1,7 @@
 import type { JSX, TargetedKeyboardEvent } from 'preact'
 import { useId, useState } from 'preact/hooks'
 import { CODE_LANGUAGES, type CodeLanguage, type RoundCode } from '../../model/round-code.ts'
-import { CopyButton } from '../../../dashboard/app/components/copy-button.tsx'
-import { Dialog } from '../../../dashboard/app/components/dialog.tsx'
-import { withStorage } from '../../../dashboard/app/state/storage.ts'
+import { CopyButton, Dialog, withStorage } from '../../../dashboard/app/index.ts'
 import { highlight } from './highlight.ts'
 
 const STORAGE_KEY = 'kafkette-code-language'

@@ -1,14 +1,17 @@
 import type { JSX } from 'preact'
 import { useEffect, useState } from 'preact/hooks'
-import { isTaught } from '../../../dashboard/model/concepts.ts'
+import { isTaught, PLAYGROUND_PATH, type Recording } from '../../../dashboard/model/index.ts'
 import type { LessonState } from '../../model/lesson-state.ts'
-import { PLAYGROUND_PATH } from '../../../dashboard/model/page-data.ts'
-import type { Recording } from '../../../dashboard/model/recording.ts'
 import { SANDBOX_LINK } from '../playground/address-bar.ts'
-import { ReplayApp } from '../../../dashboard/app/replay/replay-app.tsx'
-import { Shell, type ShellProps } from '../../../dashboard/app/shell.tsx'
-import { useLocation } from '../../../dashboard/app/state/location.ts'
-import { request, useAction, usePolling } from '../../../dashboard/app/state/requests.ts'
+import {
+  ReplayApp,
+  request,
+  Shell,
+  useAction,
+  useLocation,
+  usePolling,
+  type ShellProps,
+} from '../../../dashboard/app/index.ts'
 import { LESSON_VIEWS } from '../views/lesson-views.ts'
 import { CatalogueButton } from './catalogue.tsx'
 import { LessonButton } from './lesson-button.tsx'

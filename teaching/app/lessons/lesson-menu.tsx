@@ -2,8 +2,7 @@ import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
 import type { LessonProgress } from '../../model/lesson-state.ts'
 import { stepOf, taughtTerms } from '../../model/taught.ts'
-import { Dialog } from '../../../dashboard/app/components/dialog.tsx'
-import { Menu } from '../../../dashboard/app/components/menu.tsx'
+import { Dialog, Menu } from '../../../dashboard/app/index.ts'
 import { TermList } from './term-list.tsx'
 
 interface LessonMenuProps {

@@ -1,7 +1,7 @@
 import type { JSX } from 'preact'
 import type { Term } from '../../model/glossary.ts'
 import type { RoundPrompt, RoundResult } from '../../model/lesson-state.ts'
-import { Form } from '../../../dashboard/app/components/fields.tsx'
+import { Form } from '../../../dashboard/app/index.ts'
 import { TermList } from './term-list.tsx'
 
 interface QuestionProps {

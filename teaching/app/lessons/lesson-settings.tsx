@@ -2,7 +2,7 @@ import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
 import type { LessonProgress, SettingState } from '../../model/lesson-state.ts'
 import { findUntaughtTerms, stepOf } from '../../model/taught.ts'
-import { Dialog } from '../../../dashboard/app/components/dialog.tsx'
+import { Dialog } from '../../../dashboard/app/index.ts'
 
 export type Settings = Readonly<Record<string, string>>
 

@@ -1,9 +1,9 @@
 import { useMemo, useState } from 'preact/hooks'
-import type { Concept } from '../../../dashboard/model/concepts.ts'
+import type { Concept } from '../../../dashboard/model/index.ts'
 import { numberLessons, type CourseLesson } from '../../model/course.ts'
 import type { LessonState, LessonSummary } from '../../model/lesson-state.ts'
 import { stepOf, taughtConcepts } from '../../model/taught.ts'
-import { withStorage } from '../../../dashboard/app/state/storage.ts'
+import { withStorage } from '../../../dashboard/app/index.ts'
 import { useCompleted } from './completed.ts'
 
 const SHOWS_ALL_KEY = 'kafkette-shows-all'

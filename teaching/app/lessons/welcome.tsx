@@ -1,6 +1,6 @@
 import type { JSX } from 'preact'
 import { nextLesson } from '../../model/course.ts'
-import { useDashboard } from '../../../dashboard/app/state/context.ts'
+import { useDashboard } from '../../../dashboard/app/index.ts'
 import { LessonButton } from './lesson-button.tsx'
 import type { Course } from './use-course.ts'
 

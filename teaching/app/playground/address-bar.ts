@@ -1,5 +1,4 @@
-import { messageOf } from '../../../dashboard/app/format.ts'
-import { parseFragment } from '../../../dashboard/app/state/location.ts'
+import { messageOf, parseFragment } from '../../../dashboard/app/index.ts'
 import type { Player, Run } from './player.ts'
 import {
   DEFAULT_SEED,

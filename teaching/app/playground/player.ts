@@ -1,8 +1,11 @@
 import type { Speed } from '../../../dashboard/app/replay/format-speed.ts'
-import type { FeedItem } from '../../../dashboard/model/feed-item.ts'
-import { applyPatch, EMPTY_FRAME } from '../../../dashboard/model/frame-patch.ts'
-import type { Frame } from '../../../dashboard/model/frame.ts'
-import type { IncidentState } from '../../../dashboard/model/incident.ts'
+import {
+  applyPatch,
+  EMPTY_FRAME,
+  type FeedItem,
+  type Frame,
+  type IncidentState,
+} from '../../../dashboard/model/index.ts'
 import type { Action, ActivityState, PlaygroundApi, Update } from '../../model/playground.ts'
 import type { MessageDetail } from '../../../failures/history/traffic.ts'
 import { messageOf } from '../../../dashboard/app/format.ts'

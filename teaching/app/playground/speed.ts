@@ -1,4 +1,4 @@
-import type { Frame } from '../../../dashboard/model/frame.ts'
+import type { Frame } from '../../../dashboard/model/index.ts'
 import type { Speed } from '../../../dashboard/app/replay/format-speed.ts'
 
 /** A message of a scenario, whose latency is under 1 ms, is visible at the slowest speeds. */

@@ -1,5 +1,5 @@
-import { WORKER_SCRIPT_ID } from '../../../dashboard/model/page-data.ts'
-import { unpack } from '../../../dashboard/app/unpack.ts'
+import { WORKER_SCRIPT_ID } from '../../../dashboard/model/index.ts'
+import { unpack } from '../../../dashboard/app/index.ts'
 
 const packed = document.getElementById(WORKER_SCRIPT_ID)?.textContent
 const script = packed ? await unpack(packed).arrayBuffer() : ''

@@ -1,8 +1,7 @@
 import type { JSX } from 'preact'
 import { useEffect, useLayoutEffect, useState } from 'preact/hooks'
-import { IconButton } from '../../../dashboard/app/components/icon-button.tsx'
+import { IconButton, SpeedSelect } from '../../../dashboard/app/index.ts'
 import { awaitsResult, type PlayerState, type Run } from './player.ts'
-import { SpeedSelect } from '../../../dashboard/app/replay/speed-select.tsx'
 import { formatPlayhead, nextSpeed, SPEEDS } from './speed.ts'
 import type { Controls } from './use-playground.ts'
 

@@ -1,6 +1,6 @@
 import { useEffect, useLayoutEffect, useState } from 'preact/hooks'
 import type { Catalogue } from '../../model/playground.ts'
-import { messageOf } from '../../../dashboard/app/format.ts'
+import { messageOf } from '../../../dashboard/app/index.ts'
 import { AddressBar } from './address-bar.ts'
 import { Player, type PlayerState } from './player.ts'
 import { DEFAULT_SEED, WELCOME, type RunRequest } from './run-request.ts'

@@ -1,5 +1,5 @@
 import type { PlaygroundApi, WorkerCall, WorkerReply } from '../../model/playground.ts'
-import { messageOf } from '../../../dashboard/app/format.ts'
+import { messageOf } from '../../../dashboard/app/index.ts'
 
 interface PendingCall {
   readonly resolve: (result: never) => void

@@ -1,4 +1,4 @@
-import { hasExhibit, VIEWS, type View } from '../../../dashboard/app/views/view-list.ts'
+import { hasExhibit, VIEWS, type View } from '../../../dashboard/app/index.ts'
 import { MirrorView } from './mirror/mirror-view.tsx'
 import { WindowsView } from './windows/windows-view.tsx'
 

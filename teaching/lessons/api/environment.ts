@@ -1,4 +1,4 @@
-import type { LogState } from '../../../dashboard/model/frame.ts'
+import type { LogState } from '../../../dashboard/model/index.ts'
 import { ConfigError, KafketteError, messageOf, TimeoutError } from '../../../src/base/errors.ts'
 import type { Admin, IsolationLevel, Producer } from '../../../src/client/index.ts'
 import type { EventKind } from '../../../src/ports/events.ts'

@@ -1,4 +1,4 @@
-import type { Frame, NodeState, PartitionState } from '../../../dashboard/model/frame.ts'
+import type { Frame, NodeState, PartitionState } from '../../../dashboard/model/index.ts'
 import type { Endpoint } from '../../../failures/history/traffic.ts'
 import type { ClientPorts } from '../../../src/client/index.ts'
 import type { Clock } from '../../../src/ports/clock.ts'

@@ -1,7 +1,7 @@
 import { textOf } from '../../../dashboard/frames/client-records.ts'
 import type { NodeView } from '../../ledger/log-reader.ts'
 import { RecordCounter, type CountedRecord, type Processor } from '../../ledger/record-counter.ts'
-import type { Frame } from '../../../dashboard/model/frame.ts'
+import type { Frame } from '../../../dashboard/model/index.ts'
 import { ConfigError } from '../../../src/base/errors.ts'
 import { topicPartitionKey } from '../../../src/base/topic-partition.ts'
 import type { ConsumerRecord, ProducerRecord, RecordMetadata } from '../../../src/client/index.ts'

@@ -1,6 +1,6 @@
 import { ReceivedRecords, withClients } from '../../../dashboard/frames/client-records.ts'
 import { isInternal } from '../../../failures/history/service-topics.ts'
-import type { Frame, PartitionState } from '../../../dashboard/model/frame.ts'
+import type { Frame, PartitionState } from '../../../dashboard/model/index.ts'
 import type { ClientState } from '../../../failures/history/traffic.ts'
 import type { IsolationLevel } from '../../../src/client/index.ts'
 import type { LessonClient } from './lesson-client.ts'

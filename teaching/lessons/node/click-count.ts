@@ -1,4 +1,4 @@
-import type { CountedWindow, WindowRun } from '../../../dashboard/model/windows-state.ts'
+import type { CountedWindow, WindowRun } from '../../../dashboard/model/index.ts'
 import {
   KafkaStreams,
   StreamsBuilder,

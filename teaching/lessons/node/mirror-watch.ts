@@ -4,7 +4,7 @@ import type {
   MirrorSide,
   MirrorState,
   RecordPlace,
-} from '../../../dashboard/model/mirror-state.ts'
+} from '../../../dashboard/model/index.ts'
 import { OffsetSpec } from '../../../src/client/index.ts'
 
 const SHOWN_ROWS = 20

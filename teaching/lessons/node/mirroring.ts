@@ -1,4 +1,4 @@
-import type { MirrorRow } from '../../../dashboard/model/mirror-state.ts'
+import type { MirrorRow } from '../../../dashboard/model/index.ts'
 import {
   linkClusters,
   startCluster,

@@ -1,5 +1,5 @@
 import type { Cluster, ReadRecord } from '../../../fixture/index.ts'
-import type { SchemasState, SerializedRecord } from '../../../dashboard/model/exhibit.ts'
+import type { SchemasState, SerializedRecord } from '../../../dashboard/model/index.ts'
 import {
   hasSchemaPrefix,
   PREFIX_BYTES,

@@ -1,5 +1,5 @@
 import type { Observation } from '../../model/lesson-state.ts'
-import { RegistryError } from '../../../platform/registry/client/registry-types.ts'
+import { RegistryError } from '../../../platform/registry/client/index.ts'
 import { PREFIX_BYTES, readSchemaId } from '../../../platform/registry/client/wire-format.ts'
 import type {
   Incompatibility,

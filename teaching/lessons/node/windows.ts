@@ -1,4 +1,4 @@
-import type { WindowRun } from '../../../dashboard/model/windows-state.ts'
+import type { WindowRun } from '../../../dashboard/model/index.ts'
 import { ClickCount, WINDOW_MS, type ClickCountOptions } from './click-count.ts'
 import { count, list } from '../api/phrases.ts'
 import type { LessonEnvironment } from '../api/environment.ts'

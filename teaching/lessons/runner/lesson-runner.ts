@@ -1,5 +1,5 @@
 import { shorten } from '../../../src/base/shorten.ts'
-import type { FaultState } from '../../../dashboard/model/frame.ts'
+import type { FaultState } from '../../../dashboard/model/index.ts'
 import type { LessonProgress, LessonState } from '../../model/lesson-state.ts'
 import { ConfigError, hasErrorCode, messageOf } from '../../../src/base/errors.ts'
 import { LessonEnvironment } from '../api/environment.ts'

@@ -1,6 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises'
 import type { ClusterSource } from '../../../fixture/dashboard/cluster-source.ts'
-import type { Outcome, Recording } from '../../../dashboard/model/recording.ts'
+import type { Outcome, Recording } from '../../../dashboard/model/index.ts'
 import { Recorder } from '../../../dashboard/frames/recorder.ts'
 import type { FixtureHost } from './fixture-host.ts'
 

@@ -4,8 +4,7 @@ import type {
   SandboxAction,
   TopicSettings,
 } from '../../model/sandbox.ts'
-import { groupDelivery } from '../../../scenarios/simulator/checks/delivery.ts'
-import { durability } from '../../../scenarios/simulator/checks/durability.ts'
+import { durability, groupDelivery } from '../../../scenarios/simulator/index.ts'
 import { findDuplicated, findMissing } from './comparisons.ts'
 import { violationOf, type Evidence } from './evidence.ts'
 

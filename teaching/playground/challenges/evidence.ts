@@ -1,13 +1,15 @@
 import { LogReader } from '../../ledger/log-reader.ts'
 import type { PlacedRecord, RecordListener } from '../../ledger/record-counter.ts'
-import type { HistoryRule } from '../../../scenarios/simulator/checks/history-rule.ts'
-import { HistoryIndex } from '../../../scenarios/simulator/checks/history-index.ts'
-import { outcomeOf } from '../../../scenarios/simulator/checks/history-rule.ts'
-import { newestView } from '../../../scenarios/simulator/cluster/cluster-metadata.ts'
-import type { SimBackend } from '../../../scenarios/simulator/cluster/sim-backend.ts'
-import { History } from '../../../scenarios/simulator/history/history.ts'
-import type { PollOperation } from '../../../scenarios/simulator/history/operation.ts'
-import { invariantLabel } from '../../../scenarios/simulator/invariants.ts'
+import {
+  History,
+  HistoryIndex,
+  invariantLabel,
+  newestView,
+  outcomeOf,
+  type HistoryRule,
+  type PollOperation,
+  type SimBackend,
+} from '../../../scenarios/simulator/index.ts'
 import { group as groupPlan } from '../../../scenarios/catalogue/lib/plan-builders.ts'
 import { idOf, recordName } from '../sandbox/record-id.ts'
 

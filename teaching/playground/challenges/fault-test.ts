@@ -1,6 +1,5 @@
 import type { RecordLedger } from '../../ledger/record-ledger.ts'
-import type { SimBackend } from '../../../scenarios/simulator/cluster/sim-backend.ts'
-import type { Fault } from '../../../scenarios/simulator/plan/fault.ts'
+import type { Fault, SimBackend } from '../../../scenarios/simulator/index.ts'
 import { TOPIC } from '../sandbox/sandbox-activity.ts'
 import type { SandboxProducer } from '../sandbox/sandbox-producer.ts'
 import { findDuplicated, findMissing } from './comparisons.ts'

@@ -1,4 +1,4 @@
-import type { Exhibit } from '../../../dashboard/model/exhibit.ts'
+import type { Exhibit } from '../../../dashboard/model/index.ts'
 import type { Observation } from '../../model/lesson-state.ts'
 import type { LessonEnvironment } from '../../lessons/api/environment.ts'
 import type { Lesson, Round } from '../../lessons/api/lesson.ts'

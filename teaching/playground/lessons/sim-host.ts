@@ -14,11 +14,14 @@ import { LessonCounter } from '../../lessons/api/lesson-counter.ts'
 import { apiOf } from '../../lessons/api/produce-connections.ts'
 import type { LessonCluster } from '../../lessons/index.ts'
 import { ClusterObserver } from '../../../dashboard/frames/cluster-observer.ts'
-import type { FaultState, Frame, WorkerState } from '../../../dashboard/model/frame.ts'
+import type { FaultState, Frame, WorkerState } from '../../../dashboard/model/index.ts'
 import type { Endpoint } from '../../../failures/history/traffic.ts'
-import type { Holds } from '../../../scenarios/simulator/cluster/holds.ts'
-import { nodeIdIn, processOf } from '../../../scenarios/simulator/replay/sim-nodes.ts'
-import { bootstrapServers } from '../../../scenarios/simulator/workload/client-link.ts'
+import {
+  bootstrapServers,
+  nodeIdIn,
+  processOf,
+  type Holds,
+} from '../../../scenarios/simulator/index.ts'
 import { ConfigError } from '../../../src/base/errors.ts'
 import { getOrInsert } from '../../../src/base/get-or-insert.ts'
 import { Admin } from '../../../src/client/index.ts'

@@ -1,8 +1,10 @@
-import type { FaultState } from '../../../dashboard/model/frame.ts'
+import type { FaultState } from '../../../dashboard/model/index.ts'
 import { LESSON_FAULTS, type SandboxAction } from '../../model/sandbox.ts'
-import type { SimBackend } from '../../../scenarios/simulator/cluster/sim-backend.ts'
-import { explainFault } from '../../../scenarios/simulator/replay/fault-text.ts'
-import type { FiredFault } from '../../../scenarios/simulator/run/run-result.ts'
+import {
+  explainFault,
+  type FiredFault,
+  type SimBackend,
+} from '../../../scenarios/simulator/index.ts'
 import { ConfigError } from '../../../src/base/errors.ts'
 import { SandboxFaults } from '../sandbox/sandbox-faults.ts'
 

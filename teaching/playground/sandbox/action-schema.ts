@@ -1,5 +1,5 @@
 import * as v from 'valibot'
-import { MACHINE_ACTIONS } from '../../../dashboard/model/machine-actions.ts'
+import { MACHINE_ACTIONS } from '../../../dashboard/model/index.ts'
 import {
   CONSUMER_SETTINGS,
   GROUP_PROTOCOLS,

@@ -5,7 +5,7 @@ import {
   FAULTS,
   findMissingCapability,
   type FaultKind,
-} from '../../../failures/faults/table.ts'
+} from '../../../failures/faults/index.ts'
 import { SIMULATED_CAPABILITIES } from '../../../scenarios/simulator/cluster/sim-fault-cluster.ts'
 import type { OfferedFault } from '../../model/sandbox.ts'
 

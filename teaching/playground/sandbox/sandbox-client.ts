@@ -1,9 +1,11 @@
 import type { ClientRole } from '../../model/sandbox.ts'
 import type { ClientState } from '../../../failures/history/traffic.ts'
-import type { SimBackend } from '../../../scenarios/simulator/cluster/sim-backend.ts'
-import { CLIENT_PORT } from '../../../scenarios/simulator/plan/cluster-nodes.ts'
-import type { Actor } from '../../../scenarios/simulator/run/backend.ts'
-import { clientProperties } from '../../../scenarios/simulator/workload/client-link.ts'
+import {
+  CLIENT_PORT,
+  clientProperties,
+  type Actor,
+  type SimBackend,
+} from '../../../scenarios/simulator/index.ts'
 import { ConfigError } from '../../../src/base/errors.ts'
 import type { Properties } from '../../../src/client/client-config.ts'
 import { KafkaError } from '../../../src/client/kafka-error.ts'

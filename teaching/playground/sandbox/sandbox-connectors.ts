@@ -1,7 +1,7 @@
 import type { AnyPlugin, SinkTask, SourceTask, SourceTaskContext } from '../../../connect/index.ts'
 import { DenseNumbers } from '../../ledger/dense-numbers.ts'
 import { SANDBOX_LIMITS, type SandboxConnector } from '../../model/sandbox.ts'
-import { createConnector } from '../../../scenarios/simulator/workload/connect/connect-plugins.ts'
+import { createConnector } from '../../../scenarios/simulator/index.ts'
 import { ConfigDef } from '../../../src/base/config-def.ts'
 import { ConfigError } from '../../../src/base/errors.ts'
 import { getOrInsert } from '../../../src/base/get-or-insert.ts'

@@ -5,9 +5,8 @@ import {
   type CounterOptions,
   type RecordSource,
 } from '../../ledger/record-counter.ts'
-import type { Frame } from '../../../dashboard/model/frame.ts'
-import type { SimBackend } from '../../../scenarios/simulator/cluster/sim-backend.ts'
-import { unpadCell } from '../../../scenarios/simulator/replay/unpadded-cells.ts'
+import type { Frame } from '../../../dashboard/model/index.ts'
+import { unpadCell, type SimBackend } from '../../../scenarios/simulator/index.ts'
 import type { ConsumerRecord } from '../../../src/client/consumer/consumer-record.ts'
 import { idOf } from './record-id.ts'
 import { ScenarioRecords } from './scenario-records.ts'

@@ -1,9 +1,12 @@
-import type { ProcessState } from '../../../dashboard/model/frame.ts'
-import { CUT_PEERS, type MachineAction } from '../../../dashboard/model/machine-actions.ts'
-import type { SimBackend } from '../../../scenarios/simulator/cluster/sim-backend.ts'
-import type { Fault } from '../../../scenarios/simulator/plan/fault.ts'
-import { FAULT_KINDS, faultName, FAULTS, type FaultKind } from '../../../failures/faults/table.ts'
-import { splitTargets } from '../../../failures/faults/target.ts'
+import { CUT_PEERS, type MachineAction, type ProcessState } from '../../../dashboard/model/index.ts'
+import type { Fault, SimBackend } from '../../../scenarios/simulator/index.ts'
+import {
+  FAULT_KINDS,
+  faultName,
+  FAULTS,
+  splitTargets,
+  type FaultKind,
+} from '../../../failures/faults/index.ts'
 import { ConfigError } from '../../../src/base/errors.ts'
 import { OFFERED_KINDS } from './offered-faults.ts'
 

@@ -5,10 +5,12 @@ import {
   type SandboxTopic,
   type TopicSettings,
 } from '../../model/sandbox.ts'
-import type { AdminDone } from '../../../scenarios/simulator/cluster/cluster-admin.ts'
-import { newestView } from '../../../scenarios/simulator/cluster/cluster-metadata.ts'
-import type { SimBackend } from '../../../scenarios/simulator/cluster/sim-backend.ts'
-import type { TopicPlan } from '../../../scenarios/simulator/plan/plan.ts'
+import {
+  newestView,
+  type AdminDone,
+  type SimBackend,
+  type TopicPlan,
+} from '../../../scenarios/simulator/index.ts'
 import { ConfigError } from '../../../src/base/errors.ts'
 import { isRetriableError } from '../../../src/client/kafka-error.ts'
 import { assertSetting, describeError } from './sandbox-client.ts'

@@ -1,6 +1,6 @@
 import { withClients } from '../../../dashboard/frames/client-records.ts'
 import type { CounterOptions, PlacedRecord } from '../../ledger/record-counter.ts'
-import type { Frame } from '../../../dashboard/model/frame.ts'
+import type { Frame } from '../../../dashboard/model/index.ts'
 import type { Action } from '../../model/playground.ts'
 import {
   SANDBOX_LIMITS,
@@ -11,7 +11,7 @@ import {
   type SandboxMachine,
   type SandboxState,
 } from '../../model/sandbox.ts'
-import type { SimBackend } from '../../../scenarios/simulator/cluster/sim-backend.ts'
+import type { SimBackend } from '../../../scenarios/simulator/index.ts'
 import { ConfigError } from '../../../src/base/errors.ts'
 import type { Stage } from '../activity.ts'
 import { OFFERED_FAULTS } from './offered-faults.ts'

@@ -5,11 +5,13 @@ import {
 } from '../../../dashboard/frames/client-records.ts'
 import type { CountedRecord, RecordCounter } from '../../ledger/record-counter.ts'
 import type { ClientState } from '../../../failures/history/traffic.ts'
-import type { SimBackend } from '../../../scenarios/simulator/cluster/sim-backend.ts'
-import type { HistoryEntry } from '../../../scenarios/simulator/history/history.ts'
-import type { SendOperation } from '../../../scenarios/simulator/history/operation.ts'
-import { decodePayload } from '../../../scenarios/simulator/history/payload.ts'
-import { actorOf } from '../../../scenarios/simulator/history/process-name.ts'
+import {
+  actorOf,
+  decodePayload,
+  type HistoryEntry,
+  type SendOperation,
+  type SimBackend,
+} from '../../../scenarios/simulator/index.ts'
 import { getOrInsert } from '../../../src/base/get-or-insert.ts'
 
 /** How long a broker gets to append a record that it has read from the network. */

@@ -1,5 +1,4 @@
-import type { Plan } from '../../../scenarios/simulator/plan/plan.ts'
-import type { WorkloadPlan } from '../../../scenarios/simulator/plan/workload-plan.ts'
+import type { Plan, WorkloadPlan } from '../../../scenarios/simulator/index.ts'
 
 /** Whether the client compresses with a codec that a browser lacks. */
 export function needsNativeCodec(client: WorkloadPlan): boolean {

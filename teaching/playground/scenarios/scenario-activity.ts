@@ -1,17 +1,24 @@
-import { createKafkajs } from '../../../scenarios/campaigns/kafkajs/kafkajs-actor.ts'
+import {
+  createKafkajs,
+  displayName,
+  failureLabel,
+  SECTIONS,
+  verdictOf,
+  type ObservedEvent,
+  type PlanScenario,
+} from '../../../scenarios/catalogue/playground.ts'
 import { describeCheck } from '../../../dashboard/frames/describe-check.ts'
 import type { Action, ActivityState, Catalogue } from '../../model/playground.ts'
-import type { Outcome } from '../../../dashboard/model/recording.ts'
+import type { Outcome } from '../../../dashboard/model/index.ts'
 import { RunFeed } from '../../../dashboard/frames/run-feed.ts'
-import { displayName, failureLabel } from '../../../scenarios/catalogue/lib/display-names.ts'
-import type { ObservedEvent } from '../../../scenarios/catalogue/lib/evidence.ts'
-import { verdictOf } from '../../../scenarios/catalogue/lib/plan-verdict.ts'
-import { SECTIONS, type PlanScenario } from '../../../scenarios/catalogue/lib/scenario.ts'
 import * as plans from '../../../scenarios/catalogue/plans.ts'
-import { PROBES } from '../../../scenarios/simulator/probes/index.ts'
-import { SimObserver } from '../../../scenarios/simulator/replay/sim-observer.ts'
-import type { RunResult } from '../../../scenarios/simulator/run/run-result.ts'
-import { SimRun, type Wait } from '../../../scenarios/simulator/run/sim-run.ts'
+import {
+  PROBES,
+  SimObserver,
+  SimRun,
+  type RunResult,
+  type Wait,
+} from '../../../scenarios/simulator/index.ts'
 import { ConfigError } from '../../../src/base/errors.ts'
 import { didYouMean } from '../../../src/base/nearest-name.ts'
 import type { Activity, Stage } from '../activity.ts'

@@ -1,15 +1,17 @@
 // Converts BSON documents to structs with inferred schemas. It accepts the documents that Debezium
 // accepts and no others, so that a document which would fail a production task fails here too.
-import { Instant, timestampSchema } from '../../../../connect/api/data/logical.ts'
 import {
+  DataError,
+  Instant,
   optionalSchema,
   Schema,
+  Struct,
+  structOf,
   structSchema,
+  timestampSchema,
   type Field,
-} from '../../../../connect/api/data/schema.ts'
-import { Struct, structOf } from '../../../../connect/api/data/struct.ts'
-import type { Value } from '../../../../connect/api/data/value.ts'
-import { DataError } from '../../../../connect/api/errors.ts'
+  type Value,
+} from '../../../../connect/api/index.ts'
 import { setBounded } from '../../../../src/base/bounded-map.ts'
 import { plainInteger } from '../../../../src/base/numbers.ts'
 import {

@@ -1,8 +1,12 @@
-import { STRING_SCHEMA } from '../../../../connect/api/data/schema.ts'
-import { Struct } from '../../../../connect/api/data/struct.ts'
-import { isList } from '../../../../connect/api/data/value.ts'
-import { DataError } from '../../../../connect/api/errors.ts'
-import type { ConnectRecord, Header, Transform } from '../../../../connect/api/plugin-types.ts'
+import {
+  DataError,
+  isList,
+  STRING_SCHEMA,
+  Struct,
+  type ConnectRecord,
+  type Header,
+  type Transform,
+} from '../../../../connect/api/index.ts'
 import { flattenPlugins } from '../../../../connect/transforms/flatten.ts'
 import { present } from '../../../../src/base/assert.ts'
 import {

@@ -1,11 +1,12 @@
-import { structSchema, optionalSchema } from '../../../../connect/api/data/schema.ts'
-import { Struct } from '../../../../connect/api/data/struct.ts'
-import { DataError } from '../../../../connect/api/errors.ts'
-import type {
-  ConnectRecord,
-  Transform,
-  TransformContext,
-} from '../../../../connect/api/plugin-types.ts'
+import {
+  DataError,
+  optionalSchema,
+  Struct,
+  structSchema,
+  type ConnectRecord,
+  type Transform,
+  type TransformContext,
+} from '../../../../connect/api/index.ts'
 import { encodeDocument, isDocument } from '../../../databases/bson/bson-values.ts'
 import { documentJson } from '../../../databases/bson/extended-json.ts'
 import { parseBsonDocument } from '../../../databases/bson/json-parser.ts'

@@ -2,8 +2,8 @@ import {
   choiceSetting,
   ConnectorSettings,
   type SettingTable,
-} from '../../../../connect/api/connector-settings.ts'
-import type { ValuesOf } from '../../../../connect/api/defined-config.ts'
+  type ValuesOf,
+} from '../../../../connect/api/index.ts'
 import { eventRouterSettings, placementProblem } from '../../transforms/event-router-settings.ts'
 import { extractStateSettings } from '../../transforms/extract-state-settings.ts'
 import { ORIGINAL } from '../mongodb-settings.ts'

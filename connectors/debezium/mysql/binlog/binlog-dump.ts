@@ -1,7 +1,7 @@
 // The replication commands of the client protocol. The driver logs in and sets up TLS, and then
 // this module takes over its socket, because the driver discards row events.
 import type { Socket } from 'node:net'
-import { ConnectError, RetriableConnectError } from '../../../../connect/api/errors.ts'
+import { ConnectError, RetriableConnectError } from '../../../../connect/api/index.ts'
 import { clearTimeout, setTimeout } from '../../../../src/real/system-timers.ts'
 import { EventParser, type BinlogEvent } from './events.ts'
 import type { GtidSet } from './gtid-set.ts'

@@ -1,5 +1,5 @@
 import { crc32, inflateSync, zstdDecompressSync } from 'node:zlib'
-import { ConnectError } from '../../../../connect/api/errors.ts'
+import { ConnectError } from '../../../../connect/api/index.ts'
 import type { Charsets } from '../charsets.ts'
 import type { Statement } from '../ddl/statements.ts'
 import { Cursor } from './cursor.ts'

@@ -1,4 +1,4 @@
-import { ConnectError } from '../../../../connect/api/errors.ts'
+import { ConnectError } from '../../../../connect/api/index.ts'
 
 /** The dialect, and the parts of `sql_mode` that change how a statement is parsed. */
 export interface SqlMode {

@@ -1,5 +1,5 @@
 // The connectors whose other end the runner provides itself: files, HTTP and generated records.
-import { decodeSent } from '../../../../failures/history/records/sent-batch.ts'
+import { decodeSent } from '../../../../failures/history/index.ts'
 import { appendFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'

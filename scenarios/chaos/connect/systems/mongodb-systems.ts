@@ -1,6 +1,6 @@
 // MongoDB's source and sink and Debezium's source, which get a collection of their own.
 import type { Collection, MongoClient, MongoClientOptions } from 'mongodb'
-import { createMongoClient } from '../../../../connectors/databases/mongodb.ts'
+import { createMongoClient } from '../../../../connectors/databases/index.ts'
 import {
   DEBEZIUM_RETRIES,
   DEBEZIUM_SCOPE,

@@ -1,7 +1,11 @@
 // The Snowflake sink gets a schema of its own, because its tasks lock a table that a schema shares.
-import { Session, SnowflakeError } from '../../../../connectors/snowflake/session.ts'
-import { readVersion3, readVersion4 } from '../../../../connectors/snowflake/snowflake-settings.ts'
-import { loginOf } from '../../../../connectors/snowflake/snowflake-task.ts'
+import {
+  loginOf,
+  readVersion3,
+  readVersion4,
+  Session,
+  SnowflakeError,
+} from '../../../../connectors/snowflake/index.ts'
 import { toText } from '../../external/hook-output.ts'
 import { entryOf, type ExternalSystem, type SystemPlan } from './external-system.ts'
 import { capped } from './settings.ts'

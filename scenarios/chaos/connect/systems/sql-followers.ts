@@ -1,5 +1,5 @@
 // Finds out what would receive the changes to a new table in PostgreSQL or MySQL. It only reads.
-import type { MysqlTarget, PostgresTarget } from '../../../../connectors/jdbc/jdbc-url.ts'
+import type { MysqlTarget, PostgresTarget } from '../../../../connectors/jdbc/index.ts'
 import { poll } from '../../../../src/real/until.ts'
 import { toText } from '../../external/hook-output.ts'
 import { unknownFollowers, type FollowerSearch } from './external-system.ts'

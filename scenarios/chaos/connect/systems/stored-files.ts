@@ -6,8 +6,7 @@ import {
   parseAvroSchema,
   rootTypeOf,
 } from '../../../../platform/registry/formats/avro/avro-schema.ts'
-import { BinaryReader } from '../../../../platform/registry/formats/avro/binary-reader.ts'
-import { readJson } from '../../../../platform/registry/formats/avro/value-decoder.ts'
+import { BinaryReader, readJson } from '../../../../platform/registry/formats/avro/index.ts'
 import { resolveDriver } from '../../../../connectors/common/drivers.ts'
 import { decompressSnappyBlock } from '../../../../src/wire/compression/snappy-block.ts'
 import { hookError } from '../../external/hook-output.ts'

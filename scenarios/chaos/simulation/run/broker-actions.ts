@@ -1,7 +1,12 @@
 // The actions that affect brokers. They apply the definitions that every runner shares.
-import type { Effect } from '../../../../failures/faults/cluster.ts'
-import { applyFault, isApplied, type FaultRequest } from '../../../../failures/faults/inject.ts'
-import { launch, type Steps } from '../../../../failures/faults/steps.ts'
+import {
+  applyFault,
+  isApplied,
+  launch,
+  type Effect,
+  type FaultRequest,
+  type Steps,
+} from '../../../../failures/faults/index.ts'
 import { present } from '../../../../src/base/assert.ts'
 import { DOWN_MS, UNREPLICATED_MS, WORK_MS, type Firing, type Injection } from './fault-actions.ts'
 

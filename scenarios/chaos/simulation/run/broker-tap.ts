@@ -1,5 +1,5 @@
 // The brokers' side of the service's requests: it records the evidence, and applies errors.
-import type { RequestFact } from '../../../../failures/history/facts.ts'
+import type { RequestFact } from '../../../../failures/history/index.ts'
 import { ERROR_CODES, type RequestExchange } from '../../../../broker/index.ts'
 import type { ObservedRequest, ObservedResponse, RecordedEvent } from '../../../../fixture/index.ts'
 import { describeRequest, isWithinSession } from '../../../../fixture/internal.ts'

@@ -1,7 +1,7 @@
 // Reads logs and groups from the memory of simulated brokers, which costs no events.
 import type { GroupView, NodeView } from '../../../../broker/index.ts'
 import { partitionOfKey, topicPartitionKey } from '../../../../src/base/topic-partition.ts'
-import { readBatches, recordsOf } from '../../../../failures/history/records/batches.ts'
+import { readBatches, recordsOf } from '../../../../failures/history/index.ts'
 import { activeController } from '../../../simulator/cluster/cluster-metadata.ts'
 import type { SimCluster } from '../../../simulator/cluster/sim-cluster.ts'
 import type { GroupReading } from '../../history/reading.ts'

@@ -1,6 +1,6 @@
 // The actions from which the faults of the table are made.
 import type { ErrorName } from '../../../../broker/index.ts'
-import { hasDefect, HAZARDS } from '../../../../failures/causes/library-defects.ts'
+import { hasDefect, HAZARDS } from '../../../../failures/causes/index.ts'
 import { present } from '../../../../src/base/assert.ts'
 import type { ApiName } from '../../../../src/wire/request.ts'
 import { GRACE_MS } from '../../app/application.ts'

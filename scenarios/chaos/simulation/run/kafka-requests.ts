@@ -1,10 +1,10 @@
 // Recognizes the Kafka requests in the bytes that the service writes.
-import type { InterpretedRequest } from '../../../../failures/history/facts.ts'
+import type { InterpretedRequest } from '../../../../failures/history/index.ts'
 import {
   interpretFrame,
   readHeader,
   type TopicNames,
-} from '../../../../failures/history/messages/decode.ts'
+} from '../../../../failures/history/messages/index.ts'
 import { FrameDecoder } from '../../../../src/wire/frame.ts'
 import type { ApiName } from '../../../../src/wire/request.ts'
 import type { Message, Splitter } from './tapped-connection.ts'

@@ -1,13 +1,14 @@
 // Runs a maintenance fault from its definition.
-import type { FaultObserver } from '../../../../failures/faults/definition.ts'
 import {
   applyFault,
+  FAULTS,
+  fromPromise,
   instructFault,
   isApplied,
+  toPromise,
+  type FaultObserver,
   type FaultRequest,
-} from '../../../../failures/faults/inject.ts'
-import { fromPromise, toPromise } from '../../../../failures/faults/steps.ts'
-import { FAULTS } from '../../../../failures/faults/table.ts'
+} from '../../../../failures/faults/index.ts'
 import { present } from '../../../../src/base/assert.ts'
 import { NO_FOLLOWER_FETCH } from '../../faults/maintenance.ts'
 import {

@@ -1,6 +1,6 @@
 import { startCluster, type Cluster, type ProduceOptions } from '../../../../fixture/index.ts'
 import { captureProduce } from '../../../../fixture/internal.ts'
-import type { RecordContent } from '../../../../failures/history/entries.ts'
+import type { RecordContent } from '../../../../failures/history/journal/index.ts'
 import type { InputRecord } from '../../input/input-records.ts'
 import type { Decode } from '../../record-id.ts'
 import type { Scenario } from '../../scenario.ts'

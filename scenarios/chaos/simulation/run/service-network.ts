@@ -26,7 +26,7 @@ import {
 } from './tapped-connection.ts'
 import type { SimulatedKafka } from './simulated-kafka.ts'
 import { CLIENT_PORT } from '../../../simulator/plan/cluster-nodes.ts'
-import { readHeader } from '../../../../failures/history/messages/decode.ts'
+import { readHeader } from '../../../../failures/history/messages/index.ts'
 import type { Stray } from '../../app/application.ts'
 import { HTTP_WRITE, isLocalHost, KAFKA_PORT } from '../../setup/address-changes.ts'
 

@@ -19,13 +19,16 @@ import {
   SIMULATED_CAPABILITIES,
 } from '../../../simulator/cluster/sim-fault-cluster.ts'
 import { STABLE_BOOTSTRAP } from '../../../simulator/cluster/sim-addresses.ts'
-import type { Capability, FaultCluster } from '../../../../failures/faults/cluster.ts'
-import type { FaultDefinition } from '../../../../failures/faults/definition.ts'
+import type {
+  Capability,
+  FaultCluster,
+  FaultDefinition,
+} from '../../../../failures/faults/index.ts'
 import { RACK_AWARE } from '../../faults/maintenance-cluster.ts'
 import type { GroupReading } from '../../history/reading.ts'
 import type { InputCluster } from '../../input/input-cluster.ts'
 import type { InputRecord } from '../../input/input-records.ts'
-import { type RecordContent } from '../../../../failures/history/entries.ts'
+import type { RecordContent } from '../../../../failures/history/journal/index.ts'
 import type { Decode, Item } from '../../record-id.ts'
 import type { RecordPosition } from '../../report.ts'
 import { ClusterReader } from './cluster-reader.ts'

@@ -1,4 +1,4 @@
-import type { Recording } from '../../../../dashboard/model/recording.ts'
+import type { Recording } from '../../../../dashboard/model/index.ts'
 import { Recorder } from '../../../../dashboard/frames/recorder.ts'
 import type { Redactor } from '../../../../src/base/redaction.ts'
 import type { SimCluster } from '../../../simulator/cluster/sim-cluster.ts'

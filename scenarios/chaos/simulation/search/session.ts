@@ -1,5 +1,5 @@
 // The state of a worker: the compiled service, and the baseline against which it judges each run.
-import type { Recording } from '../../../../dashboard/model/recording.ts'
+import type { Recording } from '../../../../dashboard/model/index.ts'
 import { present } from '../../../../src/base/assert.ts'
 import { SimRandom } from '../../../../src/sim/sim-random.ts'
 import { CallSites } from '../../../sandbox/diagnostics/call-sites.ts'

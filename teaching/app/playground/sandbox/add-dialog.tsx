@@ -1,12 +1,12 @@
 import type { JSX } from 'preact'
 import { SANDBOX_LIMITS, type GroupProtocol, type SandboxAction } from '../../../model/sandbox.ts'
-import { Dialog } from '../../../../dashboard/app/components/dialog.tsx'
 import {
+  Dialog,
   Form,
   SelectField,
   TextField,
   type FormValues,
-} from '../../../../dashboard/app/components/fields.tsx'
+} from '../../../../dashboard/app/index.ts'
 import { useSandbox } from './sandbox-context.tsx'
 import { PROTOCOL_NAMES } from './settings.ts'
 

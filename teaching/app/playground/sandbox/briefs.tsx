@@ -3,9 +3,7 @@ import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
 import type { ScenarioState } from '../../../model/playground.ts'
 import type { ChallengeState } from '../../../model/sandbox.ts'
-import { Badge, type Tone } from '../../../../dashboard/app/components/badge.tsx'
-import { Icon } from '../../../../dashboard/app/components/icon.tsx'
-import { OutcomePanel } from '../../../../dashboard/app/replay/outcome-panel.tsx'
+import { Badge, Icon, OutcomePanel, type Tone } from '../../../../dashboard/app/index.ts'
 import { useSandbox } from './sandbox-context.tsx'
 
 const VERDICTS: Readonly<Record<ChallengeState['verdict'], readonly [Tone, string]>> = {

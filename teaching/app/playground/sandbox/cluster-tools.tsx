@@ -7,15 +7,18 @@ import {
   type SandboxState,
   type SandboxTopic,
 } from '../../../model/sandbox.ts'
-import { StateBadge } from '../../../../dashboard/app/components/badge.tsx'
-import { Dialog } from '../../../../dashboard/app/components/dialog.tsx'
-import { Menu } from '../../../../dashboard/app/components/menu.tsx'
-import { formatCount, messageOf } from '../../../../dashboard/app/format.ts'
-import type { PictureTarget } from '../../../../dashboard/app/state/picture-target.ts'
-import { ControlsContext } from '../../../../dashboard/app/views/flow/actions/actions-provider.tsx'
-import { titleOf } from '../../../../dashboard/app/views/flow/actions/picture-actions.ts'
-import { SettingRows } from '../../../../dashboard/app/views/flow/actions/setting-rows.tsx'
-import { TargetControls } from '../../../../dashboard/app/views/flow/actions/target-controls.tsx'
+import {
+  ControlsContext,
+  Dialog,
+  formatCount,
+  Menu,
+  messageOf,
+  SettingRows,
+  StateBadge,
+  TargetControls,
+  titleOf,
+  type PictureTarget,
+} from '../../../../dashboard/app/index.ts'
 import { AddDialog, ADDITIONS, type Addition } from './add-dialog.tsx'
 import { FAULT_TITLE, FaultDialog } from './fault-dialog.tsx'
 import { ActButton, SandboxContext, useSandbox } from './sandbox-context.tsx'

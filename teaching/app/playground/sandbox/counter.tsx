@@ -1,7 +1,7 @@
 import type { JSX } from 'preact'
-import type { GroupCounts } from '../../../../dashboard/model/record-counts.ts'
+import type { GroupCounts } from '../../../../dashboard/model/index.ts'
 import type { SandboxState } from '../../../model/sandbox.ts'
-import { formatCount } from '../../../../dashboard/app/format.ts'
+import { formatCount } from '../../../../dashboard/app/index.ts'
 
 export function Counter({ state }: { readonly state: SandboxState }): JSX.Element {
   const { acknowledged, lost, duplicated, failed } = state.counts

@@ -1,7 +1,6 @@
 import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
-import { Dialog } from '../../../../dashboard/app/components/dialog.tsx'
-import { Form, SelectField } from '../../../../dashboard/app/components/fields.tsx'
+import { Dialog, Form, SelectField } from '../../../../dashboard/app/index.ts'
 import { useSandbox } from './sandbox-context.tsx'
 
 export const FAULT_TITLE = 'Inject a fault'

@@ -1,4 +1,4 @@
-import type { Frame } from '../../../../dashboard/model/frame.ts'
+import type { Frame } from '../../../../dashboard/model/index.ts'
 import {
   CONSUMER_SETTINGS,
   LESSON_FAULTS,
@@ -15,7 +15,7 @@ import {
   type Peers,
   type PictureActions,
   type Verb,
-} from '../../../../dashboard/app/views/flow/actions/picture-actions.ts'
+} from '../../../../dashboard/app/index.ts'
 import type { Player, PlayerState } from '../player.ts'
 import { listSettings, PROTOCOL_NAMES } from './settings.ts'
 

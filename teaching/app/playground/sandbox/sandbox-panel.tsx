@@ -1,6 +1,6 @@
 import type { JSX } from 'preact'
 import { useMemo, useRef } from 'preact/hooks'
-import type { Frame } from '../../../../dashboard/model/frame.ts'
+import type { Frame } from '../../../../dashboard/model/index.ts'
 import type { SandboxState } from '../../../model/sandbox.ts'
 import { awaitsResult, type Player } from '../player.ts'
 import { DEFAULT_SEED } from '../run-request.ts'

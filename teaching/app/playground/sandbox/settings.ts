@@ -1,4 +1,4 @@
-import type { Setting } from '../../../../dashboard/app/views/flow/actions/picture-actions.ts'
+import type { Setting } from '../../../../dashboard/app/index.ts'
 
 /** The labels of the settings that Kafka does not have, because they are the application's. */
 const LABELS: Readonly<Record<string, string>> = {

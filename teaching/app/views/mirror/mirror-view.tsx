@@ -1,8 +1,6 @@
 import type { JSX } from 'preact'
-import type { MirrorSide, MirrorState } from '../../../../dashboard/model/mirror-state.ts'
-import { Badge } from '../../../../dashboard/app/components/badge.tsx'
-import { formatCount, formatNumber } from '../../../../dashboard/app/format.ts'
-import { useDashboard } from '../../../../dashboard/app/state/context.ts'
+import type { MirrorSide, MirrorState } from '../../../../dashboard/model/index.ts'
+import { Badge, formatCount, formatNumber, useDashboard } from '../../../../dashboard/app/index.ts'
 import { MirroredLogs } from './mirrored-logs.tsx'
 
 const LINK_TONES = { stopped: 'neutral', running: 'good', cut: 'bad' } as const

@@ -1,11 +1,6 @@
 import type { ComponentChildren, JSX } from 'preact'
-import type {
-  MirrorRow,
-  MirrorSide,
-  MirrorState,
-} from '../../../../dashboard/model/mirror-state.ts'
-import { Badge } from '../../../../dashboard/app/components/badge.tsx'
-import { formatCount, formatNumber } from '../../../../dashboard/app/format.ts'
+import type { MirrorRow, MirrorSide, MirrorState } from '../../../../dashboard/model/index.ts'
+import { Badge, formatCount, formatNumber } from '../../../../dashboard/app/index.ts'
 
 /** The two logs side by side, with each record next to its copy. */
 export function MirroredLogs({ mirror }: { readonly mirror: MirrorState }): JSX.Element {

@@ -1,5 +1,5 @@
 import type { JSX } from 'preact'
-import type { CountedWindow, WindowRun } from '../../../../dashboard/model/windows-state.ts'
+import type { CountedWindow, WindowRun } from '../../../../dashboard/model/index.ts'
 
 const TICK_MS = 500
 /** The count at the top of the chart, unless a window has more records. */

@@ -1,9 +1,6 @@
 import type { JSX } from 'preact'
-import type { WindowRun } from '../../../../dashboard/model/windows-state.ts'
-import { Badge } from '../../../../dashboard/app/components/badge.tsx'
-import { EmptyState } from '../../../../dashboard/app/components/empty-state.tsx'
-import { formatCount } from '../../../../dashboard/app/format.ts'
-import { useDashboard } from '../../../../dashboard/app/state/context.ts'
+import type { WindowRun } from '../../../../dashboard/model/index.ts'
+import { Badge, EmptyState, formatCount, useDashboard } from '../../../../dashboard/app/index.ts'
 import { RunChart } from './run-chart.tsx'
 
 /** Fits the lesson's runs, so that the axis does not move while one is in progress. */

@@ -4,13 +4,15 @@ import {
   Decimal,
   decimalSchema,
   Instant,
+  INT64_SCHEMA,
+  Schema,
+  STRING_SCHEMA,
+  structOf,
   timeSchema,
   timestampSchema,
-} from '../../../../../connect/api/data/logical.ts'
-import { INT64_SCHEMA, Schema, STRING_SCHEMA } from '../../../../../connect/api/data/schema.ts'
-import { structOf } from '../../../../../connect/api/data/struct.ts'
-import type { Value } from '../../../../../connect/api/data/value.ts'
-import type { AsyncConverter } from '../../../../../connect/api/plugin-types.ts'
+  type AsyncConverter,
+  type Value,
+} from '../../../../../connect/api/index.ts'
 import { bundledPlugins } from '../../../../../connectors/index.ts'
 import { builtinPlugins } from '../../../../../connect/main/builtin-plugins.ts'
 import { Plugins } from '../../../../../connect/plugins/plugins.ts'

@@ -1,6 +1,5 @@
 // Reads a table's shape in MySQL and SQLite, which both return its CREATE TABLE statement.
-import type { TableId } from '../../../../../connectors/jdbc/dialect.ts'
-import { findColumn } from '../../../../../connectors/jdbc/table-names.ts'
+import { findColumn, type TableId } from '../../../../../connectors/jdbc/index.ts'
 import type { ScratchDatabase } from './scratch-database.ts'
 import { findMentioned, findStrings, splitSql, tokenizeGroups, unquote } from './sql-expressions.ts'
 import { parseType, type Column, type ForeignKey, type TableShape } from './table-shape.ts'

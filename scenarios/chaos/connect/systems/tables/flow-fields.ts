@@ -1,5 +1,5 @@
 // Decides how the rows of each route are filled, recognized and linked.
-import { findColumn } from '../../../../../connectors/jdbc/table-names.ts'
+import { findColumn } from '../../../../../connectors/jdbc/index.ts'
 import { SAMPLES, solveChecks } from './check-solver.ts'
 import { generatorFor } from './converted-values.ts'
 import { TEXT } from './stand-in-table.ts'

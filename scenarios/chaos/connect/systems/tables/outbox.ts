@@ -1,5 +1,5 @@
 // Fills an outbox table as Debezium's EventRouter expects.
-import { findColumn } from '../../../../../connectors/jdbc/table-names.ts'
+import { findColumn } from '../../../../../connectors/jdbc/index.ts'
 import { splitList } from '../../../../../src/base/split-list.ts'
 import { type Settings } from '../settings.ts'
 import { TEXT, type ColumnTypes } from './stand-in-table.ts'

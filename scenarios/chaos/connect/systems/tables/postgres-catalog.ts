@@ -1,5 +1,5 @@
 // Reads a table's shape from PostgreSQL's catalog. CREATE TABLE LIKE would share its sequences.
-import type { TableId } from '../../../../../connectors/jdbc/dialect.ts'
+import type { TableId } from '../../../../../connectors/jdbc/index.ts'
 import type { ScratchDatabase } from './scratch-database.ts'
 import { findMentioned, splitSql, tokenizeGroups } from './sql-expressions.ts'
 import { parseType, type Check, type Column, type TableShape } from './table-shape.ts'

@@ -1,7 +1,6 @@
 // Reads the user's tables, and finds the way from each of them to the tables of the sinks.
 import { compileRegex } from '../../../../../connectors/datagen/regex-strings.ts'
-import type { TableId } from '../../../../../connectors/jdbc/dialect.ts'
-import { findColumn, plainNameOf } from '../../../../../connectors/jdbc/table-names.ts'
+import { findColumn, plainNameOf, type TableId } from '../../../../../connectors/jdbc/index.ts'
 import { ConfigError } from '../../../../../src/base/errors.ts'
 import { JavaPattern } from '../../../../../src/base/patterns/java-pattern.ts'
 import { splitList } from '../../../../../src/base/split-list.ts'

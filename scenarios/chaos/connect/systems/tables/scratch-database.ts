@@ -1,18 +1,20 @@
 // The runner's connection to a SQL database. It writes only to objects with the scratch prefix.
-import { UTC } from '../../../../../connectors/common/time-zone.ts'
-import type { Dialect, Session, TableId } from '../../../../../connectors/jdbc/dialect.ts'
-import { stringLiteral } from '../../../../../connectors/jdbc/dialects/common-sql.ts'
-import { MysqlDialect } from '../../../../../connectors/jdbc/dialects/mysql-dialect.ts'
-import { mysqlLiteral } from '../../../../../connectors/jdbc/dialects/mysql-session.ts'
-import { PostgresDialect } from '../../../../../connectors/jdbc/dialects/postgres-dialect.ts'
-import { SqliteDialect } from '../../../../../connectors/jdbc/dialects/sqlite-dialect.ts'
-import type {
-  MysqlTarget,
-  PostgresTarget,
-  SqliteTarget,
-} from '../../../../../connectors/jdbc/jdbc-url.ts'
-import { SqlCalendar } from '../../../../../connectors/jdbc/sql-calendar.ts'
-import { quotedNameOf } from '../../../../../connectors/jdbc/table-names.ts'
+import {
+  MysqlDialect,
+  mysqlLiteral,
+  PostgresDialect,
+  quotedNameOf,
+  SqlCalendar,
+  SqliteDialect,
+  stringLiteral,
+  UTC,
+  type Dialect,
+  type MysqlTarget,
+  type PostgresTarget,
+  type Session,
+  type SqliteTarget,
+  type TableId,
+} from '../../../../../connectors/jdbc/index.ts'
 import { present } from '../../../../../src/base/assert.ts'
 import { KafketteError } from '../../../../../src/base/errors.ts'
 import { poll } from '../../../../../src/real/until.ts'

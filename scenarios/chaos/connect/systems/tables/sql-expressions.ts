@@ -1,5 +1,5 @@
 // Finds the groups, strings and columns in the SQL that a database returns for a table's definition.
-import { isCode, tokenize } from '../../../../../connectors/jdbc/source/sql-tokens.ts'
+import { isCode, tokenize } from '../../../../../connectors/jdbc/index.ts'
 import type { DatabaseKind } from './table-shape.ts'
 
 /** A comment becomes a space. */

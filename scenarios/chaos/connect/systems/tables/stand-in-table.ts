@@ -1,5 +1,5 @@
 // The table that a run uses if it cannot copy the user's.
-import type { TableId } from '../../../../../connectors/jdbc/dialect.ts'
+import type { TableId } from '../../../../../connectors/jdbc/index.ts'
 import type { ScratchDatabase } from './scratch-database.ts'
 import { parseType, type Column, type TableShape } from './table-shape.ts'
 

@@ -1,6 +1,5 @@
 // A scratch table with the shape of another table.
-import type { TableId } from '../../../../../connectors/jdbc/dialect.ts'
-import { findColumn, plainNameOf } from '../../../../../connectors/jdbc/table-names.ts'
+import { findColumn, plainNameOf, type TableId } from '../../../../../connectors/jdbc/index.ts'
 import { present } from '../../../../../src/base/assert.ts'
 import { readMysqlTable, readSqliteTable } from './declared-tables.ts'
 import { OWN_SEQUENCE, readPostgresTable } from './postgres-catalog.ts'

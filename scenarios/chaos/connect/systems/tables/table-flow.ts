@@ -1,6 +1,5 @@
 // The way of one table's rows through a pipeline, and the fields that the runner fills.
-import type { TableId } from '../../../../../connectors/jdbc/dialect.ts'
-import { findColumn } from '../../../../../connectors/jdbc/table-names.ts'
+import { findColumn, type TableId } from '../../../../../connectors/jdbc/index.ts'
 import type { TableCopy, Values } from './table-copy.ts'
 import type { Column, ForeignKey, ValueType } from './table-shape.ts'
 import type { TableSink } from './table-sink.ts'

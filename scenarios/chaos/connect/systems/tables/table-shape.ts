@@ -1,5 +1,5 @@
 // The columns and constraints of a table, in a form that is the same for every database.
-import type { TableId } from '../../../../../connectors/jdbc/dialect.ts'
+import type { TableId } from '../../../../../connectors/jdbc/index.ts'
 
 export type DatabaseKind = 'postgres' | 'mysql' | 'sqlite'
 

@@ -1,6 +1,9 @@
 // Which table a JDBC sink writes a topic to, and which changes it is meant to apply.
-import type { ListedTable, TableId } from '../../../../../connectors/jdbc/dialect.ts'
-import { splitTableName } from '../../../../../connectors/jdbc/table-names.ts'
+import {
+  splitTableName,
+  type ListedTable,
+  type TableId,
+} from '../../../../../connectors/jdbc/index.ts'
 import { splitList } from '../../../../../src/base/split-list.ts'
 import { isTrue, SCRATCH_PREFIX, type Changes, type Settings } from '../settings.ts'
 import type { ScratchDatabase } from './scratch-database.ts'

@@ -4,11 +4,10 @@ import {
   matchesAny,
   nameFilter,
 } from '../../../../../connectors/debezium/common/name-filters.ts'
-import type { TableId } from '../../../../../connectors/jdbc/dialect.ts'
+import { plainNameOf, type TableId } from '../../../../../connectors/jdbc/index.ts'
 import { offsetNamesOf } from '../../../../../connectors/jdbc/source/offset-columns.ts'
 import { queryOf, sourceSettings } from '../../../../../connectors/jdbc/source/source-settings.ts'
 import { selectTables } from '../../../../../connectors/jdbc/source/table-filters.ts'
-import { plainNameOf } from '../../../../../connectors/jdbc/table-names.ts'
 import { splitList } from '../../../../../src/base/split-list.ts'
 import { type Changes, type Settings } from '../settings.ts'
 import type { ScratchDatabase } from './scratch-database.ts'

@@ -1,5 +1,5 @@
 // Compares a generated value with the forms that connectors, converters and databases give it.
-import { Decimal } from '../../../../../connect/api/data/logical.ts'
+import { Decimal } from '../../../../../connect/api/index.ts'
 import { isObject } from '../../../../../src/base/is-object.ts'
 import { comparableJson, parseJson } from '../../../record-id.ts'
 import type { ValueType } from './table-shape.ts'

@@ -1,0 +1,12 @@
+// Lists and runs the built-in scenarios.
+export { SCENARIOS } from './catalogue.ts'
+export { jittered } from './lib/jitter.ts'
+export { listJson, listText } from './lib/list.ts'
+export { IS_CLONE, runNegativeControl, type ControlResult } from './lib/negative-controls.ts'
+export { planResult, verdictLine, type SeedResult } from './lib/plan-report-text.ts'
+export { runPlanScenario, type RunChoice } from './lib/plan-run.ts'
+export { runProgram, runProgramControls } from './lib/program-run.ts'
+export { releasedName } from './lib/released-names.ts'
+export { runOptions, type RunFlags, type RunOptions } from './lib/run-options.ts'
+export type { CatalogueEntry, PlanScenario, Program } from './lib/scenario.ts'
+export { withInvariantCodes } from '../simulator/invariants.ts'

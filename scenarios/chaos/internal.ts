@@ -1,0 +1,34 @@
+// What the commands and the service benchmark use besides the public API in index.ts.
+export { reportResults, type RunOutcome, type RunResult } from './app-outcome.ts'
+export { runApp, type AppRunOptions, type DrivenRun } from './app-run.ts'
+export { learnBaseline, type Baseline } from './baseline.ts'
+export type {
+  Configs,
+  DescribeCalls,
+  ProjectQuery,
+  ProjectState,
+  ProjectTopic,
+} from './compose/project-state.ts'
+export { EarlierState } from './earlier-state.ts'
+export { mainOptions, RunEnvironment } from './environment.ts'
+export { ExternalEnvironment } from './external-environment.ts'
+export { groupsOf, type MemberReading } from './history/reading.ts'
+export { inPartition, isGenerated } from './input/input-records.ts'
+export { toTemplate } from './input/sample-record.ts'
+export type { WorkloadFeed } from './input/workload-feed.ts'
+export { describeViolation, formatControl, formatEntry, formatNext } from './report-text.ts'
+export type { NextCommand } from './report.ts'
+export { checkReleaseSupports } from './scenario-release.ts'
+export type { Scenario } from './scenario.ts'
+export {
+  changesOf,
+  MAY_NEED_RECORDS,
+  REAL_TIME,
+  SetupError,
+  type CommandChange,
+  type Flag,
+} from './setup/command-change.ts'
+export { readVariables } from './setup/variables.ts'
+export type { Target } from './verdict/target.ts'
+export { interpretOnce } from './watch/observed-facts.ts'
+export { WATCHED_APIS } from './watch/watched-apis.ts'
